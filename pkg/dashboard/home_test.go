@@ -11,7 +11,7 @@ import (
 
 // The home page offers a job, BioMart or a gene only if the server has it.
 func TestHomeOffers(t *testing.T) {
-	const annotate, convert, export = "Annotate a VCF file", "Convert gene IDs", "Export a table"
+	const annotate, convert, export = "Annotate your variants", "Convert gene IDs", "Export a table"
 
 	without := func(starts ...string) func(*apispec.Endpoint) {
 		return func(e *apispec.Endpoint) {

@@ -2,7 +2,7 @@
 import {Choice, valueOf} from './annotate-choice.js';
 import {fromRow} from './annotate-input.js';
 import {knownID} from './annotate-line.js';
-import {$, button, count, el, setText} from './base.js';
+import {$, count, el, setText} from './base.js';
 import {columnCells, revealChosen, shownRows, titleOf} from './first-rows.js';
 import {moveFocus} from './sheets.js';
 
@@ -37,11 +37,10 @@ export const idNote = (variants) =>
     ? 'Each ID stands for all its known alleles. Your alleles and genotypes were not read.'
     : '';
 
-/** describeChoice names the columns that were read, and offers to change them. */
-export function describeChoice({table, roles}, change) {
+/** describeChoice names the columns that were read. */
+export function describeChoice({table, roles}) {
   const names = roles.flatMap((role, column) => (role ? table.titles[column] || String(column + 1) : []));
-  const sentence = `Read from the column${names.length > 1 ? 's' : ''} ${new Intl.ListFormat('en-GB').format(names)}. `;
-  return [el('br'), sentence, button('Change columns', change, {id: 'change-columns', class: 'link'})];
+  return `Read from the column${names.length > 1 ? 's' : ''} ${new Intl.ListFormat('en-GB').format(names)}.`;
 }
 
 function sentCell(row, choice) {
@@ -55,8 +54,9 @@ function sentCell(row, choice) {
   return el('span', {class: isWithheld && 'warned', title}, title);
 }
 
-/** showChooser adds the chooser to the results, with some roles. Its button calls accept with the Choice. */
-export function showChooser(table, roles, accept) {
+// showChooser adds the chooser to the results, with some roles, and returns a function that updates it. Its button calls
+// accept with the Choice. liftOf returns the assembly from which a Choice would be lifted, or ''.
+export function showChooser(table, roles, {accept, liftOf}) {
   $('results').append($('chooser-template').content.cloneNode(true));
   const [view, sent, start] = [$('chooser').firstElementChild, $('sent'), $('annotate-rows')];
   const rows = table.rows.slice(0, shownRows);
@@ -91,6 +91,10 @@ export function showChooser(table, roles, accept) {
     const ofIDs = !lacking && idNote(table.rows.map((row) => fromRow(row, choice)));
     setText($('chooser-note'), choice.isUnordered ? orderNote : ofIDs || usualNote);
     setText($('heading'), lacking ? `Which column holds ${subjects[lacking]}?` : 'Are these the variants’ columns?');
+
+    const liftFrom = liftOf(choice);
+    const label = `Annotate ${table.total ? count(table.total, 'row') : 'all rows'}`;
+    start.textContent = liftFrom ? `${label}, lifted from ${liftFrom}` : label;
     start.disabled = Boolean(lacking);
     start.onclick = () => accept(choice);
     markCut();
@@ -100,7 +104,7 @@ export function showChooser(table, roles, accept) {
   new ResizeObserver(markCut).observe(view);
   new ResizeObserver(() => revealChosen(view, sent.offsetWidth)).observe(view);
 
-  start.textContent = `Annotate ${table.total ? count(table.total, 'row') : 'all rows'}`;
   update();
   moveFocus(start.disabled ? $('heading') : start, {preventScroll: true});
+  return update;
 }

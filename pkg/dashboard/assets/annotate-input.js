@@ -1,8 +1,8 @@
 // Finds the variants in a file. Comments and titles of columns hold the names of samples, so they are never sent.
 import {RowFault, valueOf} from './annotate-choice.js';
-import {lineGroups, readFile, TooLarge} from './annotate-file.js';
+import {readFile, TooLarge} from './annotate-file.js';
 import {findCells, fixedColumns, fromLine, resemblesVariant, unquote, variantOf} from './annotate-line.js';
-import {isBlank, isRemark, rowGroups} from './annotate-rows.js';
+import {isBlank, isRemark, listLines, rowGroups} from './annotate-rows.js';
 import {headingLines} from './heading.js';
 import {dateCause, looksLikeDate} from './spreadsheet.js';
 
@@ -79,7 +79,7 @@ function isHeading(line) {
 }
 
 export class Input {
-  header = {comments: [], columns: null, lines: 0};
+  header = {comments: [], columns: null, titles: '', lines: 0};
   variants = []; // each has its line's number, the text that is sent, and for a record its columns CHROM to ALT
   headings = []; // lines above the variants that are skipped, other than the usual titles of columns
   referenceRecords = 0; // records without an alternative allele
@@ -88,9 +88,10 @@ export class Input {
     Object.assign(this, file, {choice});
   }
 
-  async readList(titleLine, signal) {
+  async readList({titleLine, isSheet}, signal) {
+    this.isSheet = isSheet;
     let number = 0;
-    for await (const lines of lineGroups(this, signal)) {
+    for await (const lines of listLines(this, signal)) {
       for (const line of lines) this.readLine(line, ++number, line === titleLine);
     }
     return this;
@@ -132,6 +133,8 @@ export class Input {
     if (!this.isInHeader) return;
 
     this.header.lines = number;
+    if (columns || !comment) this.header.titles = line;
+
     if (columns) this.header.columns = columns;
     else if (comment) this.header.comments.push(comment);
     else if (isSkipped) this.headings.push(unquote(line.split(/[\t,;]/, 1)[0].trim()) || line.trim());
@@ -156,7 +159,7 @@ export class Input {
 /** readInput reads a Blob, given its preview and a table's choice. Its errors are sentences for the user. */
 export async function readInput(blob, preview, choice, signal) {
   const input = await readFile(blob, (file) =>
-    choice ? new Input(file, choice).readTable(preview, signal) : new Input(file).readList(preview.titleLine, signal),
+    choice ? new Input(file, choice).readTable(preview, signal) : new Input(file).readList(preview, signal),
   );
 
   if (input.variants.length === 0) {

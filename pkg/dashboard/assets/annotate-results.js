@@ -149,9 +149,8 @@ export class Results {
       this.featureOf.push(this.#features.get(feature) ?? this.#newFeature(feature, row));
     }
 
-    const sentences = warnings.split(' | ');
-    for (const [i, code] of problemsOf(result).entries())
-      this.#addProblem(code, variant, error ? plainly(error) : sentences[i]);
+    const sentences = [...(error ? [plainly(error)] : []), ...warnings.split(' | ')];
+    for (const [i, code] of problemsOf(result).entries()) this.#addProblem(code, variant, sentences[i]);
   }
 
   #effect(consequence, impact) {
@@ -257,6 +256,6 @@ function patternOf(word) {
 }
 
 function problemsOf({error, codes}) {
-  if (error) return [errorCode];
-  return codes ? codes.split(',') : [];
+  const warned = codes ? codes.split(',') : [];
+  return error ? [errorCode, ...warned] : warned;
 }

@@ -1,11 +1,12 @@
 // Writes results as TSV and as VCF, in the forms of origin annotate. The VCF is the input with the INFO field CSQ, so
 // it has the columns that were never sent.
-import {lineGroups, pacer} from './annotate-file.js';
+import {pacer} from './annotate-file.js';
 import {commentOf} from './annotate-input.js';
 import {fixedColumns, recordCells} from './annotate-line.js';
-import {rowGroups} from './annotate-rows.js';
+import {isBlank, listLines, rowGroups} from './annotate-rows.js';
 import {count} from './base.js';
 import {padded, quoted, unescapeCell} from './spreadsheet.js';
+import {cutRow, SEPARATORS} from './tables-rows.js';
 
 const entriesPerPart = 500;
 const infoColumn = fixedColumns.length - 1;
@@ -70,23 +71,47 @@ export async function tableFile(selection, entries, guard) {
   return new Blob(parts, {type: 'text/tab-separated-values'});
 }
 
+/** hasOwnColumns reports whether an input may have cells that only appendedFile keeps. */
+export const hasOwnColumns = ({choice, isSheet, header}) => Boolean(choice || isSheet || header.columns);
+
+// ownTable returns the titles, the width and the groups of rows of a table, or of the lines that were read as a list.
+async function ownTable(input) {
+  if (input.choice) return {...input.choice.table, width: input.width, groups: rowGroups(input)};
+
+  const {titles, lines: headerLines} = input.header;
+  const separator = input.isSheet ? '\t' : [...SEPARATORS].find((mark) => titles.includes(mark));
+  const cut = (text, line) => cutRow(text, separator, line, Infinity);
+
+  async function* groups() {
+    let number = 0;
+    for await (const lines of listLines(input)) {
+      const rows = lines.map((text) => cut(text, ++number));
+      yield rows.filter(({text, line}) => line > headerLines && !isBlank(text) && !commentOf(text));
+    }
+  }
+
+  const header = titles && cut(titles);
+  let width = header ? header.width : 0;
+  for await (const rows of groups()) for (const row of rows) width = Math.max(width, row.width);
+  return {header, shift: 0, width, groups: groups()};
+}
+
 /** appendedFile returns each row of the user's table with its most severe result. The results must be complete. */
 export async function appendedFile(results, guard) {
   const {input, entries, resultOf} = results;
+  const {header, shift, width, groups} = await ownTable(input);
   const ours = titlesOf(results).map((title) => `vep_${title}`);
-  const guarded = (own) => padded(own, input.width).map((cell) => guard.ownCell(cell));
+  const guarded = (own) => padded(own, width).map((cell) => guard.ownCell(cell));
   const join = (own, added) => [joinCells(guarded(own)), ...added].join('\t');
 
   const write = lineWriter(results, guard);
   const worstRows = new Map(entries.map(({worstRow}) => [resultOf[worstRow].variant.line, worstRow]));
   const resultCells = ({line}) => (worstRows.has(line) ? [write(worstRows.get(line))] : padded([line], ours.length));
 
-  const {header, shift} = input.choice.table;
   const titles = header ? [...Array(shift).fill(''), ...guard.cellsOf(header)] : [];
 
   const parts = [part([join(titles, ours)])];
-  for await (const group of rowGroups(input))
-    parts.push(part(group.map((row) => join(guard.cellsOf(row), resultCells(row)))));
+  for await (const group of groups) parts.push(part(group.map((row) => join(guard.cellsOf(row), resultCells(row)))));
   return new Blob(parts, {type: 'text/tab-separated-values'});
 }
 
@@ -103,11 +128,10 @@ function csqEntry(row, fields) {
 
 // annotation returns the INFO fields that a result adds.
 function annotation(results, {firstRow, endRow, codes, warnings, error}) {
-  if (error) return [`VEP_ERROR=${escapeInfo(error)}`];
-
   const rows = results.rows.slice(firstRow, endRow).filter((row) => row.trim());
   const info = rows.length > 0 ? [`CSQ=${rows.map((row) => csqEntry(row, results.fields)).join(',')}`] : [];
   if (codes) info.push(`VEP_WARNING_CODES=${codes}`, `VEP_WARNINGS=${warnings.split(' | ').map(escapeInfo).join(',')}`);
+  if (error) info.push(`VEP_ERROR=${escapeInfo(error)}`);
   return info;
 }
 
@@ -176,22 +200,40 @@ function headerLines(results, samples) {
     declaration('INFO', 'VEP_WARNINGS', '.', 'String', 'Why the annotation may not be what was asked for'),
     declaration('INFO', 'VEP_ERROR', 1, 'String', 'Why the line is not annotated'),
     declaration('INFO', 'VEP_INPUT', 1, 'String', 'The input of a line that was not VCF'),
-    (columns ?? [...fixedColumns, ...(samples > 0 ? ['FORMAT', ...sampleNames] : [])]).join('\t'),
+    (
+      columns?.slice(0, vcfWidth(results.input, samples)) ?? [
+        ...fixedColumns,
+        ...(samples > 0 ? ['FORMAT', ...sampleNames] : []),
+      ]
+    ).join('\t'),
   ];
 }
 
 const samplesIn = (cells) => Math.max(cells.length - fixedColumns.length - 1, 0);
 
+// genotypesIn counts the samples of a sheet's record. The columns after them are the user's, which VCF cannot hold.
+function genotypesIn(cells) {
+  const [format = '', ...others] = cells.slice(fixedColumns.length);
+  if (!/^GT\b/.test(format)) return 0;
+  return [...others, ''].findIndex((cell) => !/^(?:[\d.]+[/|:]|[01.]$)/.test(cell));
+}
+
+function vcfWidth({isSheet}, samples) {
+  if (!isSheet) return Infinity;
+  return fixedColumns.length + (samples > 0 ? 1 + samples : 0);
+}
+
 // countSamples returns the number of samples by the header, or else by the first record.
 async function countSamples(input) {
-  if (input.header.columns) return samplesIn(input.header.columns);
+  if (input.header.columns && !input.isSheet) return samplesIn(input.header.columns);
 
   const first = input.variants.find(({site}) => site);
   if (!first || input.choice) return 0;
 
+  const countIn = input.isSheet ? genotypesIn : samplesIn;
   let before = first.line - 1;
-  for await (const lines of lineGroups(input)) {
-    if (before < lines.length) return samplesIn(recordCells(lines[before], input.header));
+  for await (const lines of listLines(input)) {
+    if (before < lines.length) return countIn(recordCells(lines[before], input.header));
     before -= lines.length;
   }
 }
@@ -239,7 +281,7 @@ export async function vcfFile(results, service) {
     while (list[next]?.variant.line === number) own.push(list[next++]);
 
     const cells = !input.choice && recordCells(line, input.header);
-    if (cells) return [annotatedRecord(cells, own.length > 0 ? infoOf(own[0]) : [])];
+    if (cells) return [annotatedRecord(cells.slice(0, vcfWidth(input, samples)), own.length > 0 ? infoOf(own[0]) : [])];
     return own.map((result) => annotatedRecord(generatedCells(result, samples), infoOf(result)));
   }
 
@@ -248,7 +290,7 @@ export async function vcfFile(results, service) {
   const linesPerPart = 200;
   let number = 0;
 
-  for await (const lines of lineGroups(input)) {
+  for await (const lines of listLines(input)) {
     for (let at = 0; at < lines.length; at += linesPerPart) {
       parts.push(part(lines.slice(at, at + linesPerPart).flatMap((line) => records(line, ++number))));
       await pace();

@@ -7,7 +7,7 @@
 // header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
 // as JSON. ordersAlleles tells that the service reads the roles a1 and a2. annotateRecords(variants)
 // resolves to {release, records}, with the server's line of VCF for each variant. lacksGenome tells that this server
-// has no data of its own for the species.
+// has no data of its own for the species, and lifts that it can lift variants.
 import {basesOf, majorityLines, withoutColons} from './annotate-colons.js';
 import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
@@ -156,28 +156,38 @@ function spelling(text) {
   return short ? `${short[1]} ${short[2]} . ${short[3]} ${short[4]} . . .` : text.trim().split(/\s+/).join(' ');
 }
 
-// referencesDiffer reports whether the reference alleles of some records suggest another assembly. The Perl server does
+// These match a sequence, a position, REF and ALT: in VCF, in a g. name, and between any other separators.
+const sitePatterns = [
+  /^(\S+)\t(\d+)\t[^\t]*\t([ACGT])\w*\t(\S+)/i,
+  /^([\w.]+):g\.(\d+)([ACGT])>([ACGT])$/,
+  /^([\w.]+)[-_:\s](\d+)[-_:\s]([ACGT])[ACGT]*[-_:\s>/]([ACGT,]+)$/i,
+];
+
+// referencesDiffer reports whether the reference alleles of some variants suggest another assembly. The Perl server does
 // not check them. The rule is that of tally.otherAssembly in pkg/ensembl/vep/internal/input, for each first base.
-async function referencesDiffer(species, variants, signal) {
+async function referencesDiffer(species, variants, settled, signal) {
   const mostRegions = 50;
-  const records = variants.filter(({site}) => site).slice(0, mostRegions);
-  const stated = new Map(
-    records.map(({sent}) => {
-      const [sequence, start, , ref, alt] = sent.split('\t');
-      const [first, ...others] = [ref, ...alt.split(',')].map((allele) => allele[0]?.toUpperCase());
-      return [`${sequence}:${start}..${start}`, {ref: first, alts: others}];
-    }),
-  );
+  const stated = new Map();
+
+  for (const [i, {sent}] of settled.entries()) {
+    const match = sitePatterns.map((pattern) => pattern.exec(sent)).find(Boolean);
+    if (!match || stated.size === mostRegions) continue;
+
+    const [, sequence, start, ref, alt] = match;
+    const [first, ...alts] = [ref, ...alt.split(',')].map((allele) => allele[0]?.toUpperCase());
+    stated.set(`${sequence}:${start}..${start}`, {ref: first, alts, hadColons: sent !== variants[i].sent});
+  }
   if (stated.size === 0) return false;
 
   const found = await basesOf(species, [...stated.keys()], signal);
 
   const checked = found.filter(({query, seq}) => /^[ACGT]{2}$/.test(seq + stated.get(query)?.ref));
   const differing = checked.filter(({query, seq}) => seq !== stated.get(query).ref);
-
-  // PLINK swaps alleles on the right assembly too. On another, chance makes only one mismatch in three look swapped.
   const foreign = differing.filter(({query, seq}) => !stated.get(query).alts.includes(seq));
-  return differing.length >= 3 && 2 * differing.length > checked.length && 3 * foreign.length >= differing.length;
+  if (differing.length < 3 || 3 * foreign.length < differing.length) return false;
+
+  const lucky = checked.filter(({query}) => stated.get(query).hadColons);
+  return 2 * differing.length > 2 * (checked.length - differing.length) - lucky.length;
 }
 
 const withWarning = (result, code, sentence) => ({
@@ -187,7 +197,7 @@ const withWarning = (result, code, sentence) => ({
 });
 
 function warnOfAssembly(result) {
-  if (result.error || result.codes.includes('other_assembly')) return;
+  if (result.codes.includes('other_assembly')) return;
 
   const sentence = 'Most reference alleles of this input differ from the genome, so it is probably of another assembly';
   Object.assign(result, withWarning(result, 'other_assembly', sentence));
@@ -213,9 +223,9 @@ function batches(species, upstream, batchSize) {
   }
 
   async function annotate(variants, header, signal) {
-    ofOtherAssembly ??= await referencesDiffer(species, variants, signal);
-
     const settled = await withoutColons(species, variants, header, signal);
+    ofOtherAssembly ??= await referencesDiffer(species, variants, settled, signal);
+
     const texts = settled.map(({sent}) => spelling(sent));
     const found = new Map(texts.map((text) => [text, []]));
     const data = {};
@@ -264,6 +274,7 @@ export async function findService(species, signal, variants = [], liftFrom = '')
   if (!endpoint) throw new Error('This server does not annotate variants.');
 
   const forbidden = upstream?.no_forward?.includes('vep');
+  const knowsLift = endpoint.params.some(({name}) => name === 'input_assembly');
   let lacksGenome = true;
 
   if (endpoint.formats.includes(tsv)) {
@@ -275,7 +286,7 @@ export async function findService(species, signal, variants = [], liftFrom = '')
       // A stream stays on this server, which may not know the IDs. Only a stream can be lifted.
       const maySend = upstream && !forbidden && !liftFrom && variants.length <= mostSent;
       const forwardsIDs = empty.missing.includes('variation') && maySend && variants.some(isID);
-      if (!forwardsIDs) return streams(genome, empty, endpoint);
+      if (!forwardsIDs) return {...streams(genome, empty, endpoint), lifts: knowsLift};
     } catch (error) {
       const needsUpstream = error.status === 503 && upstream && !forbidden;
       if (!needsUpstream) throw error;
@@ -287,5 +298,9 @@ export async function findService(species, signal, variants = [], liftFrom = '')
   if (forbidden) throw new Error(`This server has no data of its own, and may not send variants to ${upstream.host}.`);
 
   const host = upstream?.host ?? 'an unnamed upstream server';
-  return {...batches(species, host, Math.min(endpoint.body.max_items, 200)), lacksGenome};
+  return {
+    ...batches(species, host, Math.min(endpoint.body.max_items, 200)),
+    lacksGenome,
+    lifts: knowsLift && !lacksGenome,
+  };
 }

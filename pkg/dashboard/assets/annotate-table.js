@@ -10,7 +10,7 @@ import {ownVariantLink} from './own-text.js';
 
 const mostLines = 30; // of a closed variant, because a long deletion can remove hundreds of genes
 
-const inWords = (codes) => codes.replaceAll(',', ', ').replaceAll('_', ' ');
+const inWords = (codes) => [...new Set(codes.split(','))].join(', ').replaceAll('_', ' ');
 
 // nameOf returns CHROM-POS-REF-ALT for one allele of a result.
 function nameOf(result, allele) {

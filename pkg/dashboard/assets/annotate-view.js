@@ -1,10 +1,12 @@
-// Shows the results of a file: its warnings, a tile for each impact, the filters, the table and the downloads.
+// Shows the results of a file: a tile for each impact, the notes, the filters, the table and the downloads.
+import {describeChoice, idNote} from './annotate-chooser.js';
 import {errorCode} from './annotate-results.js';
-import {appendedFile, hasVCF, stemOf, tableFile, vcfFile} from './annotate-save.js';
+import {appendedFile, hasOwnColumns, hasVCF, stemOf, tableFile, vcfFile} from './annotate-save.js';
 import {Selection} from './annotate-selection.js';
 import {resultTable} from './annotate-table.js';
 import {button, count, el, save} from './base.js';
 import {impactOf, impacts, rankOf, termInWords} from './consequence-terms.js';
+import {skippedNote} from './heading.js';
 import {Guard} from './spreadsheet.js';
 
 const problemTitles = {
@@ -29,19 +31,32 @@ const typingPause = 200; // milliseconds
 
 export const genomeOf = ({display_name: name, assembly}) => [name, assembly].filter(Boolean).join(' ');
 
-/** describeSource names the data behind some results, and what it lacks. */
-export function describeSource({species, release, fields, filled, isComplete, liftedFrom}, upstream) {
+/** describeSource names the data behind some results. */
+export function describeSource({species, release, liftedFrom}, upstream) {
   const genome = genomeOf(species);
   const sentences = [release && release !== 'none' ? `${genome}, release ${release}.` : `${genome}.`];
 
   if (liftedFrom) sentences.push(`Lifted from ${liftedFrom}.`);
   if (upstream) sentences.push(`Annotated by ${upstream}.`);
+  return sentences.join(' ');
+}
+
+// remarksOn says how an input was read, if that is not evident, and what the server's data lacks.
+function remarksOn({species, fields, filled, isComplete, skipped, input}) {
+  const {choice, variants, header, headings} = input;
+  const sentences = choice ? [describeChoice(choice), idNote(variants)] : [];
+  const without = skipped + input.referenceRecords;
+
+  sentences.push(header.majority.sentence);
+  if (without) sentences.push(`Skipped ${count(without, 'line')} without an alternative allele.`);
+  if (headings.length > 0) sentences.push(skippedNote(headings));
+
   if (!fields.includes('MAX_AF')) sentences.push('This server has no rsIDs or frequencies.');
   else if (isComplete && !filled.has('MAX_AF')) sentences.push('No population frequencies are loaded for your input.');
 
   const lacksMANE = species.name === 'homo_sapiens' && !fields.includes('MANE');
   if (lacksMANE) sentences.push('The marks of MANE transcripts are not loaded.');
-  return sentences.join(' ');
+  return sentences.filter(Boolean);
 }
 
 /** ResultsView fills a copy of the template results-template. The buttons keep their focus while results arrive. */
@@ -72,6 +87,7 @@ export class ResultsView {
     this.onSave('save-own', async (guard) => save(await appendedFile(results, guard), `${this.stem}.annotated.tsv`));
     this.onSave('save-vcf', async () => save(await vcfFile(results, service), `${this.stem}.annotated.vcf`));
     this.part('save-vcf').hidden = !hasVCF(results);
+    this.part('save-own').hidden = !hasOwnColumns(results.input);
   }
 
   part(id) {
@@ -88,6 +104,7 @@ export class ResultsView {
 
     this.selection = new Selection(results, {chosenTerms, chosenImpacts, text, problem, transcripts});
     this.showProblems();
+    this.showNotes();
     this.showTiles();
     this.showTerms(chosenTerms);
 
@@ -104,11 +121,46 @@ export class ResultsView {
     }
 
     this.part('clear-filters').hidden = !text && !problem && chosenTerms.size + chosenImpacts.size === 0;
-    this.part('save-tsv').textContent = results.isComplete ? 'Save table as TSV' : 'Save incomplete TSV';
-    this.part('save-tsv').classList.toggle('main', results.isComplete && !results.input.choice);
-    this.part('save-own').hidden = !results.input.choice;
-    this.part('save-own').disabled = !results.isComplete;
-    this.part('save-vcf').disabled = !results.isComplete;
+    this.showFormats();
+  }
+
+  // showFormats puts the likeliest format on the button, and the others in its menu.
+  showFormats() {
+    const {isComplete, input} = this.results;
+    const [table, own, vcf] = ['save-tsv', 'save-own', 'save-vcf'].map((id) => this.part(id));
+
+    table.textContent = isComplete ? 'Save table as TSV' : 'Save incomplete TSV';
+    own.disabled = !isComplete;
+    vcf.disabled = !isComplete;
+
+    const isTable = input.choice || input.isSheet;
+    const [first, second] = isTable && isComplete ? [own, table] : [table, own];
+    if (first.parentElement !== this.part('saving')) {
+      this.part('saving').prepend(first);
+      vcf.before(second);
+    }
+
+    second.className = '';
+    for (const control of [first, this.part('formats')]) control.classList.toggle('main', isComplete);
+  }
+
+  // showNotes sums up the folded notes. If no variant has a result, they are all there is to see.
+  showNotes() {
+    const {entries, annotated} = this.results;
+    const remarks = remarksOn(this.results);
+    const failed = entries.filter(({problems}) => problems.includes(errorCode)).length;
+    const warned = entries.filter(({problems}) => problems.length > 0).length - failed;
+
+    const parts = [
+      failed && el('span', {class: 'failed'}, `${count(failed, 'variant')} not annotated`),
+      warned && el('span', {class: 'warned'}, `${count(warned, 'variant')} with a warning`),
+      remarks.length && el('span', {class: 'soft'}, count(remarks.length, 'remark')),
+    ].filter(Boolean);
+
+    this.part('notes-title').replaceChildren('Notes', ...parts.flatMap((part) => [' ', part]));
+    this.part('remarks').replaceChildren(...remarks.map((sentence) => el('li', {}, sentence)));
+    this.part('notes').hidden = parts.length === 0;
+    if (annotated === 0) this.part('notes').open = true;
   }
 
   clearFilters(problem = '') {
@@ -122,7 +174,7 @@ export class ResultsView {
     for (const [code, {count: variants, examples}] of this.results.problems) {
       const item = this.problemItems.get(code) ?? this.addProblem(code);
 
-      item.querySelector('summary').textContent = `${problemTitles[code] ?? code}: ${count(variants, 'variant')}`;
+      item.firstChild.textContent = `${problemTitles[code] ?? code}: ${count(variants, 'variant')}`;
       item.querySelector('button').setAttribute('aria-pressed', this.problem === code);
       item.querySelector('ul').replaceChildren(...examples.map((e) => el('li', {}, `Line ${e.line}: ${e.sentence}`)));
     }
@@ -133,8 +185,8 @@ export class ResultsView {
     const only = button('Show only these', toggle, {'aria-describedby': `problem-${code}`});
 
     const isGrave = code === errorCode || code === 'other_assembly';
-    const item = el('details', {class: `fold ${isGrave ? 'problem' : 'warning'}`, open: isGrave, 'data-code': code});
-    item.append(el('summary', {id: `problem-${code}`}), el('ul'), only);
+    const item = el('div', {class: isGrave ? 'problem' : 'warning', 'data-code': code});
+    item.append(el('strong', {id: `problem-${code}`}), el('ul'), only);
 
     this.part('warnings').insertAdjacentElement(isGrave ? 'afterbegin' : 'beforeend', item);
     this.problemItems.set(code, item);
@@ -177,6 +229,11 @@ export class ResultsView {
 
     this.part(id).addEventListener('click', async () => {
       if (this.isSaving) return;
+
+      // The menu closes, and would take the focus with it.
+      const menu = this.part(id).closest('.menu');
+      menu?.firstElementChild.focus();
+      menu?.removeAttribute('open');
 
       this.isSaving = true;
       status.textContent = 'Writing the file…';

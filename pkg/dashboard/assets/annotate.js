@@ -1,18 +1,19 @@
 // The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
-import {describeChoice, idNote, showChooser} from './annotate-chooser.js';
+import {assembliesIn, otherAssemblyIn, titleOfInput} from './annotate-assembly.js';
+import {showChooser} from './annotate-chooser.js';
 import {findMajority} from './annotate-colons.js';
 import {writeCommands} from './annotate-commands.js';
 import {TooLarge} from './annotate-file.js';
+import {acceptDrops, doubtAbout, focusMenu, show, showForm, showMenu, showProgress} from './annotate-frame.js';
 import {annotateBatch, readInput} from './annotate-input.js';
-import {findRemedy} from './annotate-lift.js';
+import {adviseWithoutLift, AssemblyMenu, titleNote} from './annotate-lift.js';
 import {previewOf} from './annotate-preview.js';
 import {Results} from './annotate-results.js';
 import {findService} from './annotate-service.js';
 import {describeSource, genomeOf, ResultsView} from './annotate-view.js';
-import {$, count, el} from './base.js';
-import {skippedNote} from './heading.js';
+import {$, button, count, el} from './base.js';
 import {hiddenRowsNote, moveFocus, sheetsOf, showSheets} from './sheets.js';
-import {chooseSpecies} from './species.js';
+import {chooseSpecies, currentSpecies} from './species.js';
 
 const mostRows = 4_000_000;
 
@@ -21,58 +22,14 @@ const growthPerUpdate = 1.5;
 
 const fileField = $('file');
 const textField = $('variants');
-const action = $('job-action');
 const heading = $('heading');
-const emptyHeading = heading.textContent;
+const menu = new AssemblyMenu();
 
 let species;
 let job;
 let latestJob; // unlike job, it stays while the visitor chooses columns
 let destinationCheck;
 let annotatesItself = false; // the server is known to annotate the species without an upstream server
-
-// show sets the state of the job: reading, asking, running, stopped, failed, doubtful or done. Its button does a step.
-function show(state, message, label, step) {
-  const hadFocus = $('job').contains(document.activeElement);
-
-  $('job').hidden = !message;
-  $('job').dataset.state = state;
-  $('job-message').textContent = message;
-
-  $('lift').hidden = true;
-  action.hidden = !label;
-  action.textContent = label ?? '';
-  action.classList.toggle('main', label === 'Continue');
-  action.onclick = step;
-  if (hadFocus && !label) heading.focus();
-}
-
-function headline({isComplete, done, input, annotated, serious, problems}, isRunning) {
-  const progress = `${done.toLocaleString('en')} of ${count(input.variants.length, 'variant')}`;
-  if (!isComplete) return `${isRunning ? 'Annotating' : 'Stopped after'} ${progress}`;
-  if (annotated === 0) return 'No variant could be annotated';
-  if (problems.has('other_assembly')) return 'These results are probably wrong';
-  if (input.variants.length === 1) return `This variant has ${serious ? 'a' : 'no'} high or moderate impact`;
-
-  const share = `${serious ? serious.toLocaleString('en') : 'None'} of ${count(annotated, 'variant')}`;
-  return `${share} ${serious > 1 ? 'have' : 'has'} a high or moderate impact`;
-}
-
-function showProgress(results) {
-  const isRunning = Boolean(results) && $('job').dataset.state === 'running';
-  const idleHeading = job?.awaitsSheet ? 'Which sheet holds the variants?' : emptyHeading;
-  heading.textContent = results ? headline(results, isRunning) : idleHeading;
-  heading.ariaBusy = isRunning;
-
-  const progress = $('job-progress');
-  progress.hidden = !results || results.isComplete;
-  progress.value = results ? results.done / results.input.variants.length : 0;
-}
-
-function showForm(isShown) {
-  $('input').hidden = !isShown;
-  $('new-input').ariaExpanded = isShown;
-}
 
 function showCommands() {
   writeCommands(species, latestJob, annotatesItself);
@@ -100,7 +57,11 @@ async function checkDestination() {
   showCommands();
 
   try {
-    showDestination(await findService(species.name, signal));
+    const service = await findService(species.name, signal);
+    showDestination(service);
+
+    await menu.load(service);
+    if ($('chooser') && $('input').hidden) latestJob.updateChooser();
   } catch (error) {
     if (signal.aborted) return;
 
@@ -109,36 +70,17 @@ async function checkDestination() {
   }
 }
 
-// notesOn says how an input was read, if that is not evident.
-function notesOn({skipped, input}) {
-  const sentences = input.choice ? [idNote(input.variants)] : [];
-  const without = skipped + input.referenceRecords;
-
-  if (input.header.majority.sentence) sentences.push(input.header.majority.sentence);
-  if (without) sentences.push(`Skipped ${count(without, 'line')} without an alternative allele.`);
-  if (input.headings.length > 0) sentences.push(skippedNote(input.headings));
-  return sentences.join(' ');
-}
-
-// doubtAbout says why the results so far look like those of another genome. Otherwise it returns ''.
-function doubtAbout({species, problems, annotated, liftedFrom}) {
-  const genome = liftedFrom || genomeOf(species);
-  if (problems.has('other_assembly')) {
-    return `These variants are probably of another assembly than ${genome}, so their consequences would be wrong.`;
-  }
-  if (annotated === 0) return `Check that these are variants of ${genome}.`;
-  return '';
-}
-
 // A Job annotates one input. It keeps the batches that have arrived, so it can continue after a failure.
 class Job {
   controller = new AbortController();
   doubtsWaived = false;
 
-  // Only file is required. text is the Blob of its sheet, and liftFrom the assembly of its positions.
-  // awaitsSheet tells that the visitor has not yet confirmed one of several sheets.
-  constructor({file, sheet, text, preview, choice, liftFrom, awaitsSheet}) {
-    Object.assign(this, {file, sheet, text, preview, choice, liftFrom, awaitsSheet});
+  // Only file is required. text is the Blob of its sheet. stated is the assembly that the visitor has chosen, and
+  // proposed one that they have accepted. awaitsSheet tells that they have not yet confirmed one of several sheets.
+  constructor({file, sheet, text, preview, choice, stated, proposed, awaitsSheet}) {
+    Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet});
+    menu.show(this);
+    this.liftFrom = menu.liftFrom;
   }
 
   // restart begins a job with the same input, and with some other settings.
@@ -173,13 +115,61 @@ class Job {
     );
 
     showForm(false);
-    showChooser(this.preview, (this.choice ?? this.preview).roles, (choice) =>
-      this.restart({choice, awaitsSheet: false, liftFrom: ''}),
-    );
+
+    // The button does what it says, even if the menu is changed for another input meanwhile.
+    let offered;
+    this.updateChooser = showChooser(this.preview, (this.choice ?? this.preview).roles, {
+      accept: (choice) => this.restart({choice, awaitsSheet: false, ...offered}),
+      liftOf(choice) {
+        const mayLift = menu.proposeFor(choice);
+        if (mayLift) $('genome-fields').hidden = false;
+
+        offered = {stated: menu.stated, proposed: menu.proposed};
+        return menu.liftFrom;
+      },
+    });
+  }
+
+  // offerAssembly shows a button that annotates the input with the assembly in the menu.
+  offerAssembly() {
+    const doubt = this.titleDoubt ?? doubtAbout(this.results);
+    const message = doubt || 'The results below stay until you annotate again.';
+
+    const {value: stated, liftFrom} = menu;
+    const label = liftFrom ? `Lift from ${liftFrom}` : `Annotate as ${stated || genomeOf(species)}`;
+    show('asking', message, label, () => this.restart({stated}));
+  }
+
+  // askAboutTitle asks for the assembly if the title above the positions names another, and reports whether it did.
+  async askAboutTitle(signal) {
+    const {input, service} = this;
+    const title = titleOfInput(input);
+    if (this.stated || this.proposed || assembliesIn(title).length === 0) return false;
+
+    await menu.load(service);
+    const named = otherAssemblyIn(title, menu.own);
+    if (!named) return false;
+
+    const proposed = menu.mayLift(input.variants) && menu.optionFor(named);
+    const advice = proposed ? [] : await adviseWithoutLift(menu, service, input.variants);
+    signal.throwIfAborted();
+
+    this.titleDoubt = `${titleNote(title, named)}, but this server has ${menu.own}.`;
+    this.describe(genomeOf(species), '. Nothing has been sent yet.');
+    showForm(false);
+
+    if (proposed) {
+      menu.show({proposed});
+      showMenu();
+    }
+    this.offerAssembly();
+    $('job-message').append(' ', ...advice);
+    return true;
   }
 
   chooseColumns() {
     reset();
+    menu.show({stated: this.stated});
     show('reading', '');
     this.results = null;
     this.offerColumns();
@@ -221,14 +211,14 @@ class Job {
     if (!this.sheet) {
       const sheets = await sheetsOf(file, signal);
       signal.throwIfAborted();
-      showSheets(sheets, (sheet) => begin({file, sheet, awaitsSheet: true}));
+      showSheets(sheets, (sheet) => begin({file, sheet, stated: menu.stated, awaitsSheet: true}));
 
       this.sheet = sheets[0];
       this.awaitsSheet = sheets.length > 1;
     }
 
     this.text ??= await this.sheet.read(signal);
-    this.preview ??= await previewOf(this.text, signal);
+    this.preview ??= {...(await previewOf(this.text, signal)), isSheet: Boolean(this.sheet.name)};
   }
 
   async prepare(signal) {
@@ -266,6 +256,9 @@ class Job {
       throw new TooLarge(`This input has ${variants}, and ${upstream} gets at most ${count(mostVariants, 'variant')}.`);
     }
 
+    const isAsking = await this.askAboutTitle(signal);
+    if (isAsking) return;
+
     this.results = new Results(this.input, chosen, this.liftFrom);
     if (!upstream) {
       await this.run();
@@ -284,6 +277,7 @@ class Job {
     const {input, results, service} = this;
     show('running', 'The rows appear as they arrive.', 'Cancel', () => this.controller.abort());
     this.preview.wasSent = true;
+    if (this.view) showForm(false);
 
     // The loaded genome's bases cannot tell how the positions of another assembly count.
     if (this.liftFrom) input.header.majority = {from: 1};
@@ -311,24 +305,37 @@ class Job {
       }
     }
 
-    const doubt = doubtAbout(results);
-    const notes = `${hiddenRowsNote(this.text)} ${notesOn(results)}`;
-    await this.conclude(signal, doubt ? 'doubtful' : 'done', `${notes} ${doubt}`.trim());
+    // Hidden rows may be calls that the visitor has rejected, so they cast doubt on all counts.
+    const doubt = `${hiddenRowsNote(this.text)} ${doubtAbout(results)}`.trim();
+    await this.conclude(signal, doubt ? 'doubtful' : 'done', doubt);
   }
 
-  // conclude is like show. For variants of another assembly, it adds the button that lifts them, or else advice.
+  // conclude is like show. For variants of another assembly, it adds a button that leads to the menu, or else advice.
   async conclude(signal, ...status) {
-    const remedy = await findRemedy(this.results, this.service, signal);
-    signal.throwIfAborted();
-    show(...status);
-    if (!remedy) return;
+    const {input, results, service} = this;
+    if (!results.problems.has('other_assembly')) {
+      show(...status);
+      return;
+    }
 
-    const {from, advice} = remedy;
-    $('job').hidden = false;
+    await menu.load(service);
+    const mayLift = menu.mayLift(input.variants);
+    const advice = mayLift ? [] : await adviseWithoutLift(menu, service, input.variants);
+    signal.throwIfAborted();
+
+    show(...status);
     $('job-message').append(' ', ...advice);
-    $('lift').hidden = !from;
-    $('lift').textContent = `Lift from ${from}`;
-    $('lift').onclick = () => this.restart({liftFrom: from});
+    $('to-assembly').hidden = !mayLift;
+  }
+
+  // changeLinks returns the buttons that lead back to the choices behind the results.
+  changeLinks() {
+    const link = (id, label, act) => [' ', button(label, act, {id, class: 'link'})];
+    const links = this.choice ? link('change-columns', 'Change columns', () => this.chooseColumns()) : [];
+
+    const mayLift = this.liftFrom || menu.mayLift(this.input.variants);
+    if (!mayLift || $('job').dataset.state === 'running') return links;
+    return [...links, ...link('change-assembly', 'Change assembly', focusMenu)];
   }
 
   waiveDoubts() {
@@ -336,9 +343,14 @@ class Job {
     this.run();
   }
 
+  openQuestion() {
+    if (this.awaitsSheet) return 'Which sheet holds the variants?';
+    return this.titleDoubt && 'Which assembly are your positions of?';
+  }
+
   showResults({keepsTable} = {}) {
     const hasResults = this.results?.done > 0;
-    showProgress(hasResults ? this.results : null);
+    showProgress(hasResults ? this.results : null, this.openQuestion());
     if (!hasResults) return;
 
     if (!this.view) {
@@ -348,8 +360,7 @@ class Job {
       if (!document.activeElement.matches('#find, #job-action')) heading.focus();
     }
 
-    const columns = this.choice ? describeChoice(this.choice, () => this.chooseColumns()) : [];
-    this.describe(describeSource(this.results, this.service.upstream), ...columns);
+    this.describe(describeSource(this.results, this.service.upstream), ...this.changeLinks());
     this.view.update({keepsLength: true, keepsTable});
   }
 }
@@ -373,7 +384,7 @@ function start() {
     return;
   }
 
-  begin({file: fileField.files[0] ?? new Blob([textField.value])});
+  begin({file: fileField.files[0] ?? new Blob([textField.value]), stated: menu.stated || menu.proposed});
 }
 
 function begin(settings) {
@@ -388,50 +399,90 @@ function begin(settings) {
   moveFocus(heading);
 }
 
-function acceptDrops() {
-  const hasFiles = (event) => event.dataTransfer.types.includes('Files');
-  const highlight = (on) => $('drop').classList.toggle('over', on);
+function takeDropped(files) {
+  if (files.length !== 1) {
+    reset();
+    show('failed', 'Drop one file at a time.');
+    return;
+  }
 
-  addEventListener('dragover', (event) => {
-    if (!hasFiles(event)) return;
-    event.preventDefault();
-    highlight(true);
-  });
-  addEventListener('dragleave', () => highlight(false));
-
-  addEventListener('drop', (event) => {
-    if (!hasFiles(event)) return;
-    event.preventDefault();
-    highlight(false);
-
-    if (event.dataTransfer.files.length !== 1) {
-      reset();
-      show('failed', 'Drop one file at a time.');
-      return;
-    }
-    fileField.files = event.dataTransfer.files;
-    start();
-  });
+  fileField.files = files;
+  menu.startInput();
+  start();
 }
 
-const speciesChosen = chooseSpecies($('species'), (chosen) => {
+function setSpecies(chosen) {
   species = chosen;
+  menu.setSpecies(species);
   checkDestination();
+}
 
-  // A question about the former species must not be answered for this one.
-  if ($('job').dataset.state === 'asking') job.restart();
-  else if ($('chooser')) $('genome').textContent = genomeOf(species);
-}).then((first) => {
-  species = first;
-  checkDestination();
-});
+function changeSpecies(chosen) {
+  setSpecies(chosen);
+  const isAsking = $('job').dataset.state === 'asking' && !job.view;
+
+  if ($('chooser')) {
+    $('genome').textContent = genomeOf(species);
+    latestJob.updateChooser();
+  } else if (isAsking) {
+    // A question about the former species must not be answered for this one.
+    job.restart({stated: '', proposed: ''});
+  } else if ($('input').hidden) {
+    job.offerAssembly();
+  }
+}
+
+function changeAssembly() {
+  menu.show({stated: $('assembly').value});
+
+  if ($('input').hidden) {
+    if ($('chooser')) latestJob.updateChooser();
+    else job.offerAssembly();
+    return;
+  }
+
+  // The page asks about a sheet or an upstream server above the open form, so the menu concerns that input.
+  const isAsking = $('job').dataset.state === 'asking' && !job.view && !job.titleDoubt;
+  if (isAsking) job.restart({stated: menu.stated});
+  else menu.isForNextInput = true;
+}
+
+function toggleForm() {
+  const isOpening = $('input').hidden;
+  showForm(isOpening);
+  menu.show(isOpening ? {} : latestJob);
+
+  // The chooser's button names the assembly in the menu.
+  if ($('chooser') && !isOpening) latestJob.updateChooser();
+}
+
+async function tryExample({target: {dataset}}) {
+  await speciesChosen;
+  const {name} = await currentSpecies(dataset.species);
+  if (name !== species.name) {
+    $('species').value = name;
+    $('species').dispatchEvent(new Event('change'));
+  }
+
+  textField.value = dataset.text;
+  fileField.value = '';
+  menu.show();
+  start();
+}
+
+const speciesChosen = chooseSpecies($('species'), changeSpecies).then(setSpecies);
 
 fileField.addEventListener('change', () => {
+  menu.startInput();
   if (fileField.files.length > 0) start();
 });
 textField.addEventListener('input', () => {
+  menu.startInput();
   fileField.value = '';
 });
 $('annotate').addEventListener('click', start);
-$('new-input').addEventListener('click', () => showForm($('input').hidden));
-acceptDrops();
+$('assembly').addEventListener('change', changeAssembly);
+$('to-assembly').addEventListener('click', focusMenu);
+$('example')?.addEventListener('click', tryExample);
+$('new-input').addEventListener('click', toggleForm);
+acceptDrops(takeDropped);

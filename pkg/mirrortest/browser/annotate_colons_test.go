@@ -33,7 +33,7 @@ func testAnnotateColons(t *testing.T, c *chromium) {
 
 // checkColons compares the results of colons.txt, which ends with fitsTwice, with those of one stream.
 func (p annotatePage) checkColons(c *chromium, list string) {
-	p.shows("#job", "read as counting from 1")
+	p.notes("#remarks", "read as counting from 1")
 	p.saveAllRows()
 
 	columns := []string{"LINE", "POS", "Allele", "Feature", "Consequence", "WARNING_CODES"}

@@ -48,7 +48,7 @@ func annotatedByCommand(t *testing.T, c *chromium) string {
 // takeTable saves the table, and removes the file so that the next one gets the same name.
 func (p annotatePage) takeTable(name string) string {
 	p.Helper()
-	p.click("#save-tsv")
+	p.saveAs("#save-tsv")
 
 	table := p.saved(name)
 	if err := os.Remove(filepath.Join(p.downloads, name)); err != nil {

@@ -50,6 +50,8 @@ func TestLift(t *testing.T) {
 	c := launch(t, mirrortest.Start(t, "-db", folder+"GRCh38/"))
 
 	t.Run("table", func(t *testing.T) { testLiftedTable(openAnnotate(t, c, "", "human")) })
+	t.Run("menu", func(t *testing.T) { testAssemblyMenu(openAnnotate(t, c, "", "human")) })
+	t.Run("titles", func(t *testing.T) { testAssemblyInTitles(openAnnotate(t, c, "", "human")) })
 	t.Run("VCF", func(t *testing.T) { testLiftedVCF(openAnnotate(t, c, "", "human")) })
 	t.Run("ignored", func(t *testing.T) { testIgnoredLift(openAnnotate(t, c, "", "human")) })
 	t.Run("upstream", func(t *testing.T) {
@@ -64,6 +66,16 @@ func TestLift(t *testing.T) {
 	})
 }
 
+const offersNoLift = `document.querySelector('#to-assembly').hidden`
+
+// lift follows the warning about the assembly to the menu, and chooses GRCh37.
+func (p annotatePage) lift() {
+	p.Helper()
+	p.click("#to-assembly")
+	p.choose("#assembly", "GRCh37")
+	p.click("#job-action")
+}
+
 // An rsID needs the upstream server, but the origin can still lift the other variants.
 func testLiftWithID(p annotatePage) {
 	list, _ := oldVariants(p.c, "22-%d-%s-%s\n")
@@ -72,9 +84,9 @@ func testLiftWithID(p annotatePage) {
 	p.shows("#job-action", "Send to")
 	p.click("#job-action")
 
-	p.click("#lift")
+	p.lift()
 	p.annotated("of 12 variants")
-	p.shows("[data-code=error]", "Line 14")
+	p.notes("[data-code=error]", "Line 14")
 }
 
 // oldVariants writes a position, REF and ALT in a format: 12 variants in madeUpChain's blocks, and one outside them.
@@ -106,8 +118,14 @@ func testDatasetAdvice(t *testing.T, c *chromium) {
 	p.drop("old.txt", list)
 
 	p.shows("#job", "For variants of GRCh37, use the dataset pinned")
-	p.until("no lift is offered", `document.querySelector('#lift').hidden`)
+	p.until("no lift is offered", offersNoLift+` && document.querySelector('#assembly-field').hidden`)
 	p.review("lift-dataset")
+
+	p.drop("titled.csv", "Chr,Pos (hg19),Ref,Alt\n22,50625999,G,A\n")
+	p.click("#annotate-rows")
+	p.shows("#job", "names GRCh37, but this server has GRCh38. For variants of GRCh37, use the dataset pinned")
+	p.shows("#job-action", "Annotate as GRCh38")
+	p.review("lift-title-unloaded")
 
 	p.click("#job a")
 	p.shows("#species", "GRCh37")
@@ -119,13 +137,16 @@ func testLiftedTable(p annotatePage) {
 
 	p.upload("old.xlsx", workbookOf(table))
 	p.click("#annotate-rows")
-	p.shows("#lift", "Lift from GRCh37")
+	p.shows("#job", "probably of another assembly")
 	p.review("lift-offer")
-	p.tabTo("#lift")
-	p.keys(kb.Enter)
+	p.focusOn("#to-assembly")
+	p.keys(kb.Enter + kb.ArrowDown)
+	p.shows("#job-action", "Lift from GRCh37")
+	p.review("lift-menu")
+	p.keys(kb.Tab + kb.Enter)
 
 	p.annotated("of 12 variants")
-	p.shows("[data-code=error]", "Line 14: Not lifted")
+	p.notes("[data-code=error]", "Line 14: Not lifted")
 	p.shows(`#table [data-name=Variant]:has(a[href$="`+sites[0]+`"])`, "50525995")
 	p.says("#local-command", "--input-assembly GRCh37")
 	p.until("no VCF is offered", `document.querySelector('#save-vcf').hidden`)
@@ -139,21 +160,82 @@ func testLiftedTable(p annotatePage) {
 	// GRCh38's bases must not decide whether these count from 0.
 	list, _ := oldVariants(p.c, "22:%d:%s:%s\n")
 	p.drop("colons.txt", list)
-	p.click("#lift")
+	p.lift()
 	p.annotated("of 12 variants")
 
-	// One variant is too few for the server's warning.
-	p.drop("one.txt", "22-50525999-G-A")
-	p.shows("#lift", "GRCh37")
-	p.review("lift-one")
-	p.click("#lift")
-	p.shows("#table", "22-50625999-G-A")
+	// Names with g. get the warning, but cannot be lifted.
+	list, _ = oldVariants(p.c, "22:g.%d%s>%s\n")
+	p.drop("names.txt", list)
+	p.shows("#job", "would be wrong. In this form they cannot be lifted")
+	p.until("no lift is offered", offersNoLift+` && !document.querySelector('#change-assembly')`)
+	p.review("lift-names")
+}
+
+// onOldAssembly is 22-50625999-G-A on GRCh37.
+const onOldAssembly, onNewAssembly = "22-50525999-G-A", "22-50625999-G-A"
+
+func testAssemblyMenu(p annotatePage) {
+	p.choose("#assembly", "GRCh37")
+	p.review("lift-empty")
+	p.drop("one.txt", onOldAssembly)
+	p.shows("#table", onNewAssembly)
 	p.until("a lift gets no curl", curlIsHidden)
 
-	// Many variants of another assembly fit by chance.
-	p.drop("few.txt", strings.Join(sites[:4], "\n")+"\n22-50525999-G-A")
-	p.shows("#job", "1 of 5 variants")
-	p.until("the lift is offered", `!document.querySelector('#lift').hidden`)
+	// The next input starts at the server's assembly. One misfit and a footnote urge no lift.
+	p.drop("few.txt", onNewAssembly+"\n"+onOldAssembly+"\n* Confirmed in a second sample")
+	p.annotated("of 2 variants")
+	p.shows("#table", onOldAssembly)
+	p.until("no doubt is raised", `document.querySelector('#job').hidden`)
+
+	p.click("#change-assembly")
+	p.keys(kb.ArrowDown + kb.Tab + kb.Enter)
+	p.shows("#source", "Lifted from GRCh37")
+
+	p.click("#new-input")
+	p.until("the menu is back at GRCh38", `document.querySelector('#assembly').value === 'GRCh38'`)
+}
+
+func testAssemblyInTitles(p annotatePage) {
+	const bothAssemblies = "Chr,POS_b37,POS_b38,Ref,Alt\n22,50525999,50625999,G,A\n"
+
+	p.drop("old.csv", "Patient,Chr,Pos (hg19),Ref,Alt\nSECRET,22,50525999,G,A\n")
+	p.shows("#annotate-rows", "lifted from GRCh37")
+	p.shows("#assembly-note", "“Pos (hg19)” names GRCh37")
+	p.checkNothingWasSent()
+	p.review("lift-title")
+	p.keys(kb.Enter)
+	p.shows("#table", onNewAssembly)
+
+	// The server's own assembly overrules the title too.
+	p.click("#change-columns")
+	p.choose("#assembly", "GRCh38")
+	p.click("#annotate-rows")
+	p.shows("#table", onOldAssembly)
+	p.until("no doubt is raised", `document.querySelector('#job').hidden`)
+
+	// Only the column in use counts.
+	p.drop("both.csv", bothAssemblies)
+	p.choose(roleMenu(1), "pos")
+	p.shows("#annotate-rows", "lifted from GRCh37")
+	p.choose(roleMenu(2), "pos")
+	p.click("#annotate-rows")
+	p.shows("#table", onNewAssembly)
+	if source := p.text("#source"); strings.Contains(source, "Lifted") {
+		p.Errorf("the positions of GRCh38 were lifted: %s", source)
+	}
+
+	// A list waits only because of its title.
+	p.drop("list.txt", "Variant (hg19)\n"+onOldAssembly)
+	p.shows("#job-action", "Lift from GRCh37")
+	p.shows("#source", "Nothing has been sent")
+	p.review("lift-title-list")
+	p.click("#job-action")
+	p.shows("#table", onNewAssembly)
+
+	p.drop("new.txt", "Variant (hg38)\n"+onNewAssembly)
+	p.shows("#source", "new.txt")
+	p.shows("#table", onNewAssembly)
+	p.checkNoMarkerWasSent()
 }
 
 // The page's files equal the API's, also where the lift changes the strand.
@@ -174,10 +256,10 @@ func testLiftedVCF(p annotatePage) {
 	p.upload("old.vcf", []byte(vcf))
 	p.shows("#job-action", "Continue anyway")
 	p.review("lift-stopped")
-	p.click("#lift")
+	p.lift()
 	p.annotated("of 1,920 variants")
 
-	p.click("#save-vcf")
+	p.saveAs("#save-vcf")
 	sameLines(p.T, "the VCF", strings.Split(p.saved("old.annotated.vcf"), "\n"), strings.Split(fromAPI(apispec.VCF), "\n"))
 
 	p.saveAllRows()
@@ -199,7 +281,7 @@ func testIgnoredLift(p annotatePage) {
 		})()`)
 
 		p.drop("old.txt", list)
-		p.click("#lift")
+		p.lift()
 		p.shows("#job", "ignored the request to lift")
 		p.until("there is no result", `!document.querySelector('#table')`)
 	}

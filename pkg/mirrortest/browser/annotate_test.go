@@ -141,7 +141,33 @@ func (p annotatePage) annotated(variants string) {
 func (p annotatePage) saveAllRows() {
 	p.Helper()
 	p.choose("#filter-transcripts", "all")
-	p.click("#save-tsv")
+	p.saveAs("#save-tsv")
+}
+
+// reveal opens the fold or the menu in which an element is.
+func (p annotatePage) reveal(selector string) {
+	p.Helper()
+	p.until("there is "+selector, `Boolean(document.querySelector(`+quote(selector)+`))`)
+
+	closed := `details:not([open]):has(` + selector + `) > summary`
+	if eval[bool](p.page, `Boolean(document.querySelector(`+quote(closed)+`))`) {
+		p.click(closed)
+	}
+}
+
+// notes waits until an element of the folded notes has some words.
+func (p annotatePage) notes(selector, words string) {
+	p.Helper()
+	p.says(selector, words)
+	p.reveal(selector)
+	p.shows(selector, words)
+}
+
+// saveAs presses the button of a format, which may be in the menu.
+func (p annotatePage) saveAs(selector string) {
+	p.Helper()
+	p.reveal(selector)
+	p.click(selector)
 }
 
 func (p annotatePage) bodies() string { return eval[string](p.page, `bodies.join('\n')`) }
@@ -194,10 +220,11 @@ func testAnnotateMissense(t *testing.T, c *chromium) {
 	sameLines(t, "the table", sortedLines(got, func(line string) bool { return !strings.HasPrefix(line, "LINE") }),
 		sortedLines(want, isMissense))
 
-	p.shows("#source", "GRCh38, release 111. This server has no rsIDs")
+	p.shows("#source", "GRCh38, release 111.")
+	p.says("#remarks", "This server has no rsIDs")
 	p.review("annotate")
 
-	p.click("#save-vcf")
+	p.saveAs("#save-vcf")
 	sameLines(t, "the VCF", strings.Split(p.saved("hg002.annotated.vcf"), "\n"),
 		strings.Split(streamed(t, c, "/vep/human/region", apispec.VCF, vcf), "\n"))
 
@@ -213,7 +240,7 @@ func testAnnotateOtherSpecies(t *testing.T, c *chromium) {
 	p := openAnnotate(t, c, "", "saccharomyces_cerevisiae")
 	p.drop("human.vcf", vcfColumns+"\nI\t1807\t.\tA\tC\t.\t.\t.\n22\t50524353\t.\tC\tG\t.\t.\t.\n")
 
-	p.shows("#warnings", "no chromosome or sequence “22”")
+	p.notes("#warnings", "no chromosome or sequence “22”")
 	p.shows("#table", "no chromosome or sequence “22”")
 }
 
@@ -233,11 +260,11 @@ func testAnnotateSamples(t *testing.T, c *chromium) {
 
 	p := openAnnotate(t, c, "", "saccharomyces_cerevisiae")
 	p.drop("SECRET.vcf", vcf)
-	p.shows("#job", "Skipped 1 line")
+	p.notes("#remarks", "Skipped 1 line")
 	p.shows("#table", id)
 
 	const target = "/vep/saccharomyces_cerevisiae/region"
-	p.click("#save-vcf")
+	p.saveAs("#save-vcf")
 	sameLines(t, "the VCF", strings.Split(p.saved("SECRET.annotated.vcf"), "\n"),
 		strings.Split(streamed(t, c, target, apispec.VCF, vcf), "\n"))
 
@@ -280,13 +307,19 @@ func testAnnotateList(t *testing.T, c *chromium) {
 	p.keys(kb.Tab + kb.Enter)
 
 	p.annotated("of 4 variants")
+	p.shows("#notes-title", "1 variant not annotated")
+	p.until("the results come first, and the notes are folded", `document.querySelector('#job').hidden &&
+		Boolean(document.querySelector('#tiles:first-child + #notes:not([open])'))`)
+	p.review("annotate-folded")
+
+	p.tabTo("#notes-title")
+	p.keys(kb.Enter)
 	p.shows("[data-code=error]", "Not annotated: 1 variant")
-	p.click("[data-code=ref_mismatch] summary")
 	p.shows("[data-code=ref_mismatch]", "Line 2:")
 	p.shows("[data-code=error]", "Line 4:")
 	p.review("annotate-list")
 
-	p.click("#save-vcf")
+	p.saveAs("#save-vcf")
 	sameLines(t, "the VCF", sortedLines(p.saved("variants.annotated.vcf"), isRecord),
 		sortedLines(streamed(t, c, sampleData+"/vep/human/region", apispec.VCF, list), isRecord))
 
@@ -295,7 +328,7 @@ func testAnnotateList(t *testing.T, c *chromium) {
 
 	p.drop("markers.csv", "Marker,SECRET\nrs699,AG\nTotal,SECRET\n")
 	p.click("#annotate-rows")
-	p.shows("#source", "Read from the column Marker.")
+	p.notes("#remarks", "Read from the column Marker.")
 	p.shows("[data-code=error]", "Line 3: This line is no variant")
 	if strings.Contains(p.bodies(), "SECRET") {
 		t.Error("the name of a sample was sent")
@@ -305,7 +338,7 @@ func testAnnotateList(t *testing.T, c *chromium) {
 	p.click("#annotate-rows")
 	p.annotated("of 2 variants")
 	p.shows("#table", "SECRET1")
-	p.click("#save-vcf")
+	p.saveAs("#save-vcf")
 
 	saved := p.saved("named.annotated.vcf")
 	if !strings.Contains(saved, "SECRET2\tC\t<DEL>\t.\t.\tEND=43900;") || strings.Contains(p.bodies(), "SECRET") {
@@ -337,7 +370,7 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 	p.click("#table td button")
 	p.until("the VCF cannot be saved", `document.querySelector('#save-vcf').disabled`)
 
-	p.click("#save-tsv")
+	p.saveAs("#save-tsv")
 	if !strings.HasSuffix(p.saved("lost.incomplete.tsv"), "incomplete: it covers 2,000 of 4,500 variants\n") {
 		t.Error("a part of the table looks complete")
 	}
@@ -350,7 +383,7 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 	p.annotated("of 4,500 variants")
 	p.shows("#table [aria-expanded=true]", "more")
 
-	p.click("#save-vcf")
+	p.saveAs("#save-vcf")
 	sameLines(t, "the VCF", sortedLines(p.saved("lost.annotated.vcf"), isRecord),
 		sortedLines(streamed(t, c, "/vep/human/region", apispec.VCF, vcf), isRecord))
 

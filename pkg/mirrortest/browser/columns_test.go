@@ -59,7 +59,7 @@ func annotateOwnTable(tab *page) {
 	p.shows("#sent", "7 43810 C A")
 	p.tabTo("#annotate-rows")
 	p.keys(kb.Enter)
-	p.shows("#source", "Read from the columns Chr, Pos, Ref and Var.")
+	p.says("#remarks", "Read from the columns Chr, Pos, Ref and Var.")
 
 	p.tabTo("#save-own")
 	sameLines(p.T, "the table", cellsBelow(p.downloadFocused("SECRET.annotated.tsv"), marker, "note", "vep_SYMBOL"),
@@ -250,7 +250,8 @@ func (e exampleTable) checkVariants(p annotatePage) {
 
 	p.click("#annotate-rows")
 	p.annotated("variants")
-	if strings.Contains(before, note) != isByID || strings.Contains(p.text("#job"), note) != isByID {
+	after := eval[string](p.page, `document.querySelector('#remarks').textContent`)
+	if strings.Contains(before, note) != isByID || strings.Contains(after, note) != isByID {
 		p.Errorf("the chooser and the result should have the note about IDs: %t", isByID)
 	}
 

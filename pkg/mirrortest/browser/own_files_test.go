@@ -16,6 +16,9 @@ func TestOwnFiles(t *testing.T) {
 
 	t.Run("own cells", func(t *testing.T) { testOwnCells(annotate(t), openTables(t, c)) })
 	t.Run("commands", func(t *testing.T) { testCommandsForTables(annotate(t)) })
+	t.Run("example", func(t *testing.T) { testAnnotateExample(annotate(t)) })
+	t.Run("remarks beside variants", func(t *testing.T) { testRemarksBesideVariants(annotate(t)) })
+	t.Run("sheets without a choice", func(t *testing.T) { testSheetsWithoutChoice(annotate(t)) })
 	t.Run("confirmation", func(t *testing.T) { testConfirmation(openTables(t, c)) })
 	t.Run("other case", func(t *testing.T) { testOtherCase(openTables(t, c)) })
 	t.Run("dates", func(t *testing.T) { testGenesAsDates(annotate(t), openTables(t, c)) })
@@ -59,6 +62,7 @@ func testOwnCells(annotate, tables annotatePage) {
 		p.shows(status, "3 cells got an apostrophe")
 		p.review("apostrophes-" + start[1:])
 
+		p.reveal("#format")
 		p.focusOn("#format")
 		p.keys(kb.ArrowDown)
 		sameLines(p.T, "the table for programs", cellsBelow(p.downloadTable(save, file), "GT"), cells)
@@ -161,5 +165,5 @@ func testGenesAsDates(annotate, tables annotatePage) {
 
 	annotate.drop("dates.csv", "Gene,HGVSc\nBRAF,c.1799del\n2-Sep,c.1799del\n")
 	annotate.click("#annotate-rows")
-	annotate.shows("[data-code=error]", "“2-Sep” looks like a symbol")
+	annotate.notes("[data-code=error]", "“2-Sep” looks like a symbol")
 }

@@ -136,8 +136,8 @@ func (p mirrorPage) followOneGene() {
 	p.follow("/?page=annotate")
 	annotatePage{page: p.page}.drop("one.vcf", vcfColumns+"\n1\t105\t.\tC\tA\t.\t.\t.\n")
 	p.shows("#table", "missense")
-	p.shows("#source", "MANE transcripts are not loaded")
-	p.shows("#source", "frequencies")
+	p.says("#remarks", "MANE transcripts are not loaded")
+	p.says("#remarks", "frequencies")
 	p.until("no column is empty", `!/frequency|SIFT/.test(document.querySelector('#table').textContent)`)
 
 	for _, table := range []string{"genes", "transcripts"} {

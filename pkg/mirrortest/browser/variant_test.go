@@ -225,7 +225,7 @@ func testVariantSummary(t *testing.T, network *chromium) {
 	p.visit(base + "/?page=annotate" + ofHuman)
 	p.paste("#variants", "Table S1\nMutation\n22 50524353 . C G")
 	p.click("#annotate")
-	p.shows("#job-message", "Skipped the heading “Table S1”.")
+	p.says("#remarks", "Skipped the heading “Table S1”.")
 	p.shows(".consequences tbody tr", "MANE")
 }
 

@@ -110,6 +110,7 @@ func testAnnotateWorkbooks(p annotatePage) {
 	save := func(stem string) []string {
 		p.click("#annotate-rows")
 		p.annotated("of 3 variants")
+		p.reveal("#format")
 		p.choose("#format", "tsv-raw")
 		return p.downloadTable("#save-own", stem+".annotated.tsv")
 	}

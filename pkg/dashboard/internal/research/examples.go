@@ -1,6 +1,7 @@
 package research
 
 import (
+	"encoding/json"
 	"net/url"
 	"strings"
 
@@ -37,6 +38,30 @@ func (v *View) Examples() (list []Example) {
 		list = append(list, Example{text, v.Prefix + "/?" + strings.ReplaceAll(query, "%3A", ":")})
 	}
 	return list
+}
+
+// VariantList is a text for the page Annotate, and the species of its variants.
+type VariantList struct{ Species, Text string }
+
+// AnnotateExample returns variants in several notations that this server can annotate, or nil.
+func (v *View) AnnotateExample() *VariantList {
+	species := v.exampleValue("vep_region_post", "species")
+	if species == "" || v.Offline() {
+		return nil
+	}
+
+	var body struct{ Variants []string }
+	err := json.Unmarshal([]byte(v.Endpoint("vep_region_post").Examples[0].Body), &body)
+	if err != nil || len(body.Variants) == 0 {
+		return nil
+	}
+
+	// An rsID is left out, because a mirror may have to send it to its upstream.
+	lines := body.Variants
+	if name := v.exampleValue("vep_hgvs_get", "hgvs_notation"); name != "" {
+		lines = append(lines, name)
+	}
+	return &VariantList{species, strings.Join(lines, "\n")}
 }
 
 // ExampleSpecies returns the species of the examples, or "".

@@ -1,0 +1,94 @@
+// Shows what surrounds the results of the page Annotate: the heading, the state of the job, and the form.
+import {isLiftable} from './annotate-assembly.js';
+import {genomeOf} from './annotate-view.js';
+import {$, count} from './base.js';
+
+const action = $('job-action');
+const heading = $('heading');
+const emptyHeading = heading.textContent;
+
+// show sets the state of the job: reading, asking, running, stopped, failed, doubtful or done. Its button does a step.
+export function show(state, message, label, step) {
+  const hadFocus = $('job').contains(document.activeElement);
+
+  $('job').hidden = !message;
+  $('job').dataset.state = state;
+  $('job-message').textContent = message;
+
+  $('to-assembly').hidden = true;
+  action.hidden = !label;
+  action.textContent = label ?? '';
+  action.classList.toggle('main', /^(?:Continue$|Lift)/.test(label));
+  action.onclick = step;
+  if (hadFocus && !label) heading.focus();
+}
+
+function headline({isComplete, done, input, annotated, serious, problems}, isRunning) {
+  const progress = `${done.toLocaleString('en')} of ${count(input.variants.length, 'variant')}`;
+  if (!isComplete) return `${isRunning ? 'Annotating' : 'Stopped after'} ${progress}`;
+  if (annotated === 0) return 'No variant could be annotated';
+  if (problems.has('other_assembly')) return 'These results are probably wrong';
+  if (input.variants.length === 1) return `This variant has ${serious ? 'a' : 'no'} high or moderate impact`;
+
+  const share = `${serious ? serious.toLocaleString('en') : 'None'} of ${count(annotated, 'variant')}`;
+  return `${share} ${serious > 1 ? 'have' : 'has'} a high or moderate impact`;
+}
+
+export function showProgress(results, question = emptyHeading) {
+  const isRunning = Boolean(results) && $('job').dataset.state === 'running';
+  heading.textContent = results ? headline(results, isRunning) : question;
+  heading.ariaBusy = isRunning;
+
+  const progress = $('job-progress');
+  progress.hidden = !results || results.isComplete;
+  progress.value = results ? results.done / results.input.variants.length : 0;
+}
+
+export function showForm(isShown) {
+  $('input').hidden = !isShown;
+  $('genome-fields').hidden = !isShown;
+  $('new-input').ariaExpanded = isShown;
+}
+
+// showMenu shows the species and the assembly without the form, so that they concern the current input.
+export function showMenu() {
+  showForm(false);
+  $('genome-fields').hidden = false;
+}
+
+export function focusMenu() {
+  showMenu();
+  $('assembly').focus();
+}
+
+// doubtAbout says why the results so far look like those of another genome. Otherwise it returns ''.
+export function doubtAbout({species, problems, annotated, liftedFrom, input}) {
+  const genome = liftedFrom || genomeOf(species);
+  if (problems.has('other_assembly')) {
+    return `These variants are probably of another assembly than ${genome}, so their consequences would be wrong.`;
+  }
+  if (annotated > 0) return '';
+
+  if (liftedFrom && !input.variants.some(isLiftable)) return 'Variants in this form cannot be lifted.';
+  return `Check that these are variants of ${genome}.`;
+}
+
+/** acceptDrops calls take with the files that are dropped anywhere on the page. */
+export function acceptDrops(take) {
+  const hasFiles = (event) => event.dataTransfer.types.includes('Files');
+  const highlight = (on) => $('drop').classList.toggle('over', on);
+
+  addEventListener('dragover', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    highlight(true);
+  });
+  addEventListener('dragleave', () => highlight(false));
+
+  addEventListener('drop', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    highlight(false);
+    take(event.dataTransfer.files);
+  });
+}
