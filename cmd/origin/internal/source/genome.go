@@ -150,6 +150,8 @@ func explainOpen(err error, db string) error {
 	_, statErr := os.Stat(db)
 
 	switch {
+	case strings.HasPrefix(db, "mysql://"):
+		return cli.Configf("--db takes a folder or a file; give the URL of a MySQL server in --dsn")
 	case errors.Is(statErr, os.ErrNotExist):
 		return cli.Configf("there is no folder or file %s; %s", db, advice.Fill(db))
 	case errors.Is(err, folder.ErrNoManifest):
