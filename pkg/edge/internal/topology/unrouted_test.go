@@ -70,3 +70,61 @@ func TestWhoseIPv6AddressStaysOpen(t *testing.T) {
 			listing("europe-1", europe1V4)), []string{"asia-1"}},
 	})
 }
+
+func TestDeadIPv6AddressStaysClosedWithoutItsWitness(t *testing.T) {
+	isClosed := func(tr *Tracker) bool {
+		tr.Refresh()
+		tr.Refresh() // the first one may have changed this node's findings
+		return slices.ContainsFunc(tr.Snapshot().entrances, func(e entrance) bool {
+			return e.addr == asia1V6.addr && e.combined.closes()
+		})
+	}
+	countProbes := func(tr *Tracker) int {
+		return len(slices.DeleteFunc(tr.Targets(), func(t health.Target) bool { return t.ID != europe1V6.ID }))
+	}
+
+	for _, test := range []struct {
+		name        string
+		europeFinds findingState
+		goes        func(*scene)
+		want        bool
+	}{
+		{"the witness hangs", fails, probing(unreachable, "node europe-1"), true},
+		{"it dies", fails, membership("europe-1", "dead"), true},
+		{"it leaves", fails, membership("europe-1", "left"), true},
+		{"it hangs, and the address is a proxy's", works, probing(unreachable, "node europe-1"), false},
+		{"it leaves, and an operator has resumed the address", resumed, membership("europe-1", "left"), false},
+	} {
+		s := startWithoutRoute(t)
+		together(reporting("asia-1", works, europe1V6), reporting("europe-1", test.europeFinds, asia1V6))(s)
+		tr := s.witness()
+		if isClosed(tr) != test.want || countProbes(tr) != 1 {
+			t.Fatalf("%s: at the start, closed is %t, with %d probes", test.name, isClosed(tr), countProbes(tr))
+		}
+
+		test.goes(s)
+		if got := isClosed(tr); got != test.want || (countProbes(tr) == 1) != test.want {
+			t.Errorf("%s: closed is %t, with %d probes of the route", test.name, got, countProbes(tr))
+		}
+
+		probing(hasRoute, europe1V6.ID)(s)
+		if isClosed(tr) || countProbes(tr) != 0 {
+			t.Errorf("%s: the route is back, and closed is %t, with %d probes", test.name, isClosed(tr), countProbes(tr))
+		}
+	}
+}
+
+func TestResumeOpensAnAddressWhoseWitnessIsGone(t *testing.T) {
+	s := startWithoutRoute(t)
+	together(reporting("asia-1", works, europe1V6), reporting("europe-1", fails, asia1V6))(s)
+	tr := s.witness()
+	membership("europe-1", "dead")(s)
+	tr.Refresh()
+
+	if found, err := tr.Reopen("asia"); !found || err != nil {
+		t.Fatalf("Reopen returns %t and %v", found, err)
+	}
+	if tr.Snapshot().Status["asia"].NoV6 {
+		t.Error("asia is still closed over IPv6")
+	}
+}
