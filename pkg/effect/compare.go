@@ -16,7 +16,7 @@ type comparison struct {
 	Edit
 
 	startLost bool // the other fields then describe the reading frame as if it were still used
-	passesEnd bool // an indel replaces the end of the CDS and what follows, so it has no length in codons
+	passesEnd bool // an indel reaches from the CDS into the UTR, so its length does not tell whether the frame shifts
 	shifted   bool // the edit shifts the frame
 
 	codons   Range  // the reference codons that the edit overlaps
@@ -69,7 +69,7 @@ func (c *comparison) translate() {
 	if c.passesEnd {
 		newCodons.End = (c.End + grows) / 3
 	}
-	c.from, c.to = residuesOf(c.codons, p.residueAt), residuesOf(newCodons, c.residueAt)
+	c.from, c.to = residuesOf(c.codons, p.residueAt), residuesOf(newCodons, c.editedResidueAt)
 
 	if grows == 0 {
 		c.compareSubstituted()
@@ -83,7 +83,7 @@ func (c *comparison) translate() {
 //	ATG GCT AAA TAA, c.6_7delinsCG leaves GCC GAA: missense, p.Lys3Glu
 func (c *comparison) compareSubstituted() {
 	for c.differs = c.codons.Start; c.differs <= c.codons.End; c.differs++ {
-		if c.p.residueAt(c.differs) != c.residueAt(c.differs) {
+		if c.p.residueAt(c.differs) != c.editedResidueAt(c.differs) {
 			return
 		}
 	}
@@ -98,7 +98,7 @@ func (c *comparison) compareToStop() {
 		switch {
 		// The first codons may keep their residues by chance.
 		//   ATG AAA AAA GCT TAA, c.4del leaves AAA AAG CTT: frameshift, p.Ala4LeufsTer?
-		case was != c.residueAt(c.differs):
+		case was != c.editedResidueAt(c.differs):
 			return
 
 		// An incomplete CDS goes on in bases that nobody knows, so its protein is not known to stay.
@@ -123,7 +123,7 @@ func (c *comparison) extends() bool { return c.p.residueAt(c.differs) == '*' }
 // nextStop returns the position of the edited protein's stop codon, or 0 if the transcript ends before it.
 func (c *comparison) nextStop() int {
 	for at := c.differs; 3*at <= len(c.p.frame)+c.growth(); at++ {
-		if c.residueAt(at) == '*' {
+		if c.editedResidueAt(at) == '*' {
 			return at
 		}
 	}
@@ -160,8 +160,8 @@ func (p *Prepared) residueAt(at int) byte {
 	return p.table.Codon(p.cds[3*at-3], p.cds[3*at-2], p.cds[3*at-1])
 }
 
-// residueAt returns a residue of the edited protein.
-func (c *comparison) residueAt(at int) byte {
+// editedResidueAt returns a residue of the edited protein.
+func (c *comparison) editedResidueAt(at int) byte {
 	p := c.p
 
 	// All start codons give the same residue.
@@ -218,7 +218,7 @@ func (c *comparison) formerPlace(codon [3]byte, at int) (old int, survives bool)
 	case old < c.codons.Start:
 		return 0, false
 
-	// The old codon is still in its place, so this one is a copy.
+	// The edit has left the reference's TGA where it was, so a second TGA after it is new.
 	//   ATG TGA GCT TAA, c.5_6insATG leaves TGA TGA: stop_gained, inframe_insertion
 	case old <= c.codons.End && c.p.hasCodon(c.codonAt(old), old):
 		return 0, false

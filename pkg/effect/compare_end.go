@@ -13,11 +13,12 @@ func (c *comparison) findEnd(overhangs bool) {
 	end, grows := len(p.cds), c.growth()
 
 	switch {
-	// The edit ends before the last codon, so all of it is translated. A stop codon among its bases is an early one.
+	// The edit ends before the last codon, so none of it lies in the UTR, and it stays as it is.
 	//   ATG AAA TAA, c.5_6insGTAC leaves AAG TAC ATA A: frameshift, stop_lost
 	case c.End < end-2:
 
-	// Only the padding lies in the CDS, so the last codon replaces itself.
+	// Only the padding lies in the CDS, so the protein stays. The terms need a codon to compare, so the edit becomes
+	// one that replaces the last codon by itself.
 	//   ATG GCT TAA gc, c.9_*1delinsAT: stop_retained, 3_prime_UTR
 	case c.Start > end:
 		last := max(end-2, 1)
@@ -33,7 +34,7 @@ func (c *comparison) findEnd(overhangs bool) {
 	case grows%3 == 0 && c.endsAt(end+grows):
 		c.cutAt(end + grows)
 
-	// They have one too, but the frame shifts before it. So translation goes on into the changed UTR.
+	// The new bases have a stop codon in another frame. Translation passes it, so the edit stays as it is.
 	//   ATG GCT TAA gc, c.4_*1delinsCCCCTAAT leaves ATG CCC CTA ATC: frameshift, stop_lost, 3_prime_UTR
 	case c.Start <= min(end, end+grows)-3 && c.endsAt(end+grows):
 

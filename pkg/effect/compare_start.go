@@ -108,7 +108,8 @@ func (e *startEdit) changesOnlyUTR() bool {
 		return false
 	}
 
-	// An insertion into the start codon may leave two. The first one counts.
+	// An insertion into the start codon has left a whole CDS behind it. If an ATG also stays in the old place, as in the
+	// second example, translation begins at that earlier one, and so the protein changes.
 	//   cc ATG GCT TAA, c.1dup leaves cca ATG GCT TAA: start_retained
 	//   cc ATG GCT TAA, c.1_2insTGCA leaves cc ATG CAT GGC: frameshift, start_retained
 	return !e.keepsBasesThroughStart()
@@ -128,7 +129,7 @@ func (e *startEdit) bringsStartInFrame() bool {
 	offset := e.utr + e.growth()
 
 	switch {
-	// A deletion only joins old bases, which were no start codon before.
+	// The bases that a deletion joins may spell ATG. Nothing shows that a ribosome begins there, so the start is lost.
 	//   ca CTG GCT TAA, c.1del leaves c atg GCT TAA: frameshift, start_lost
 	case e.Seq == "":
 		return false
@@ -147,7 +148,7 @@ func (e *startEdit) bringsStartInPlace() bool {
 		return false
 	}
 
-	// A deletion from the UTR may move a later ATG to that offset, which is no start codon for that.
+	// A deletion from the UTR may move an inner ATG to that offset by chance. That does not make it the start codon.
 	//   cc ATG GCT ATG TAA, c.-1_5del leaves ct ATG TAA: start_lost, 5_prime_UTR
 	newBasesReachCDS := e.Start+len(e.Seq) > e.utr+1
 	if !e.sparesUTR() && !newBasesReachCDS {
@@ -178,7 +179,9 @@ func (e *startEdit) readFrom(offset int) Edit {
 	p, grows := e.p, e.growth()
 
 	// Replace the CDS from its first base through the edit, the new start and the old start codon. Then trim.
-	end := max(e.End, offset-grows, e.utr+len(e.startCodon()))
+	// end counts in the reference's cDNA, where each base after the edit lies earlier by what the edit adds.
+	startInReference := offset - grows
+	end := max(e.End, startInReference, e.utr+len(e.startCodon()))
 	replaced := Range{p.StartPhase + 1, p.StartPhase + end - e.utr}
 
 	return Edit{replaced, e.edited(p.Spliced, offset, end+grows)}.trimmed(p.frame)

@@ -15,8 +15,8 @@ func (p *Prepared) Judge(c *Consequence, v *Variant, genome Bases) {
 }
 
 func (p *Prepared) judge(c *Consequence, v *Variant, genome Bases) {
-	// The bases of an inversion matter only if it is near a splice site and takes nothing. Otherwise, a transcript that
-	// it covers would seem to be cut.
+	// Only an inversion near a splice site has a low impact, and only there do its outer bases matter. Without them,
+	// any other might seem to cut a transcript that it covers.
 	//   t ATG GCT TAA a, <INV> c.-1_*1 stays coding_transcript, although the outer bases are as before
 	if v.Kind == Inversion && c.Terms.impact() != Low {
 		return
@@ -57,7 +57,7 @@ func sameVerdict(a, b Terms) bool {
 	return (a&ofProtein == 0) == (b&ofProtein == 0)
 }
 
-// impact returns the highest impact of a transcript's terms, which may be none.
+// impact returns the highest impact of a transcript's terms. The mildest term is added, because the set may be empty.
 func (terms Terms) impact() Impact { return (terms | SetOf(Sequence)).Worst().Impact() }
 
 // ownSpelling returns the spelling by which an allele is judged. It returns false if no other is better than v.

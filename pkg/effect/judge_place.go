@@ -41,7 +41,8 @@ func (p *Prepared) bestMove(v *Variant, genome Bases) (best int) {
 		place := Range{v.Start + move, v.End + move}
 		fit := p.fitOf(place)
 
-		// Such a duplication loses its places in the intron to any harmless place in the exon.
+		// A duplication that counts in the exon prefers each harmless place there to those in the intron. The place of
+		// an insertion ends before it starts, so the reverse has the two bases around it.
 		if belongsToExon && !p.exonNear(Range{place.End, place.Start}) {
 			fit = max(fit, weakensDonor)
 		}

@@ -117,7 +117,7 @@ func (p *Prepared) resolveBothReadings(n hgvs.Name, genome Bases) (Located, erro
 			"are not counted. Ensembl's VEP counts them, so it was read as c.%d", p.ID, plainNumber)
 		return plain, nil
 
-	// VEP's reading has no base to speak of, so the error is that of the plain one.
+	// By VEP's count, the number falls on a missing base. So the error is that of the plain count.
 	//   c.1G>A is refused, because the first base is T
 	case namesMissingBase:
 		return plain, plainErr

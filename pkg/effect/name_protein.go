@@ -48,7 +48,7 @@ func (c *comparison) name() hgvs.Name {
 	}
 
 	// Translation continues in other codons than the reference's.
-	first, stop := letter(c.residueAt(c.differs)), c.nextStop()
+	first, stop := letter(c.editedResidueAt(c.differs)), c.nextStop()
 	needsUTR := 3*c.differs > len(c.p.cds)+c.growth()
 
 	switch {
@@ -72,7 +72,7 @@ func (c *comparison) name() hgvs.Name {
 
 // nameExtension names a protein that keeps all its residues and then continues.
 func (c *comparison) nameExtension() hgvs.Name {
-	n := c.nameOf(hgvs.Extension, Range{c.differs, c.differs}, letter(c.residueAt(c.differs)))
+	n := c.nameOf(hgvs.Extension, Range{c.differs, c.differs}, letter(c.editedResidueAt(c.differs)))
 	n.Count = max(c.nextStop()-c.differs, 0)
 	return n
 }
@@ -95,12 +95,12 @@ func (c *comparison) nameInFrame() hgvs.Name {
 	p, added := c.p, c.growth()/3
 
 	old := Range{c.differs, max(c.codons.End, c.differs-1, c.differs-1-added)}
-	for old.End >= old.Start && old.End+added >= old.Start && p.residueAt(old.End) == c.residueAt(old.End+added) {
+	for old.End >= old.Start && old.End+added >= old.Start && p.residueAt(old.End) == c.editedResidueAt(old.End+added) {
 		old.End--
 	}
 	old.End = max(old.End, 1) // no residue precedes the first, so an insertion there replaces it
 
-	residues := throughStop(residuesOf(Range{old.Start, old.End + added}, c.residueAt))
+	residues := throughStop(residuesOf(Range{old.Start, old.End + added}, c.editedResidueAt))
 	copied := Range{old.Start - len(residues), old.End}
 
 	switch {

@@ -202,7 +202,7 @@ func (e Edit) appendEdited(dst []byte, sequence string, from, to int) []byte {
 	return dst
 }
 
-// edited returns bases [from, to) of a sequence with the edit applied.
+// edited returns bases [from, to) of a sequence with the edit applied, as far as it has them.
 func (e Edit) edited(sequence string, from, to int) string {
 	var buffer [96]byte
 	return string(e.appendEdited(buffer[:0], sequence, from, to))

@@ -101,7 +101,7 @@ func (p *Prepared) biotypeTerm() Terms {
 }
 
 // structuralTerms returns the terms that depend on the kind of a variant that covers a part of the transcript. coding
-// says that it lies in an exon, between the ends of the CDS.
+// says that it overlaps an exon between the ends of the CDS.
 func (s *site) structuralTerms(coding bool) (t Terms) {
 	p, v := s.p, s.v
 	splicing := s.splice.terms(p.Strand)
@@ -120,7 +120,7 @@ func (s *site) structuralTerms(coding bool) (t Terms) {
 	inTranscript := v.Start >= p.Start && v.End <= p.End
 
 	switch {
-	// This term stands for the splice sites too.
+	// A part of an exon is lost. VEP 115 then adds no term for a splice site that is lost with it.
 	//   ATG GCT [gtaagt...cag] TAA, <DEL> c.6_6+2: feature_truncation, coding_sequence
 	case removesBases && inExon:
 		t = SetOf(FeatureTruncation)
