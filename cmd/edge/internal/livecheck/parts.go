@@ -360,7 +360,7 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 	case o.Slow:
 		return warning("it responds slowly").advise("Check the origin's load and its database.")
 
-	case o.Release != "":
+	case o.Release != "" && o.Release != apispec.NoRelease:
 		return ok("serving release %s", o.Release)
 	}
 	return ok("serving")
