@@ -191,6 +191,8 @@ class Table {
 
   findPlace(first) {
     const {at} = this;
+    const hasOnlyFallback = this.has('pos') && !roleOf(this.titles.cell(at.pos));
+    if (hasOnlyFallback && rankOf(first.cell(0)) === ranks.id) return false;
     if (this.has('chr')) return this.has('pos');
 
     const locus = Math.max(at.pos ?? -1, at.locus ?? -1);
@@ -227,7 +229,8 @@ class Table {
 
     const beginsWithVariant = this.isAligned || at.whole === at.variant;
     if (!beginsWithVariant && this.mayHaveParts()) {
-      if (this.haveFixedOrder() && !this.mayHaveName(first)) return false;
+      const isListed = this.haveFixedOrder() || this.beginWithPlaceOnAssembly();
+      if (isListed && !this.mayHaveName(first)) return false;
 
       const hasRowNames = at.whole > 0 || (first.quoted && this.mayHaveName(first));
       if (this.roles.size > 0 || hasRowNames) {
@@ -238,6 +241,11 @@ class Table {
 
     this.sortColumns();
     return true;
+  }
+
+  beginWithPlaceOnAssembly() {
+    if (this.at.chr !== 0 || this.at.pos !== 1) return false;
+    return this.siteRoles === 2 && /\d/.test(this.titles.cell(0) + this.titles.cell(1));
   }
 
   mayHaveParts = () => (this.roles.size === 0 ? this.titles.width > 3 : this.siteRoles > 1);

@@ -34,6 +34,7 @@ func TestTitleNamesTheAssembly(t *testing.T) {
 		{text: "Chr,Position (mm10),Ref,Alt" + row, named: "GRCm38"},
 		{text: "Chr,Position (build 37),Ref,Alt" + row, named: "GRCh37"},
 		{text: "Chr,Coordinate (hg19),Ref,Alt" + strings.Repeat(row, 20), named: "GRCh37"},
+		{text: "Chr,Pos (hg19),From,To,Gene" + row + ",ABC11", named: "GRCh37"},
 		{text: "n,CHR,POS_b37,REF,ALT\n1,7,14,G,C", named: "GRCh37"},
 		{text: "Locus (hg19),Ref,Alt\n7:14,G,C", named: "GRCh37"},
 		{text: "chr,bp_hg19,A1,A2\n7,14,C,G", named: "GRCh37"},

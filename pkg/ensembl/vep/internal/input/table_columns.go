@@ -89,6 +89,12 @@ func newTable(h *titles, first idlist.Row) (*table, error) {
 
 // findPlace reports whether the table has chromosomes and positions. It sets pos if one column may hold both.
 func (t *table) findPlace(first idlist.Row) bool {
+	// A leading rsID holds on every assembly, and so is better than the position under a title such as pos_b37.
+	hasOnlyFallback := t.pos >= 0 && roleOf(t.Cell(t.pos)) == ""
+	if hasOnlyFallback && rankOf(first.Cell(0)) == idRank {
+		return false
+	}
+
 	if t.chrom >= 0 {
 		return t.pos >= 0
 	}

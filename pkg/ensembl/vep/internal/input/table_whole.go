@@ -88,7 +88,8 @@ func (t *table) chooseWhole(first idlist.Row) (*table, error) {
 	beginsWithVariant := t.isAligned || t.whole == t.column(wholeRole)
 	if !beginsWithVariant && t.mayHaveParts() {
 		// "Chr, Coordinate, From, To" is read as a list is.
-		if t.haveFixedOrder() && !t.mayHaveName(first) {
+		isListed := t.haveFixedOrder() || t.beginWithPlaceOnAssembly()
+		if isListed && !t.mayHaveName(first) {
 			return nil, nil
 		}
 
@@ -107,6 +108,15 @@ func (t *table) chooseWhole(first idlist.Row) (*table, error) {
 	t.align(first)
 	_, _, err := t.pick(first, t.shift)
 	return t, err
+}
+
+// beginWithPlaceOnAssembly is true of "Chr, Pos (hg38), From, To, Gene". Versions up to 0.8.0 read the rows below such
+// titles as a list, and so they must not be refused.
+func (t *titles) beginWithPlaceOnAssembly() bool {
+	if t.column(chromRole) != 0 || t.column(posRole) != 1 {
+		return false
+	}
+	return t.siteRoles() == 2 && hasDigit(t.Cell(0)+t.Cell(1))
 }
 
 // mayHaveParts reports whether the columns may hold a position and alleles, also under R's titles V1 to V4.
