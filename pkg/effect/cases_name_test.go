@@ -158,3 +158,20 @@ func TestGenomicNameOfAShiftedAllele(t *testing.T) {
 		t.Errorf("got %s, want 1:g.4del", got)
 	}
 }
+
+func TestRulesOfNamesAfterAnRNAEditOverAnExonsEnd(t *testing.T) {
+	twoExons := draw("acgt", intron, "cagt").rnaEdit(4, 5, "")
+	threeExons := draw("acgt", intron, "ca", intron, "gtca").rnaEdit(4, 7, "")
+
+	checkCases(t, named, []ruleCase[string]{
+		{"a base before it", byHGVS, twoExons, "n.3G>C", "n.3G>C"},
+		{"a deleted base of the second exon has no number", byHGVS, twoExons, "n.5C>T", ""},
+		{"the first base after it", byHGVS, twoExons, "n.6A>T", "n.4A>T"},
+		{"a base of an exon that is deleted whole", byHGVS, threeExons, "n.6A>T", ""},
+		{"the first base after that exon", byHGVS, threeExons, "n.8T>A", "n.4T>A"},
+		{"a deleted base of the CDS", byHGVS,
+			draw("ATG GCT A", intron, "AA TGG TAA").rnaEdit(7, 9, ""), "c.9A>C", ""},
+		{"a codon after it", byHGVS,
+			draw("ATG GCT A", intron, "AA TGG TAA").rnaEdit(7, 9, ""), "c.10T>C", "c.7T>C p.Trp3Arg"},
+	})
+}

@@ -55,6 +55,7 @@ func (p *Prepared) placePieces() {
 	p.pieces = make([]piece, 0, len(p.Exons))
 
 	var shift int
+	var carried int    // the bases of a deletion that lie after the end of the exon in which it begins
 	var start, end int // the exon's cDNA positions
 	add := func(e Range) {
 		if end >= start {
@@ -63,6 +64,16 @@ func (p *Prepared) placePieces() {
 	}
 
 	for _, e := range p.Exons {
+		// A deletion that passes an exon's end goes on in the next exon.
+		//   acgt [gtaagt...cag] cagt without n.4_5 is acg agt
+		lost := min(carried, e.End-e.Start+1)
+		carried -= lost
+		if p.Strand > 0 {
+			e.Start += lost
+		} else {
+			e.End -= lost
+		}
+
 		start = end + 1
 		end = start + e.End - e.Start
 		for ; len(edits) > 0 && edits[0].Start+shift <= end; edits = edits[1:] {
@@ -74,19 +85,23 @@ func (p *Prepared) placePieces() {
 			// The edit ends the current piece. Inserted bases have no genomic position, and deleted bases have no cDNA
 			// position.
 			whole, before := end, edits[0].Start+shift-start
+			deleted := min(max(-lengthChange, 0), e.End-e.Start+1-before)
+			inserted := max(lengthChange, 0)
+			carried += max(-lengthChange, 0) - deleted
+
 			rest := e
 			if p.Strand > 0 {
-				rest.Start += before - min(lengthChange, 0)
+				rest.Start += before + deleted
 				e.End = e.Start + before - 1
 			} else {
-				rest.End -= before - min(lengthChange, 0)
+				rest.End -= before + deleted
 				e.Start = e.End - before + 1
 			}
 
 			end = start + before - 1
 			add(e)
-			start += before + max(lengthChange, 0)
-			end = whole + lengthChange
+			start += before + inserted
+			end = whole + inserted - deleted
 			shift += lengthChange
 			e = rest
 		}
