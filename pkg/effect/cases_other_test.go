@@ -38,6 +38,19 @@ func TestNumbersOfAnAlleleThatShiftsOutOfAnExon(t *testing.T) {
 	})
 }
 
+// The same holds for the number of an intron.
+func TestNumbersOfAnAlleleThatShiftsOutOfAnIntron(t *testing.T) {
+	d := draw("acg", intron, "gca")
+	v := d.allele("n.4del")
+	v.Moved = 1
+
+	d.onBothStrands(t, v, func(p *Prepared, v *Variant, _ Bases) {
+		if c := p.Predict(v); c.Introns != (Numbers{}) {
+			t.Errorf("strand %d: got introns %v, want none", p.Strand, c.Introns)
+		}
+	})
+}
+
 // Align moves only insertions and deletions.
 func TestAlignLeavesTheReferenceAllele(t *testing.T) {
 	d := draw("acgt").rnaEdit(2, 1, "T")

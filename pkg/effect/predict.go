@@ -129,7 +129,10 @@ func (s *site) number(c *Consequence) {
 		}
 	}
 	for i := max(p.exons.search(s.low), 1); i < n && p.exons[i-1].End < s.high; i++ {
-		if in := p.exons.intron(i); in.Start <= in.End && overlaps(given, in) {
+		// An allele that has shifted out of an intron loses its number, on either strand.
+		//   acg [gtaagt...cag] gca, n.4-1del shifts to n.4del and has no intron number
+		in := p.exons.intron(i)
+		if in.Start <= in.End && overlaps(given, in) && s.low <= in.End {
 			c.Introns.add(min(p.exons[i].number, p.exons[i-1].number), n-1)
 		}
 	}
