@@ -125,3 +125,11 @@ func TestStretchIsUnknownOutside(t *testing.T) {
 		t.Errorf("got %s, want NAN", got)
 	}
 }
+
+func TestNoSmallVariantInATranscriptIsIntergenic(t *testing.T) {
+	checkCases(t, predicted, []ruleCase[Terms]{
+		{"a donor that stays as it is", bySO, draw("ATG GCT", intron, "TAA"), "c.6+1_6+2delinsGT", SetOf(Intron)},
+		{"a last base that an RNA edit deletes, with the one after it", bySO,
+			draw("ATG TAA gc").between("c", "a").rnaEdit(8, 8, ""), "c.*2_*3del", SetOf(CodingTranscript)},
+	})
+}

@@ -58,6 +58,21 @@ func (p *Prepared) PredictInto(c *Consequence, v *Variant) {
 		c.Codons, c.AminoAcids = s.codonText(), s.residueText()
 	}
 	c.Terms = s.terms()
+	if c.Terms == 0 {
+		c.Terms = fallbackTerm(c.Introns)
+	}
+}
+
+// fallbackTerm returns the term of a variant in a transcript to which no other applies. VEP 115 says intergenic.
+func fallbackTerm(introns Numbers) Terms {
+	// Only here do the two bases of a splice site count as intron.
+	//   ATG GCT [gtaagt...cag] TAA, <DUP> c.6+1_6+2: intron
+	if introns.Of > 0 {
+		return SetOf(Intron)
+	}
+
+	// The transcript is coding, because the others have a term for all their bases.
+	return SetOf(CodingTranscript)
 }
 
 // flanking returns the term and distance of a variant outside the transcript. The distance is measured from the
@@ -166,12 +181,7 @@ func (s *site) terms() (t Terms) {
 	if p.codes(Range{v.Start - 1, v.End + 1}) { // the allele may add bases to the exon beside it
 		t |= s.codingTerms()
 	}
-	t |= s.regionTerms(covers)
-	if t == 0 {
-		// VEP falls back to this term if no other applies.
-		t = SetOf(Intergenic)
-	}
-	return t
+	return t | s.regionTerms(covers)
 }
 
 // repeats reports whether alt consists of two or more copies of ref.

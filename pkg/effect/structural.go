@@ -45,10 +45,8 @@ func (p *Prepared) predictStructural(v *Variant) (c Consequence) {
 	// The position adds the terms of UTRs, introns and non-coding transcripts, as for a small variant.
 	c.Terms |= s.structuralTerms(coding) | s.regionTerms(false)
 
-	// VEP 115 falls back to this term. The two bases of a splice site do not count as intron.
-	//   ATG GCT [gtaagt...cag] TAA, <DUP> c.6+1_6+2: intergenic
 	if c.Terms == 0 {
-		c.Terms = SetOf(Intergenic)
+		c.Terms = fallbackTerm(c.Introns)
 	}
 	return c
 }
@@ -79,10 +77,10 @@ func (p *Prepared) covered(v *Variant) Terms {
 		t |= SetOf(FeatureElongation)
 	}
 
-	// VEP 115 has no term for a coding transcript of another biotype, and falls back to this one.
-	//   ATG GCT TAA of the biotype IG_V_gene, <INV> c.1_9: intergenic
+	// A transcript of another biotype is coding too if it has a CDS. VEP 115 has no term for it, and says intergenic.
+	//   ATG GCT TAA of the biotype IG_V_gene, <INV> c.1_9: coding_transcript
 	if t == 0 {
-		return SetOf(Intergenic)
+		return SetOf(CodingTranscript)
 	}
 	return t
 }
