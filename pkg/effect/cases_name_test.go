@@ -1,9 +1,6 @@
 package effect
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
 func TestRulesOfTranscriptNames(t *testing.T) {
 	checkCases(t, named, []ruleCase[string]{
@@ -134,12 +131,14 @@ func TestRulesOfProteinNames(t *testing.T) {
 	})
 }
 
-// ATT becomes AAA, because the ribosome reads the substituted base twice.
+// ATT becomes AAA, because the ribosome reads the substituted base twice. As in VEP 115, the base has its number in the
+// exon that comes first on the genome.
 func TestProteinNameOfASharedBase(t *testing.T) {
 	d := draw("ATG AAA AT", sharedBase, "T TAA")
 	d.onBothStrands(t, d.allele("c.8T>A"), func(p *Prepared, v *Variant, genome Bases) {
-		if got := named(p, v, genome); !strings.HasSuffix(got, " p.Ile3Lys") {
-			t.Errorf("strand %d: got %s, want p.Ile3Lys", p.Strand, got)
+		want := map[int]string{1: "c.8T>A p.Ile3Lys", -1: "c.9T>A p.Ile3Lys"}[p.Strand]
+		if got := named(p, v, genome); got != want {
+			t.Errorf("strand %d: got %s, want %s", p.Strand, got, want)
 		}
 	})
 }

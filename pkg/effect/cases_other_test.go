@@ -133,3 +133,13 @@ func TestNoSmallVariantInATranscriptIsIntergenic(t *testing.T) {
 			draw("ATG TAA gc").between("c", "a").rnaEdit(8, 8, ""), "c.*2_*3del", SetOf(CodingTranscript)},
 	})
 }
+
+func TestRulesOfAllelesOverATranscriptsEnd(t *testing.T) {
+	checkCases(t, predicted, []ruleCase[Terms]{
+		{"new bases keep no start codon if the 5' end is lost", byOracle,
+			draw("ATG TAA"), "c.-1_5delinsATGA", SetOf(StartLost, FivePrimeUTR)},
+		{"added bases may lie after the transcript", byOracle,
+			draw("G ATG").between("c", "a").withoutStart(2), "c.1_*1delinsATAACC",
+			SetOf(Missense, ThreePrimeUTR, CodingTranscript)},
+	})
+}

@@ -134,7 +134,8 @@ func (p *Prepared) withMissingBases(at hgvs.Position) hgvs.Position {
 // isCoding reports whether a c. position is in neither a UTR nor an intron.
 func isCoding(at hgvs.Position) bool { return at.Base > 0 && at.Offset == 0 && !at.After }
 
-// cdna returns the cDNA position of a base of exon i.
+// cdna returns the cDNA position of a base of exon i. A base that two exons share has two, and both lead back to it.
+// Like VEP 115, a name uses that of the exon which comes first on the genome, so the choice depends on the strand.
 func (p *Prepared) cdna(place, i int) int {
 	// Shortcut: a regular transcript has no RNA edits, which would move the base.
 	if !p.regular {
