@@ -228,7 +228,7 @@ func (p *Prepared) inCoding(m mapping) (out mapping) {
 	for _, q := range []*part{&out.first, &out.last} {
 		q.Start, q.End = q.Start+shift, q.End+shift
 	}
-	if m.first.Start < p.CodingStart || m.first.Start > p.CodingEnd {
+	if m.first.Start < p.CodingStart {
 		out.first = part{}
 	}
 	if m.last.End > p.CodingEnd || m.last.End < p.CodingStart {
