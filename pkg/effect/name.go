@@ -179,8 +179,9 @@ func (p *Prepared) appendProteinName(dst []byte, v *Variant) []byte {
 		return dst
 	}
 
-	// An allele in an intron or a UTR has no protein name.
-	if !p.codes(v.Range) {
+	// An allele in an intron or a UTR has no protein name. Directly beside an exon, it may add bases to that.
+	//   ATG GCT [gtaagt...cag] AAA TAA, c.6+1_6+3delinsCGTC keeps a GT after its C: p.Lys3GlnfsTer?
+	if !p.codes(Range{v.Start - 1, v.End + 1}) {
 		return dst
 	}
 
