@@ -53,9 +53,10 @@ func (p *Prepared) nameOnCDNA(v *Variant, own string) hgvs.Name {
 }
 
 // fitToEdits corrects a name that was made on the genome, from the position start to end. A base that an RNA edit
-// deletes has no number. An insertion whose flanks enclose the bases of an RNA edit replaces those.
+// deletes has no number, and nor has a base of an intron that would count from it. An insertion whose flanks enclose
+// the bases of an RNA edit replaces those.
 func (p *Prepared) fitToEdits(n hgvs.Name, start, end int) (_ hgvs.Name, ok bool) {
-	if p.lacks(start) || p.lacks(end) {
+	if p.lacks(start-n.Start.Offset*p.Strand) || p.lacks(end-n.End.Offset*p.Strand) {
 		return n, false
 	}
 

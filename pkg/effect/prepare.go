@@ -40,10 +40,10 @@ type exonList []exon
 type exon struct {
 	Range
 	number int
-	cdna   int // cDNA position of its 5' base
+	cdna   int // cDNA position of its 5' base, without RNA edits
 }
 
-// cdnaAt returns the cDNA position of one of the exon's bases. It ignores RNA edits within the exon.
+// cdnaAt returns the cDNA position of one of the exon's bases. It ignores RNA edits.
 func (e *exon) cdnaAt(place, strand int) int {
 	if strand > 0 {
 		return e.cdna + place - e.Start
@@ -175,14 +175,6 @@ func (p *Prepared) placeExons() error {
 
 	p.Range = Range{p.exons[0].Start, p.exons[n-1].End}
 	p.placePieces()
-	if len(p.RNAEdits) > 0 {
-		for i := range p.exons {
-			e := &p.exons[i]
-			if at := p.onTranscript(e.Range); at.first.ok {
-				e.cdna = at.first.Start
-			}
-		}
-	}
 	return nil
 }
 
