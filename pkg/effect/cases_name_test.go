@@ -129,6 +129,8 @@ func TestRulesOfProteinNames(t *testing.T) {
 			draw("ATG GCT", intron, "AAA TAA"), "c.7-3_7-1delinsTAGC", "c.7-3_7-1delinsTAGC p.Lys3GlnfsTer?"},
 		{"a replaced donor that is lost", byOracle,
 			draw("ATG GCT", intron, "AAA TAA"), "c.6+1_6+3delinsCCCC", "c.6+1_6+3delinsCCCC"},
+		{"a donor that stays only by a wrong reference allele", byHGVS,
+			draw("ATG GCT", intron, "AAA TAA"), "c.6+1delTinsTAATT", "c.6+1delinsTAATT"},
 		{"two donors", byOracle, draw("ATG GCT", intron, "AAA TAA"), "c.6+1_6+2dup", "c.6+1_6+2dup"},
 		{"the protein of the place that keeps the donor", byOracle,
 			draw("ATG GCG", intron, "AAA TAA"), "c.6del", "c.6+1del p.Lys3AsnfsTer?"},

@@ -131,6 +131,12 @@ func (p *Prepared) appendNormalised(dst []byte, v *Variant, genome Bases) (b []b
 			return b, len(b), offset
 		}
 
+		// With a wrong reference allele, a splice site may only seem to stay. As a shortcut, a deletion is not read.
+		//   ATG GCT [gtaagt...cag] AAA TAA, c.6+1delTinsTAATT has no protein name
+		if moved.Alt != "" && contradicts(&moved, genome) && !p.codes(moved.Range) {
+			return b, len(b), offset
+		}
+
 		// The protein name describes the same place as the terms of [Prepared.Judge].
 		//   ATG GCG [gtaagt...cag] AAA TAA, c.6del is named c.6+1del p.Lys3AsnfsTer?
 		moved = p.placed(&moved, genome)
