@@ -18,7 +18,7 @@ func sentenceOf(found Located, err error) string {
 	return found.Ambiguity + found.Mismatch
 }
 
-// The positions are those of the HGVS recommendations. For names that these do not allow, docs/vep.md says which are
+// The positions are those of the HGVS recommendations. Of the names that these do not allow, the cases say which are
 // read and which are refused.
 func TestRulesOfLocating(t *testing.T) {
 	const refused, nothing = "", ""
