@@ -4,11 +4,13 @@ import {firstLines} from './annotate-file.js';
 import {commentOf, Input} from './annotate-input.js';
 import {isTableRow, locusAfterName, rolesByValues} from './annotate-line.js';
 import {isBlank, isRemark, rowAt, rowCutter, rowReader} from './annotate-rows.js';
-import {findTitles, titlesAbove} from './annotate-titles.js';
+import {findTitles, numberSign, titlesAbove} from './annotate-titles.js';
 import {findTable as findLayout} from './tables-layout.js';
 
 const sampleRows = 100;
 const mostLinesAbove = 10;
+
+const withoutCommentMark = (text) => (numberSign.test(text) ? text : text.replace(/^[# ]+/, ''));
 
 // findKnownTable returns {table, rows} for the known titles above the first row. list has read the lines as a list.
 function findKnownTable(lines, list) {
@@ -19,7 +21,7 @@ function findKnownTable(lines, list) {
     if (list.header.columns && /^"?#CHROM/i.test(text)) break;
     if (isBlank(text) || /^"?##/.test(text)) continue;
     if (isRemark(text, table ?? commented)) {
-      commented = findTitles(text.replace(/^[# ]+/, ''), line) ?? commented;
+      commented = findTitles(withoutCommentMark(text), line) ?? commented;
       continue;
     }
 
@@ -72,7 +74,12 @@ function withOtherTitles(lines, list) {
   const heading = hasTitles ? layout.header : body.findLast((row) => row.line < first.line && row.width > 1);
   const rows = [first, ...body.filter((row) => row.line > first.line)];
 
-  const header = heading && cutTyped(heading.text, separator, heading.line);
+  // The layout has skipped titles that begin with # as a comment.
+  const above = cutTyped(lines[first.line - 2] ?? '', separator, first.line - 1);
+  const fitsRow = above.cells.length === first.cells.length;
+  const numbered = fitsRow && numberSign.test(above.text) ? above : undefined;
+
+  const header = heading ? cutTyped(heading.text, separator, heading.line) : numbered;
   const shift = hasTitles ? layout.titles.length - heading.width : 0;
   const roles = rows.map(({cells}) => rolesByValues(cells.slice(shift))).find(({length}) => length > 0) ?? [];
   return {separator, header, shift, rows, roles: shift ? ['', ...roles] : roles};

@@ -4,11 +4,15 @@ import {withoutAssemblies} from './annotate-assembly.js';
 import {allele, Choice, cutTyped, isBases, isNumber, rankOf, ranks, standsAlone} from './annotate-choice.js';
 import {valueOf, wholeNumber, wholeVariant} from './annotate-choice.js';
 import vocabulary from './column-titles.js';
+import {fitBetterInPlace} from './tables-header.js';
 import {cutRow, SEPARATORS} from './tables-rows.js';
 
 const longestTitle = 50;
 const parts = ['chr', 'pos', 'ref', 'alt'];
 const transcriptCell = /^(?:ENS[A-Z]*T|[NX][MR]_)\d+(?:\.\d+)?$/;
+
+/** numberSign matches a # that fills the first cell, as the title above the numbers of the rows. */
+export const numberSign = /^#[\t,;]/;
 
 // unordered is the role of an allele that may be REF or ALT.
 const unordered = 'A1';
@@ -42,6 +46,7 @@ export function fallbackRoleOf(title) {
 const isWhole = (cell) => wholeVariant.test(cell);
 const isReferenceTitle = (title) => geneTitle.test(title) || transcriptTitle.test(title);
 const holdsPosition = (cell) => isNumber(wholeNumber(cell.replace(/^.*:|-.*/g, '')));
+const isPlaceOrChange = (cell) => holdsPosition(cell) || rankOf(cell) > ranks.bareProtein;
 const holdsBases = (cell) => isBases(allele(cell.split(/[/>]/)[0]));
 
 /** findTitles returns the table whose titles a line has, or null. */
@@ -134,8 +139,10 @@ class Table {
 
   haveValues() {
     const {cells} = this.titles;
-    if (/\d/.test(cells.slice(0, 2).map(withoutAssemblies).join())) return true;
-    return cells.some(isNumber) || cells.some(isWhole);
+    if (cells.some(isNumber) || cells.some(isWhole)) return true;
+    if (!/\d/.test(cells.slice(0, 2).map(withoutAssemblies).join())) return false;
+    if (this.separator !== ' ' && this.at.variant === 0) return cells.some(isPlaceOrChange);
+    return true;
   }
 
   areAboveNumberedRow(cells) {
@@ -153,8 +160,8 @@ class Table {
     const {titles, separator} = this;
     const row = cutRow(below, separator);
 
-    const hasOtherWidth = row.cells.length < titles.width || row.width > titles.cells.length;
-    if (row.cells.length === 1 || hasOtherWidth) return true;
+    if (row.cells.length === 1 || row.cells.length < titles.width) return true;
+    if (row.width > titles.cells.length) return !numberSign.test(titles.text);
     if (separator !== ' ' || this.roles.size === titles.cells.length) return false;
     if (titles.cell(0).endsWith(':')) return true;
 
@@ -354,6 +361,7 @@ class Table {
 
     const isFilledUp = this.titles.cells.length > this.titles.width;
     if (asTitled > shifted && (isFilledUp || this.siteRoles > 1)) return true;
+    if (fitBetterInPlace(this.titles.cells.slice(0, this.titles.width), rows)) return true;
     return !this.areMostlyLonger(rows);
   }
 

@@ -172,6 +172,9 @@ function lacksFirstTitle(header, below) {
   return isFilled || !hasOnlyRemarks;
 }
 
+/** fitBetterInPlace reports whether usual titles would contradict more values if they moved one column to the right. */
+export const fitBetterInPlace = (titles, rows) => misfits(titles, rows, 0) < misfits(titles, rows, 1);
+
 // misfits counts the titles that contradict their values, if each moves to the right by some columns.
 const misfits = (titles, rows, shift) =>
   count(titles.slice(0, SAMPLE_COLUMNS), (title, column) => contradicts(title, valuesOf(rows, column + shift)));
@@ -181,6 +184,9 @@ const integerTitle = /entrez|ncbi|id|s$/i;
 
 // amountTitle matches those that may stand above measured amounts.
 const amountTitle = /^(?:protein|transcript)s?$/i;
+
+// nameOrVariant matches BRAF and 7-100-A-C.
+const nameOrVariant = /^[A-Za-z]|[-_:>/][ACGT]+$/;
 
 // contradicts reports whether a usual title cannot be that of some values.
 function contradicts(title, values) {
@@ -196,5 +202,5 @@ function contradicts(title, values) {
   if (kind === 'integer') return promisesIDs && !integerTitle.test(title);
 
   // The values are text, and no bounds such as <0.001: Rank / BRAF
-  return isNumberTitle(title) && values.every((value) => /^[A-Za-z]/.test(value));
+  return isNumberTitle(title) && values.every((value) => nameOrVariant.test(value));
 }

@@ -90,6 +90,11 @@ func firstTitled(header Row) int {
 	return max(0, slices.IndexFunc(header.cells, func(title string) bool { return title != "" }))
 }
 
+// FitBetterInPlace reports whether usual titles would contradict more values if they moved one column to the right.
+func FitBetterInPlace(titles []string, rows []Row) bool {
+	return misfits(titles, rows, 0) < misfits(titles, rows, 1)
+}
+
 // misfits counts the titles that contradict their values, if each moves to the right by some columns.
 func misfits(titles []string, rows []Row, shift int) (n int) {
 	for column, title := range titles[:min(len(titles), sampleColumns)] {
@@ -106,7 +111,8 @@ var (
 	// amountTitle matches those that may stand above measured amounts.
 	amountTitle = regexp.MustCompile(`(?i)^(?:protein|transcript)s?$`)
 
-	firstLetter = regexp.MustCompile(`^[A-Za-z]`)
+	// nameOrVariant matches BRAF and 7-100-A-C.
+	nameOrVariant = regexp.MustCompile(`^[A-Za-z]|[-_:>/][ACGT]+$`)
 )
 
 // contradicts reports whether a usual title cannot be that of some values.
@@ -124,5 +130,5 @@ func contradicts(title string, values []string) bool {
 	}
 
 	// The values are text, and no bounds such as <0.001: Rank / BRAF
-	return isNumberTitle(title) && count(values, firstLetter.MatchString) == len(values)
+	return isNumberTitle(title) && count(values, nameOrVariant.MatchString) == len(values)
 }

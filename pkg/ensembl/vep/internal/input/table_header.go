@@ -16,7 +16,7 @@ import (
 
 // readComment looks for titles in a comment above the rows. It returns the line to pass on.
 func (r *tableReader) readComment(line ensembl.Line) ensembl.Line {
-	r.comment = strings.TrimLeft(line.Text, "# ")
+	r.comment = withoutCommentMark(line.Text)
 	isVCF := vcfTitles.MatchString(line.Text)
 
 	if r.choice != nil {
@@ -45,6 +45,16 @@ func (r *tableReader) readComment(line ensembl.Line) ensembl.Line {
 		r.titles, r.inComment = t, true
 	}
 	return line
+}
+
+// numberSign matches a # that fills the first cell, as the title above the numbers of the rows.
+var numberSign = regexp.MustCompile(`^#[\t,;]`)
+
+func withoutCommentMark(text string) string {
+	if numberSign.MatchString(text) {
+		return text
+	}
+	return strings.TrimLeft(text, "# ")
 }
 
 // hasCertainTitles reports whether titles wait for their first row, and cannot be a mere remark.
@@ -180,9 +190,13 @@ func (r *tableReader) isCaption(text string) bool {
 // areRemark reports whether the words of a comment fail to describe the first row.
 func (t *titles) areRemark(below string) bool {
 	row, _ := idlist.CutRow(below, t.separator)
-	hasOtherWidth := row.Len() < len(t.Cells()) || len(row.Cells()) > t.Len()
-	if row.Len() == 1 || hasOtherWidth {
+	if row.Len() == 1 || row.Len() < len(t.Cells()) {
 		return true
+	}
+
+	// Below the title #, a further cell is a remark beside the table.
+	if len(row.Cells()) > t.Len() {
+		return !numberSign.MatchString(t.Text)
 	}
 
 	// A sentence has spaces, and some words that are no titles.

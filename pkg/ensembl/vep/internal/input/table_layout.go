@@ -116,6 +116,11 @@ func (r *tableReader) nextReported() (ensembl.Line, error) {
 		if r.Titles != nil {
 			line.Text = ""
 		}
+
+		// Unknown titles would pass for an ID, and get advice about rsIDs. Every variant has a digit.
+		if line.Number == r.layout.line && line.Text != "" && !hasDigit(line.Text) {
+			line.Fault = "The line has no variant, and no known titles of columns"
+		}
 		return line, nil
 	}
 

@@ -29,6 +29,11 @@ func (t *titles) ruleOutRowNames(rows []idlist.Row) bool {
 	if asTitled > shifted && (isFilledUp || t.siteRoles() > 1) {
 		return true
 	}
+
+	// Every row may have a remark, but "Day,rsid,VAF" would then stand above the wrong kinds of values.
+	if idlist.FitBetterInPlace(t.Cells(), rows) {
+		return true
+	}
 	return !t.areMostlyLonger(rows)
 }
 

@@ -177,3 +177,35 @@ func TestPageReadsMadeIDTables(t *testing.T) {
 		}
 	}
 }
+
+func TestTitlesStayAboveTheirColumns(t *testing.T) {
+	cases := [][2]string{
+		{"Day,rsid,VAF,Note\n40,rs1,0.4,x y,check again\n39,rs2,0.4,x y,check again", "Day|rsid|VAF|Note"},
+		{"Day,Variant\n40,7-100-T-C,check again", "Day|Variant"},
+		{"Rank,Variant\n1,7-100-T-C,\n2,7-101-T-C,", "Rank|Variant"},
+		{"#,Variant\n1,7-100-T-C", "#|Variant"},
+		{"#,Site\n1,7-100-T-C", "#|Site"},
+		{"Site,Note\n1,7-100-T-C,\n2,7-101-T-C,", "|Site|Note"},
+		{"Marker,Mutation\n1,rs1,stop\n2,rs2,missense", "|Marker|Mutation"},
+	}
+
+	var texts []string
+	for _, c := range cases {
+		texts = append(texts, c[0])
+	}
+	const read = `async (text) => {
+		const {previewOf} = await import('./assets/annotate-preview.js');
+		return (await previewOf(new Blob([text]))).titles.join('|');
+	}`
+
+	for i, onPage := range readByPage(t, read, texts) {
+		var got string
+		options := TableOptions{Remark: func(string) {}, Offer: func(string) {}, Titles: func(s string) { got = s }}
+		_, err := variantsWith(options, texts[i])
+
+		got = strings.ReplaceAll(strings.TrimRight(got, "\t"), "\t", "|")
+		if want := cases[i][1]; got != want || onPage != want {
+			t.Errorf("%q: the page has %q, and the command %q, %v; want %q", texts[i], onPage, got, err, want)
+		}
+	}
+}

@@ -189,11 +189,25 @@ func (t *titles) areSentence() bool {
 
 // haveValues reports whether the line has a cell that only a row would have.
 func (t *titles) haveValues() bool {
-	// A row begins with a chromosome, a position or a numbered name. Later titles may have digits, as log2FC has.
-	if hasDigit(withoutAssemblies(t.Cell(0)) + withoutAssemblies(t.Cell(1))) {
+	if slices.ContainsFunc(t.Cells(), isNumber) || slices.ContainsFunc(t.Cells(), wholeVariant.MatchString) {
 		return true
 	}
-	return slices.ContainsFunc(t.Cells(), isNumber) || slices.ContainsFunc(t.Cells(), wholeVariant.MatchString)
+
+	// A row begins with a chromosome, a position or a numbered name. Later titles may have digits, as log2FC has.
+	if !hasDigit(withoutAssemblies(t.Cell(0)) + withoutAssemblies(t.Cell(1))) {
+		return false
+	}
+
+	// In "Variant,log2FC", the first title promises the variant, so a digit alone does not make a row.
+	if t.separator != ' ' && t.column(wholeRole) == 0 {
+		return slices.ContainsFunc(t.Cells(), isPlaceOrChange)
+	}
+	return true
+}
+
+// isPlaceOrChange leaves out changes such as V600E, because the title Log2FC looks like one.
+func isPlaceOrChange(cell string) bool {
+	return holdsPosition(cell) || rankOf(cell) > bareProteinRank
 }
 
 // titlesAbove returns nil unless the row below proves that some words are titles, as R writes them without quotes.

@@ -92,3 +92,20 @@ func TestColumnWithoutVariantsIsNotNamed(t *testing.T) {
 		t.Errorf("the remarks are %q, %v", remarks, err)
 	}
 }
+
+func TestRowThatBeginsLikeTitles(t *testing.T) {
+	for _, text := range []string{"SNP,chr7:100,A,C", "SNP,BRCA1,c.68del", "Mutation V600E"} {
+		if findTitles(text) != nil {
+			t.Errorf("%q was taken for titles", text)
+		}
+	}
+}
+
+func TestUnknownTitlesAreNoID(t *testing.T) {
+	options := TableOptions{Remark: func(string) {}, Offer: func(string) {}}
+
+	got, err := variantsWith(options, "Site,VAF\n7-100-T-C,0.4")
+	if err != nil || strings.Join(got, "|") != "!|7-100-T-C,0.4" {
+		t.Errorf("got %q, %v; want a fault for the titles, and then the row", got, err)
+	}
+}
