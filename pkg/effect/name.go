@@ -117,12 +117,6 @@ func (p *Prepared) appendNormalised(dst []byte, v *Variant, genome Bases) (b []b
 	b = name.Append(dst)
 	offset = moved.Moved
 
-	// The c. name has only the part in the transcript. If that shows a whole start codon, p.Met1? would contradict it.
-	//   ATG TAA after a c, c.-1_4delinsATG is named c.4del, and has no protein name
-	if p.partHidesLostStart(&moved, genome) {
-		return b, len(b), offset
-	}
-
 	// Shortcut: without a CDS or far from its exons, the place in a repeat changes no protein name.
 	if p.CodingStart > 0 && p.exonNear(Range{moved.Start - donorLength, moved.End + donorLength}) {
 		// Nobody knows the protein of an allele that leaves two donors.
@@ -142,21 +136,6 @@ func (p *Prepared) appendNormalised(dst []byte, v *Variant, genome Bases) (b []b
 		moved = p.placed(&moved, genome)
 	}
 	return p.appendProteinName(b, &moved), len(b), offset
-}
-
-// partHidesLostStart reports whether a normalised variant loses the start codon, although its named part spares it.
-func (p *Prepared) partHidesLostStart(v *Variant, genome Bases) bool {
-	beginsBefore := v.Start < p.Start
-	if p.Strand < 0 {
-		beginsBefore = v.End > p.End
-	}
-	if !beginsBefore {
-		return false
-	}
-
-	part := p.onTranscript(p.namedPart(v, genome).Range)
-	sparesStart := !overlaps(part.all, Range{p.CodingStart, p.CodingStart + 2})
-	return sparesStart && p.Predict(v).Terms.Has(StartLost)
 }
 
 // appendLongDeletion names a deletion that is longer than the transcript. It may cover thousands of transcripts, so it
