@@ -11,10 +11,33 @@ func (s *site) codingTerms() Terms {
 
 	c, ok := s.p.compare(e)
 	if !ok {
-		deletesStop := e.Seq == "" && s.p.hasStop() && overlaps(e.Range, Range{s.p.CodingEnd - 2, s.p.CodingEnd})
-		return termIf(StopLost, deletesStop) | s.conventionalWithoutProtein() // in any frame
+		return termIf(StopLost, s.p.losesStopInAnyFrame(e.Edit)) | s.conventionalWithoutProtein()
 	}
 	return s.conventional(c.terms()|c.retainedCodonTerms(e.Range), &c, &e)
+}
+
+// losesStopInAnyFrame reports whether an edit of the cDNA takes the stop codon, wherever translation begins.
+func (p *Prepared) losesStopInAnyFrame(e Edit) bool {
+	if !p.hasStop() || !overlaps(e.Range, Range{p.CodingEnd - 2, p.CodingEnd}) {
+		return false
+	}
+
+	// A deletion brings no base that could take the stop's place.
+	//   cc GCT TAA cc (incomplete), c.-1_*1del: stop_lost, coding_sequence
+	if e.Seq == "" {
+		return true
+	}
+
+	// New bases may have a stop codon, and nobody knows whether it is in the frame.
+	//   cc GCT TAA cc (incomplete), c.-1_*1delinsGT: stop_lost, coding_sequence
+	//   cc GCT TAA cc (incomplete), c.-1_*1delinsTGA: coding_sequence
+	around := e.edited(p.Spliced, e.Start-3, e.Start+len(e.Seq)+1) // with two old bases on each side
+	for i := range len(around) - 2 {
+		if p.table.Stop(around[i : i+3]) {
+			return false
+		}
+	}
+	return isACGT(e.Seq)
 }
 
 // terms returns the terms for the difference between the proteins.
