@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"mirrornet/pkg/ensembl"
@@ -17,9 +18,11 @@ import (
 	"mirrornet/pkg/ensembl/info"
 	"mirrornet/pkg/ensembl/lookup"
 	"mirrornet/pkg/ensembl/overlap"
+	"mirrornet/pkg/ensembl/search/internal/geneindex"
 	"mirrornet/pkg/ensembl/variation"
 	"mirrornet/pkg/ensembl/xrefs"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/memory"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/internal/genomics/sqlwatch"
@@ -336,28 +339,52 @@ func TestBeginningsAgreeWithSQL(t *testing.T) {
 	}
 }
 
-// The genes are read at the first search and not at the start. They stay, even if they exceed the caches' budget.
-func TestGenesAreReadOnce(t *testing.T) {
-	genome := goldentest.SampleGenome(t)
-	defer memory.SetBudget(memory.SetBudget(3000))
-
-	reads := make(chan struct{}, 100)
-	defer sqlwatch.Start(func(s sqlwatch.Statement) {
+// countGeneReads returns a function that tells how often all genes have been read since this call.
+func countGeneReads(t *testing.T) func() int32 {
+	var reads atomic.Int32
+	t.Cleanup(sqlwatch.Start(func(s sqlwatch.Statement) {
 		if strings.Contains(s.Query, "g.stable_id IS NOT NULL ORDER BY g.gene_id") {
-			reads <- struct{}{}
+			reads.Add(1)
 		}
-	})()
+	}))
+	return reads.Load
+}
+
+// The genes are read at the first search and not at the start.
+func TestGenesAreReadOnce(t *testing.T) {
+	genome, reads := goldentest.SampleGenome(t), countGeneReads(t)
 
 	h := serve(t, origin.Config{Genome: genome})
-	if len(reads) != 0 {
+	if reads() != 0 {
 		t.Errorf("the start read all genes")
 	}
 
 	for _, text := range []string{"b", "br", "bra", "braf"} {
 		get(t, h, target("human", text))
 	}
-	if len(reads) != 1 {
-		t.Errorf("four searches read all genes %d times", len(reads))
+	if reads() != 1 {
+		t.Errorf("four searches read all genes %d times", reads())
+	}
+}
+
+// This test sends no request, whose other cached values might rightly evict the genes from so small a budget.
+func TestGenesAboveTheBudgetAreKept(t *testing.T) {
+	finder := feature.Finder{Genome: goldentest.SampleGenome(t)}
+	reader, err := finder.Reader(t.Context(), "human", "core")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	defer memory.SetBudget(memory.SetBudget(3000))
+	reads := countGeneReads(t)
+
+	for range 4 {
+		if _, err := geneindex.Of(t.Context(), reader.DB, reader.Assembly); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if reads() != 1 {
+		t.Errorf("four uses of the index read all genes %d times", reads())
 	}
 }
 
