@@ -80,6 +80,7 @@ func (f folder) checkDemoOptions() {
 	f.expect("$(grep 'members --admin' output)", "useast-1")
 	f.expect("curl -s http://asia.localhost:28082"+lookup, "BRAF")
 	f.expect("! edge demo --region asia --offset 20000", "asia is already running")
+	f.run("curl -s --local-port 37942 http://127.0.0.1:8000/info/ping || true") // a client takes a port of that offset
 	f.expect("! edge demo --region asia --offset 30000", "no demo runs with offset 30000")
 	f.run(`echo '{title: Africa, url: "http://africa.localhost:28084", location: {lat: -34, lon: 18, country: ZA}}' \
 		>edge-demo/regions/africa.yaml`)

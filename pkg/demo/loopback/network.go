@@ -115,7 +115,7 @@ func (d *demo) oneEdge(ctx context.Context, region string) error {
 	if _, err := os.Stat(filepath.Join(d.Dir, geoFile)); err != nil {
 		return errors.New("the network is not running; start it with " + d.startCommand())
 	}
-	if !slices.ContainsFunc(d.addresses(), func(addr string) bool { return checkFree(addr) != nil }) {
+	if !slices.ContainsFunc(d.addresses(), listens) {
 		return fmt.Errorf("no demo runs with offset %d; give the running demo's offset, or start one with %s",
 			d.Offset, d.startCommand())
 	}
@@ -171,6 +171,17 @@ func checkFree(addr string) error {
 		return err
 	}
 	return l.Close()
+}
+
+// listens reports whether a server has the address. A port that is not free may only belong to an outgoing connection.
+func listens(addr string) bool {
+	conn, err := net.Dial("tcp", addr)
+	if err != nil {
+		return false
+	}
+
+	conn.Close()
+	return true
 }
 
 func (d *demo) addresses() []string {
