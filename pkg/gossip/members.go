@@ -23,8 +23,8 @@ type State string
 const (
 	Alive   State = "alive"
 	Suspect State = "suspect" // this node's last probe of it failed
-	Dead    State = "dead"
-	Left    State = "left" // it announced its departure
+	Dead    State = "dead"    // it has stayed silent
+	Left    State = "left"    // it announced its departure
 )
 
 var errBadName = errors.New("a node's name is 1 to 64 letters, digits, dots, hyphens and underscores")

@@ -49,7 +49,8 @@ func countriesCommand() *cobra.Command {
 	return c
 }
 
-// countrySummary prints the countries grouped by their first and second region.
+// countrySummary prints the countries grouped by their first and second region. The second takes over if the first
+// fails. The column BY tells why a region is first.
 func countrySummary(t *tabwriter.Writer, list []status.CountryRoute) {
 	type group struct {
 		first, second region.Name

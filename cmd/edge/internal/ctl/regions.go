@@ -64,6 +64,7 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 	}
 	fmt.Fprintln(t, "REGION\tSTATE\tNODES\tURL\tFROM\tWHY")
 	for _, g := range r.Regions {
+		// FROM tells what defines the region: its file, only its nodes, or the default of a single edge.
 		from, why := "file", g.Why
 		if g.Announced {
 			from = "announced"
