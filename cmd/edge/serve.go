@@ -47,7 +47,8 @@ var serveGroups = []flaggroup.Group{
 	{Title: "Send traces", Flags: "tracing-endpoint tracing-sample-ratio tracing-headers-file tracing-trusted"},
 }
 
-// developersFlags are left out of the help. The last section of docs/settings.md describes them.
+// developersFlags exist to measure one mechanism, or to rule it out as the cause of a fault. The help omits them, and
+// the man page has them.
 var developersFlags = []string{
 	"fast-path", "limits-take-turns", "cache-shield-detour", "cache-warm-time", "cache-warm-bandwidth",
 }
