@@ -1,5 +1,7 @@
 // Package genetree implements the /genetree and /cafe endpoints. Both find a gene tree by its stable ID, by a member's
 // stable ID or by a symbol. /genetree returns that tree, and /cafe returns its gene gains and losses.
+//
+// A request for a gene tree as YAML, on which the Perl server crashes, gets JSON.
 package genetree
 
 import (
