@@ -11,7 +11,7 @@ import (
 // Naming tells how a feature of Ensembl's files is named beside its ID.
 type Naming struct {
 	// Short is the ID that the feature would get in another publisher's file. It is empty if that is the same ID.
-	// Versions up to 0.7.0 served it, so it must still find the feature.
+	// Versions up to 0.7.0 served it, so it must still find the feature, also in BioMart's filters.
 	Short ID
 
 	ensembl ID // as the row states it; empty if Ensembl did not write the row
