@@ -86,8 +86,7 @@ func (r *rig) realVariants(ctx context.Context) error {
 }
 
 // countEntries counts the consequences in the CSQ or BCSQ fields of a VCF file.
-// On a Xeon core, each of origin annotate's 1,673,850 entries cost 0.84 µs, or 1.03 µs with HGVS (-rounds 21). Each of
-// bcftools' 192,060 cost 3.77 µs, though that figure varies down to 2.20 µs.
+// origin annotate writes many more of them than bcftools, so the cost of one entry is worth comparing too.
 func countEntries(vcf []byte) (entries int) {
 	for line := range bytes.Lines(vcf) {
 		_, field, found := bytes.Cut(line, []byte("CSQ="))

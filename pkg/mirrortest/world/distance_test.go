@@ -99,8 +99,8 @@ type cost struct {
 //
 // The hosts are network namespaces, so TCP (with BBR) and TLS are real. Each link carries 100 Mbit/s, and its bytes
 // include IP headers and the edge's health checks. Batches have 200 items, and clients accept gzip. Each cache already
-// has connections to the origin, but each job must open its own. The edge has a disk tier. The rows of 20 lookups, of
-// all yeast genes, of 2,000 genes and of the download are single runs. The other figures are medians of three or five.
+// has connections to the origin, but each job must open its own. The edge has a disk tier. Without -repeats, the
+// lookups, the genes and the download run once, and the other jobs three or five times.
 //
 // nginx 1.22 keeps its connections open, stores a POST by its body, keeps a 404 for ten minutes, and fetches slices of
 // 256 kB for tabix, which is its best size. A download has no slices, because each would cost a round trip. The genomes
