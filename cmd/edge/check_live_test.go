@@ -141,9 +141,13 @@ func (r *liveRig) point(t *testing.T, addresses ...string) {
 
 // listenInFront opens Europe's port on another address, and points Europe's name to it.
 func (r *liveRig) listenInFront(t *testing.T) net.Listener {
-	socket, err := net.Listen("tcp", net.JoinHostPort(frontIP, r.port))
+	address := net.JoinHostPort(frontIP, r.port)
+	socket, err := net.Listen("tcp", address)
 	must(t, err)
-	t.Cleanup(func() { socket.Close() })
+	t.Cleanup(func() {
+		socket.Close()
+		awaitFreeAddress(t, address)
+	})
 
 	r.point(t, frontIP)
 	return socket

@@ -55,13 +55,19 @@ func tryAddress(address string) error {
 	return packets.Close()
 }
 
-// awaitFreePorts waits until nothing listens on the node's addresses. A process that another test starts has a copy of
-// each socket for a moment.
+// awaitFreeAddress waits until nothing listens on an address that a test has closed. A process that another test starts
+// has a copy of each socket for a moment.
+func awaitFreeAddress(t *testing.T, address string) {
+	t.Helper()
+	eventually(t, "a free port", func() error { return tryAddress(address) })
+}
+
+// awaitFreePorts waits until nothing listens on the node's addresses.
 func (r *testNode) awaitFreePorts() {
 	c := r.config
 	for _, address := range []string{c.HTTP, c.HTTPS, c.Admin, c.DNS.Listen, c.Gossip.String()} {
 		if strings.HasPrefix(address, "127.") {
-			r.eventually("a free port", func() error { return tryAddress(address) })
+			awaitFreeAddress(r.t, address)
 		}
 	}
 }
