@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/cache/elements"
 )
 
 // scripted is a handler in front of an API whose responses a test sets.
@@ -92,6 +93,40 @@ func TestHeadersThroughTheLifeOfAResponse(t *testing.T) {
 		s.status, s.header = 201, http.Header{"X-Ratelimit-Limit": {"9"}, "Set-Cookie": {"a=b"}}
 		wantFields(s.T, s.request("PUT", "/other", "x"), 201, "Cache-Status", "origin; fwd=bypass; fwd-status=201",
 			"X-RateLimit-Limit", "", "Set-Cookie", "")
+	})
+}
+
+// An edge serves a batch's elements with their own headers, so these must not have the fields either.
+func TestFieldsAboutTheServersHostAreDropped(t *testing.T) {
+	inLab(t, func(l *lab) {
+		l.header = http.Header{"Strict-Transport-Security": {"max-age=31536000"}, "Alt-Svc": {`h3=":443"`}}
+
+		for _, when := range []string{"fetched", "stored"} {
+			headers := map[string]http.Header{
+				"a GET":       l.lookUp("A").Header(),
+				"an error":    l.lookUp("unknown").Header(),
+				"no endpoint": l.request("GET", "/other", "").Header(),
+				"a batch":     l.post("B C").Header(),
+			}
+			for mode, ids := range map[string]string{elements.Whole: "A D", elements.Part: "B E"} {
+				results, err := elements.Decode(l.post(ids, elements.Field, mode).Body.Bytes(), 2)
+				if err != nil || len(results) != 2 {
+					l.Fatalf("%s, the batch %s: got %+v, %v; want two elements", when, ids, results, err)
+				}
+				for _, result := range results {
+					headers["the element "+result.ID] = result.Header
+				}
+			}
+
+			for what, h := range headers {
+				for name := range l.header {
+					if values, has := h[name]; has {
+						l.Errorf("%s, %s has %s: %q", when, what, name, values)
+					}
+				}
+			}
+			l.start(MirrorConfig{})
+		}
 	})
 }
 

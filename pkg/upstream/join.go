@@ -99,8 +99,14 @@ func (c *call) streamed(r *http.Request, h http.Header, body io.ReadCloser) *htt
 
 // separately returns the elements in the form that edges store.
 func separately(r *http.Request, results *gather.Results) *http.Response {
+	// Each element has its header within the body, where the handler cannot adapt it.
+	changed := http.Header{"Access-Control-Allow-Origin": {"*"}}
+	for _, name := range hostFields {
+		changed[name] = nil
+	}
+
 	h := http.Header{}
-	body := results.Encode(r.Context(), r.Header, http.Header{"Access-Control-Allow-Origin": {"*"}}).Body(h)
+	body := results.Encode(r.Context(), r.Header, changed).Body(h)
 	return withStatus(newResponse(r, http.StatusOK, h, store.NewBody(body)), results)
 }
 

@@ -3,6 +3,7 @@ package upstream
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -31,6 +32,7 @@ type lab struct {
 	lagging   atomic.Bool  // every second request goes to a machine with the previous release
 	delay     atomic.Int64 // of lookups
 	outage    atomic.Value // "", "down" or "hung"
+	header    http.Header  // further fields of the server's responses
 
 	mu       sync.Mutex
 	requests int
@@ -82,6 +84,7 @@ func (l *lab) start(c MirrorConfig) {
 func (l *lab) RoundTrip(r *http.Request) (*http.Response, error) {
 	w := httptest.NewRecorder()
 	w.Header().Set("Content-Type", apispec.JSON)
+	maps.Copy(w.Header(), l.header)
 
 	switch l.outage.Load() {
 	case "down":

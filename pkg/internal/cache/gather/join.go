@@ -63,7 +63,7 @@ func (r *Results) HasAnswer() bool {
 }
 
 // Encode returns the results for another edge, as many as one list may hold. request is that edge's header. Each result
-// also gets the fields of extra.
+// also gets the fields of extra, and loses those that have no value there.
 func (r *Results) Encode(ctx context.Context, request, extra http.Header) *elements.Encoder {
 	out := elements.NewEncoder(request)
 
