@@ -190,3 +190,38 @@ func TestHealthySourcesAreAskedForNoProof(t *testing.T) {
 		})
 	}
 }
+
+// A single-page application shows its front page for every unknown path, and so for the catalogue's.
+func TestApplicationWithAFrontPageIsBelieved(t *testing.T) {
+	routes := []struct {
+		method, path string
+		status       int
+		body         string
+	}{
+		{"GET", "/api/genes", 308, "Redirecting"},
+		{"GET", "/api/gene/unknown", 404, "<h1>Not Found</h1>"},
+		{"POST", "/api/jobs", 303, "Redirecting"},
+		{"POST", "/api/save", 200, "OK"},
+		{"DELETE", "/api/jobs/1", 204, ""},
+	}
+
+	application := http.NewServeMux()
+	application.Handle("/", rig.Respond(200, "<div id=app></div>", "Content-Type", apispec.HTML))
+	for _, route := range routes {
+		application.Handle(route.path, rig.Respond(route.status, route.body, "Content-Type", apispec.HTML))
+	}
+
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newDayScene(t, n, dayVariant{})
+		s.source("origin", application.ServeHTTP)
+		s.useOrigins("", "origin")
+		s.startNodes("europe-1")
+
+		for _, route := range routes {
+			got := s.client.Do(route.method, route.path, "", "Accept", "application/json, text/plain, */*")
+			if got.Status != route.status || got.Body != route.body {
+				t.Errorf("%s %s: got %v, want %d with %q", route.method, route.path, got, route.status, route.body)
+			}
+		}
+	})
+}

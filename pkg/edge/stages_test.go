@@ -2,6 +2,7 @@ package edge_test
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -56,6 +57,60 @@ func TestParent(t *testing.T) {
 			t.Errorf("without its parent: %d, %d more origin requests", w.Status, origin.Count()-before)
 		}
 	})
+}
+
+// startChild starts oceania-1 and its parent asia-1. Their origin passes its probes, but takes a time for all else.
+func startChild(n *rig.Network, work time.Duration) *rig.Edge {
+	quick := startDelayedOrigins(n, 0, nil, nodeOf("oceania-1", "a"), nodeOf("asia-1", "a"))
+
+	n.Server("a").Handle(func(w http.ResponseWriter, r *http.Request) {
+		if !rig.IsRoutine(r) {
+			rig.Pause(r, work)
+		}
+		quick.ServeHTTP(w, r)
+	})
+	return n.Node("oceania-1")
+}
+
+func TestParentGetsAllTheTime(t *testing.T) {
+	for _, work := range []time.Duration{18 * time.Second, 29 * time.Second} {
+		for _, r := range waitRequests("slow")[:2] {
+			rig.RunCase(t, fmt.Sprint(r.method, " of ", work), func(t *testing.T, n *rig.Network) {
+				expect(t, startChild(n, work), 200, work, r.method, r.target, r.body)
+
+				if got := n.Server("a").Requests(); len(got) != 1 || got[0].From != "asia-1" {
+					t.Errorf("the origin got %v, want one request from the parent", got)
+				}
+			})
+		}
+	}
+}
+
+// The parent has given a sign of life, so only its health checks can end the wait before the timeout.
+func TestParentThatFreezesLeavesTimeForTheOrigin(t *testing.T) {
+	const work = 5 * time.Second
+
+	for _, r := range waitRequests("slow")[:2] {
+		rig.RunCase(t, r.method, func(t *testing.T, n *rig.Network) {
+			child, parent := startChild(n, work), n.Server("asia-1")
+			healthy := parent.Handler()
+
+			parent.Handle(func(w http.ResponseWriter, request *http.Request) {
+				if request.URL.Path != r.target {
+					healthy(w, request)
+					return
+				}
+				w.WriteHeader(http.StatusProcessing)
+				parent.Handle(rig.Hang)
+				rig.Hang(w, request)
+			})
+
+			expect(t, child, 200, 10*time.Second+work, r.method, r.target, r.body)
+			if parent.Count() == 0 {
+				t.Error("no request has reached the parent")
+			}
+		})
+	}
 }
 
 // Without origins, a response cached in another region is found, whichever of its nodes is nearest.

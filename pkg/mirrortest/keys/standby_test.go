@@ -160,6 +160,35 @@ func TestStandbyWithOlderRelease(t *testing.T) {
 	})
 }
 
+// A mart's answer names no species. So its release does not show that it is older, if another species has that release.
+func TestStandbyGivesBioMartNoOlderRelease(t *testing.T) {
+	withRelease := func(release int) *origin.Handler {
+		file := filepath.Join(t.TempDir(), "genome.sqlite")
+		addGenome(t, file, "alpha", 116)
+		addGenome(t, file, "beta", 116)
+		addGenome(t, file, "gamma", 115)
+		return newBatchOrigin(t, origin.Config{Genome: addGenome(t, file, "my_species", release)}, "info", "biomart")
+	}
+	leader, standby := withRelease(116), withRelease(115)
+	query := `<Query><Dataset name="mspecies_gene_ensembl"><Attribute name="start_position"/></Dataset></Query>`
+
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		addStandby(t, n, leader, standby, "europe-1")
+		older := postForm(n.Server("standby").Caller, query)
+		if !isText(older, "") || isText(older, queryError) {
+			t.Fatalf("the standby itself: got %v, want a table", older)
+		}
+
+		n.Server("leader").Kill()
+		time.Sleep(15 * time.Second)
+		askAll(t, n, []ask{{"/lookup/id/alpha", "", 200, "alpha"}, {"/lookup/id/my_species", "", 503, ""}})
+
+		if got := postForm(n.Node("europe-1").Caller, query); got.Status != 503 {
+			t.Errorf("got %v, want 503", got)
+		}
+	})
+}
+
 func TestCatalogueNamesSpeciesReleases(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "genome.sqlite")
 	addGenome(t, file, "alpha", 115)

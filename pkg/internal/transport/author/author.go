@@ -122,11 +122,11 @@ func AsksForData(r apispec.Request, target *url.URL, h http.Header) bool {
 	}
 
 	// Ensembl's server sends HTML unless the request names a format.
-	return NamesFormat(target, h, r.Format)
+	return namesFormat(target, h, r.Format)
 }
 
-// NamesFormat reports whether a request names a media type, in any of the ways that Ensembl's API allows.
-func NamesFormat(target *url.URL, h http.Header, format string) bool {
+// namesFormat reports whether a request names a media type, in any of the ways that Ensembl's API allows.
+func namesFormat(target *url.URL, h http.Header, format string) bool {
 	if strings.Contains(h.Get("Accept"), format) || strings.Contains(h.Get("Content-Type"), format) {
 		return true
 	}
