@@ -12,7 +12,7 @@ type kind struct {
 
 	// A step gets what is left of the timeout, but at least this share of it.
 	least float64
-	// leastAfterParent replaces least if the parent or the shield was allowed all the time.
+	// leastAfterParent replaces least after a try at the parent or the shield, which is allowed all the time.
 	leastAfterParent float64
 
 	// mayHelp, if not nil, checks the step against what has happened since the list was made.
