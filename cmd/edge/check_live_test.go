@@ -254,7 +254,7 @@ func TestCheckLive(t *testing.T) {
 			{good, "port https", ""}, {good, "port http3", ""}, {good, "port dns", "UDP and TCP"},
 			{good, "port gossip", "asia-1"}, {good, "advertise", "reached by asia-1"}, {good, "port admin", ""},
 			{good, "clock", "asia-1"}, {good, "memcached", "MiB"}, {good, "origin", "serving"}, {good, "api", "cache hit"},
-			{warns, "geoip", "no GeoIP database"}, {warns, "delegation", "the resolver names no zone's servers"},
+			{warns, "geoip", "geo: {update: dbip}"}, {warns, "delegation", "the resolver names no zone's servers"},
 			{warns, "warnings", "region asia: its URL fails: name does not resolve"},
 			{warns, "warnings", "europe-1 fails: certificate of an unknown authority"},
 		}},

@@ -119,5 +119,10 @@ func TestJoinPrintsTheRecordsOfItsHostname(t *testing.T) {
 		if got := delegationsIn(out); got != test.want || !strings.Contains(out, "Joined") {
 			t.Errorf("%s: got %q, want %q, in\n%s", test.name, got, test.want, out)
 		}
+
+		hasDNS := test.offer.AnswersDNS || test.offer.NotCopied != nil
+		if got := strings.Contains(out, "addresses: ["); got != hasDNS {
+			t.Errorf("%s: the setting addresses is named: %t, want %t, in\n%s", test.name, got, hasDNS, out)
+		}
 	}
 }

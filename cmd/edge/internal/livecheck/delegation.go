@@ -157,14 +157,17 @@ func (c *checker) judgeServers(ctx context.Context, d delegation) []Result {
 
 // adviseDelegating adds the records that delegate a zone to the network.
 func (c *checker) adviseDelegating(r Result, d delegation) Result {
+	const innerView = "If this machine sees an inner view of the zone, give a public resolver as --resolver. "
+
 	if len(c.Delegation.Names) == 0 {
-		return r.advise("Add the records that edge check prints on a node that answers DNS.")
+		return r.advise(innerView + "Otherwise add the records that edge check prints on a node that answers DNS.")
 	}
 
 	for _, name := range c.serverNames() {
 		r.Add = append(r.Add, serverRecord(d.zone, name))
 	}
-	return r.advise("At your DNS provider, put these records in the place of each hostname's own. " +
+	return r.advise(innerView +
+		"Otherwise put these records in the place of each hostname's own, at your DNS provider. " +
 		"The name servers need address records too, which edge check prints.")
 }
 

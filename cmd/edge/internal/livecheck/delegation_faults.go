@@ -92,6 +92,12 @@ func (c *checker) describeChange(zone string, s checkedServer, gained []netip.Ad
 	if isLeftEmpty && len(gained) == 0 {
 		r.Delete = append(r.Delete, serverRecord(zone, s.name))
 	}
+
+	// A machine often cannot reach the balancer in front of itself, and the record is then right.
+	if len(dead) > 0 {
+		return r.advise("If that is a load balancer, which this machine may not reach, check from another node. " +
+			"Otherwise change these records at your DNS provider:")
+	}
 	return r.advise(changeRecords)
 }
 

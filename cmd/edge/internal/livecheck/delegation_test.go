@@ -225,6 +225,31 @@ func TestParentsOfEveryKind(t *testing.T) {
 	})
 }
 
+// The check cannot tell a wrong record from a right one that only this machine sees wrongly.
+func TestAdviceAllowsForThisMachinesView(t *testing.T) {
+	const plainRecords = "rest A 192.0.2.1\nasia A 192.0.2.2"
+
+	for _, test := range []struct {
+		zone       string
+		knowsNames bool
+		state      State
+		want       string
+	}{
+		{delegated + ns1 + staleNS2, true, Failed, "load balancer"},
+		{plainRecords, true, Warning, "--resolver"},
+		{plainRecords, false, Warning, "--resolver"},
+	} {
+		w := newWorld()
+		w.publish(test.zone)
+		if !test.knowsNames {
+			w.Delegation.Names = nil
+		}
+		w.dial = w.start(t)
+
+		expect(t, worst(w.checkDelegation(t.Context())...), test.state, test.want)
+	}
+}
+
 // Slow parents can use up the run's time before a load balancer is asked.
 func TestLackOfTimeProvesNothing(t *testing.T) {
 	w := newWorld()

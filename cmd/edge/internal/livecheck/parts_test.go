@@ -1,11 +1,15 @@
 package livecheck
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/health"
 	"mirrornet/pkg/status"
+	"mirrornet/pkg/store/storetest"
 )
 
 func TestAdviceForAnOriginWithOtherData(t *testing.T) {
@@ -87,6 +91,35 @@ func TestAdviceForAnUnreachableSite(t *testing.T) {
 
 	expect(t, c.judgeOrigin(originGroup{}, down, "https://ftp.example.test/pub"), Failed, "Stored files")
 	expect(t, c.judgeOrigin(originGroup{}, down, "https://api.example.test"), Failed, "Start the origin")
+}
+
+func TestAdviceForAnOriginThatFailsItsProbes(t *testing.T) {
+	const base = "http://origin.example.test"
+
+	for cause, want := range map[string]string{
+		"status 503 Service Unavailable": "MariaDB",
+		"status 404 Not Found":           "correct origins",
+		"connection refused":             "Start the origin",
+		"timeout":                        "database hangs",
+	} {
+		c := newChecker()
+		c.Node.Health = []health.TargetStatus{{Target: health.Target{Kind: health.Origin, URL: base}, Err: cause}}
+		expect(t, c.judgeOrigin(originGroup{}, status.Origin{State: "unreachable"}, base), Failed, want)
+	}
+}
+
+func TestAdviceForMemcachedWithAPassword(t *testing.T) {
+	passwords := filepath.Join(t.TempDir(), "passwords")
+	if err := os.WriteFile(passwords, []byte("edge:secret\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	daemon, c := storetest.Memcached(t, "--auth-file", passwords), newChecker()
+	c.Local = true
+	expect(t, c.judgeMemcached(t.Context(), daemon.Socket), Failed, "without a password")
+
+	daemon.Kill()
+	expect(t, c.judgeMemcached(t.Context(), daemon.Socket), Failed, "Start memcached")
 }
 
 func TestSiteThatDeliversNoFile(t *testing.T) {

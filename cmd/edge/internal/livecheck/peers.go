@@ -56,13 +56,25 @@ func (c *checker) askPeers(ctx context.Context) []peer {
 	})
 }
 
-// checkGossip checks that the node and its peers list each other as alive.
+// gossipsWith reports whether the node and a peer that has responded list each other as alive.
+func (c *checker) gossipsWith(p peer) bool {
+	seen, _ := member(p.report, c.Node.Node)
+	return p.State == gossip.Alive && seen.Membership == string(gossip.Alive)
+}
+
+// checkGossip checks that the node and its peers list each other as alive, and that TCP passes too.
 func (c *checker) checkGossip(ctx context.Context) []Result {
 	address := c.Node.gossipAddress()
 	if !address.IsValid() {
 		return []Result{skipped("gossip.listen is not set").of("port gossip", "")}
 	}
-	return []Result{c.judgeGossip(ctx).of("port gossip", address.String())}
+
+	membership := c.judgeGossip(ctx).of("port gossip", address.String())
+	closed := c.closedGossipPorts(ctx)
+	if membership.State == OK && len(closed) > 0 {
+		return closed
+	}
+	return append([]Result{membership}, closed...)
 }
 
 const gossipAdvice = "Open UDP and TCP port %d between all nodes. " +
@@ -76,11 +88,10 @@ func (c *checker) judgeGossip(ctx context.Context) Result {
 
 	var agree, cut []string
 	for _, p := range c.peers() {
-		seen, _ := member(p.report, c.Node.Node)
 		switch {
 		case p.err != nil:
 			silent = append(silent, p.Name)
-		case p.State == gossip.Alive && seen.Membership == string(gossip.Alive):
+		case c.gossipsWith(p):
 			agree = append(agree, p.Name)
 		default:
 			cut = append(cut, p.Name)

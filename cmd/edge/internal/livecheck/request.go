@@ -135,6 +135,13 @@ func timedOut(err error) bool {
 	return errors.Is(err, context.DeadlineExceeded) || (found && netErr.Timeout())
 }
 
+// failedToConnect reports whether an exchange has ended before any server accepted its connection.
+func failedToConnect(err error) bool {
+	_, isLookup := errors.AsType[*net.DNSError](err)
+	step, isSocket := errors.AsType[*net.OpError](err)
+	return isLookup || (isSocket && step.Op == "dial")
+}
+
 // lacksIPv6 reports whether a connection to a failed because this machine has no IPv6.
 func lacksIPv6(a netip.Addr, err error) bool {
 	unroutable := errors.Is(err, syscall.ENETUNREACH) || errors.Is(err, syscall.EADDRNOTAVAIL) ||

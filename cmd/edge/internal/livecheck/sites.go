@@ -164,9 +164,9 @@ func (c *checker) judgeVisit(s site, v visit) Result {
 			advise("Upgrade that node and give it the current network.yaml, or remove its address from the record of %s. "+
 				"A proxy in front of it must keep the Host header.", s.url.Hostname())
 
-	case !s.canonical && v.from.Region != c.Node.Region && !c.failsOver():
-		return failed("%s is node %s of region %s", v.address, v.from.Node, v.from.Region).
-			advise("Point the DNS record or the proxy of %s to region %s.", s.url.Hostname(), c.Node.Region)
+	case !s.canonical && v.from.Region != c.Node.Region && !c.mayStandIn(v.address):
+		r := failed("%s is node %s of region %s", v.address, v.from.Node, v.from.Region)
+		return c.adviseLeadingHere(r, "the DNS record or the proxy of "+s.url.Hostname())
 	}
 	return ok("%s", v.from.Node)
 }

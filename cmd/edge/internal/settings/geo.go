@@ -48,6 +48,8 @@ func (c Config) DatabaseWarnings(l *geoip.Locator, now time.Time) (list []string
 	switch {
 	case c.GeoUpdate.Enabled() && places.Path == "":
 		list = append(list, "geo.update: "+c.awaitedDatabase(places))
+	case places.Path == "":
+		list = append(list, "geo.database: "+text+", or write geo: {update: dbip} in edge.yaml")
 	case text != "":
 		list = append(list, "geo.database: "+text)
 	}
