@@ -79,8 +79,8 @@ var exceptions = []exception{
 		return q.detours(w)+q.origins[w.origin].takes() > answerTimeout
 	}},
 
-	// A node refuses other data from a sibling, a parent or a shield. It then has the same standby repeat the work.
-	{"a correction's repeated work exceeds the timeout", func(q *trial, w way) bool {
+	// A node refuses other data from a sibling, a parent or a shield. The work then begins again.
+	{"work that is repeated after a refusal exceeds the timeout", func(q *trial, w way) bool {
 		work := q.origins[w.origin].takes()
 		needed := q.detours(w) + work
 		for _, v := range q.visits {
@@ -88,7 +88,14 @@ var exceptions = []exception{
 				needed += work + longestRoundTrip
 			}
 		}
-		return !q.hasDataInUse(q.dataAt(w)) && needed > answerTimeout
+
+		// The request may also have gone to a region whose parent has other data.
+		refusesParent := func(node string) bool {
+			r, _ := q.n.Map().Region(rig.RegionOf(node))
+			return r.Parent != "" && q.inUse[node] != q.dataAt(w)
+		}
+		isRefused := !q.hasDataInUse(q.dataAt(w)) || slices.ContainsFunc(q.nodes, refusesParent)
+		return isRefused && needed > answerTimeout
 	}},
 
 	// The first response ends a hedged request, before its data is judged. After a refusal, the work begins again.

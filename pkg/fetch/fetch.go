@@ -89,7 +89,7 @@ type Source struct {
 	Up context.Context
 	// Shield marks a Parent that must fetch from its origins; see [LastHopField]. Up also covers its response body.
 	Shield bool
-	// NoHedge marks a source that is not asked while an earlier one still has the request.
+	// NoHedge marks a source that is asked only after the earlier ones have failed the request.
 	NoHedge bool
 	// StoreOnly marks an edge that is asked only for what is stored; see [StoreOnlyField].
 	StoreOnly bool
