@@ -135,6 +135,15 @@ func (e *Edge) HearStatement(s edge.Statement) {
 	e.Refresh()
 }
 
+// Forget drops all statements on a topic, as a restart does if no other node runs.
+func (e *Edge) Forget(topic string) {
+	e.view.mu.Lock()
+	delete(e.view.statements, topic)
+	e.view.mu.Unlock()
+
+	e.Refresh()
+}
+
 // Says returns the edge's statement about itself.
 func (e *Edge) Says(topic string) string {
 	for _, s := range e.view.Statements(topic) {

@@ -27,16 +27,17 @@ func TestWitnessWithoutARouteDoesNotVote(t *testing.T) {
 	had := func(state findingState) func(*scene) { return reporting("asia-1", state, europe1V6) }
 
 	checkSituations(t, startWithoutRoute, witnessOf(europe1V6), []situation[findingState]{
-		{"it got in before", had(works), unrouted},
-		{"its packets were lost before", had(fails), unrouted},
+		{"it got in before", had(works), routeless},
+		{"its packets were lost before", had(fails), routeless},
 		{"it has never got in", nil, unproven},
 		{"0.8.0 has dropped the address", had(dropped), unproven},
+		{"0.9.0 has reported that it has no route", had("unrouted"), unproven},
 		{"it has no IPv6 address, and never got in", withOwnAddress(asia1V4.addr), unproven},
-		{"it has none, but got in", together(withOwnAddress(asia1V4.addr), had(works)), unrouted},
+		{"it has none, but got in", together(withOwnAddress(asia1V4.addr), had(works)), routeless},
 		{"an operator has resumed the address", had(resumed), resumed},
-		{"the route is back", together(had(unrouted), results(passing, europe1V6.ID)), works},
-		{"the route is back, and the address fails", together(had(unrouted), probing(hasRoute, europe1V6.ID)), fails},
-		{"it stops probing", together(had(unrouted), probing(unreachable, "node europe-1")), unrouted},
+		{"the route is back", together(had(routeless), results(passing, europe1V6.ID)), works},
+		{"the route is back, and the address fails", together(had(routeless), probing(hasRoute, europe1V6.ID)), fails},
+		{"it stops probing", together(had(routeless), probing(unreachable, "node europe-1")), routeless},
 	})
 }
 
@@ -63,11 +64,11 @@ func TestWhoseIPv6AddressStaysOpen(t *testing.T) {
 	checkSituations(t, start, open, []situation[[]string]{
 		{"asia has lost its route", europeFinds(fails), []string{"europe-1"}},
 		{"europe has not noticed yet", nil, []string{"europe-1"}},
-		{"both have lost theirs", europeFinds(unrouted), nil},
+		{"both have lost theirs", europeFinds(routeless), nil},
 		{"packets are lost between them", together(europeFinds(fails), probing(hasRoute, europe1V6.ID)), nil},
 		{"asia's address is a proxy's", europeFinds(works), []string{"asia-1", "europe-1"}},
 		{"an operator has resumed it", europeFinds(resumed), []string{"asia-1", "europe-1"}},
-		{"asia's finding is on a former address", together(reporting("asia-1", unrouted, europe1V6),
+		{"asia's finding is on a former address", together(reporting("asia-1", routeless, europe1V6),
 			listing("europe-1", europe1V4)), nil},
 	})
 }
