@@ -31,6 +31,7 @@ type faultyNetwork struct {
 	n      *rig.Network
 	random *rand.Rand
 	story  []string
+	counts *tally
 
 	isPublished bool
 	work        time.Duration // that each origin needs for a client's request
@@ -41,6 +42,8 @@ type faultyNetwork struct {
 	isOut  map[string]bool    // the server answers nothing
 	isCut  map[[2]string]bool // in both orders
 	drains sync.Map
+
+	settledData map[string]genomes // what each node has in use before the first request
 }
 
 func (m *faultyNetwork) note(format string, args ...any) {
@@ -50,9 +53,10 @@ func (m *faultyNetwork) note(format string, args ...any) {
 func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
 // drawNetwork starts a healthy network of up to three regions.
-func drawNetwork(t *testing.T, n *rig.Network, seed uint64) *faultyNetwork {
-	m := &faultyNetwork{t: t, n: n, random: rand.New(rand.NewPCG(seed, 0)), origins: map[string]*faultyOrigin{},
-		originsOf: map[region.Name][]string{}, isOut: map[string]bool{}, isCut: map[[2]string]bool{}}
+func drawNetwork(t *testing.T, n *rig.Network, seed uint64, counts *tally) *faultyNetwork {
+	m := &faultyNetwork{t: t, n: n, random: rand.New(rand.NewPCG(seed, 0)), counts: counts,
+		origins: map[string]*faultyOrigin{}, originsOf: map[region.Name][]string{},
+		isOut: map[string]bool{}, isCut: map[[2]string]bool{}}
 
 	n.Publish(nil)
 	n.RoundTrip = func(a, b string) time.Duration {

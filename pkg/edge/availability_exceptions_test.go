@@ -121,6 +121,10 @@ var otherDataExceptions = []struct {
 	{"other data: the client's region is drained", (*trial).regionIsDrained},
 }
 
+// storedAfterSwitch is the only exception for stores. The response belongs to the catalogue with which its request began,
+// so the node takes it for a miss from then on.
+const storedAfterSwitch = "stored: a response to a request that began before a switch"
+
 func (q *trial) isSibling(node string) bool {
 	return node != q.node && rig.RegionOf(node) == rig.RegionOf(q.node)
 }
@@ -139,8 +143,14 @@ const longestRoundTrip = 210 * time.Millisecond
 // detours returns the time that the request has spent at other origins than that of a way, and on the way to them.
 func (q *trial) detours(w way) (total time.Duration) {
 	for _, v := range q.visits {
-		if v.origin != w.origin {
-			total += v.length() + longestRoundTrip
+		if v.origin == w.origin {
+			continue
+		}
+		total += v.length() + longestRoundTrip
+
+		// Before a node judges other data, it waits for the running poll of its leading origin, and for a new one.
+		if leader := q.origins[q.leader]; leader != nil && q.origins[v.origin].data != q.inUse[q.node] {
+			total += 2 * leader.probeDelay
 		}
 	}
 	return total
@@ -188,5 +198,6 @@ func (t *tally) String() string {
 	for _, e := range otherDataExceptions {
 		line(e.name)
 	}
+	line(storedAfterSwitch)
 	return strings.Join(lines, "\n")
 }

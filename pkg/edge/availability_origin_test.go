@@ -62,11 +62,10 @@ func (g genomes) result(s species) string { return fmt.Sprintf(`"%s has data %d"
 
 var resultPattern = regexp.MustCompile(`"\w+ has data \d"`)
 
-// foreignResults returns the results in a body that g does not give.
-func (g genomes) foreignResults(body string) []string {
-	return slices.DeleteFunc(resultPattern.FindAllString(body, -1), func(result string) bool {
-		return result == g.result(human) || result == g.result(maize)
-	})
+// gives reports whether a body has only results of g.
+func (g genomes) gives(body string) bool {
+	isForeign := func(result string) bool { return result != g.result(human) && result != g.result(maize) }
+	return !slices.ContainsFunc(resultPattern.FindAllString(body, -1), isForeign)
 }
 
 // label returns the header of a response about some species, as pkg/origin sets it. A POST depends on all data.
