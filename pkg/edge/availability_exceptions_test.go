@@ -121,8 +121,8 @@ var otherDataExceptions = []struct {
 	{"other data: the client's region is drained", (*trial).regionIsDrained},
 }
 
-// storedAfterSwitch is the only exception for stores. The response belongs to the catalogue with which its request began,
-// so the node takes it for a miss from then on.
+// storedAfterSwitch is the only exception for stores. The response belongs to the catalogue with which its request
+// began, so the node takes it for a miss from then on.
 const storedAfterSwitch = "stored: a response to a request that began before a switch"
 
 func (q *trial) isSibling(node string) bool {
