@@ -26,7 +26,7 @@ func Open(c Config) (*sql.DB, error) {
 	c.Connections = cmp.Or(c.Connections, 16)
 	c.Connections = max(c.Connections, 2)
 	c.Ahead = cmp.Or(c.Ahead, 1<<20)
-	real := sql.OpenDB(session{dial, m.Addr, c.greeting()})
+	real := sql.OpenDB(session{dial, m.Addr, c.greeting(), c.Connections})
 	real.SetMaxOpenConns(c.Connections)
 	real.SetMaxIdleConns(c.Connections)
 	real.SetConnMaxIdleTime(2 * time.Minute)
@@ -41,6 +41,7 @@ type session struct {
 	driver.Connector
 	address  string
 	greeting time.Duration // timeout for setting up a connection
+	limit    int           // the most connections of the pool
 }
 
 // setSession also sets a server-side statement timeout, because an abandoned query keeps running on the server. MariaDB
@@ -51,13 +52,19 @@ const setSession = `SET NAMES utf8mb4, SESSION sql_mode = 'ANSI_QUOTES,PIPES_AS_
 func (s session) Connect(ctx context.Context) (driver.Conn, error) {
 	greeted, cancel := context.WithTimeout(ctx, s.greeting)
 	defer cancel()
+
 	c, err := s.Connector.Connect(greeted)
+	// The remedy is part of the error, so it reaches the log with the failed start, switch or request, in the same line.
+	if tooManyAtOnce(err) {
+		return nil, fmt.Errorf("%w (lower --dsn-connections from %d, or raise the server's limit)", err, s.limit)
+	}
 	if err != nil {
 		if greeted.Err() != nil && ctx.Err() == nil {
 			err = &handshakeTimeoutError{s.address, "greet", s.greeting}
 		}
 		return nil, err
 	}
+
 	for _, text := range []string{setSession, `SET SESSION TRANSACTION READ ONLY`} {
 		if _, err := c.(driver.ExecerContext).ExecContext(greeted, text, nil); err != nil {
 			if greeted.Err() != nil && ctx.Err() == nil {

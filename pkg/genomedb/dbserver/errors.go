@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"strings"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
@@ -63,6 +64,20 @@ func classify(ctx context.Context, err error) error {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
 	return err
+}
+
+// tooManyAtOnce reports whether the server has refused a connection because too many are open.
+func tooManyAtOnce(err error) bool {
+	server, ok := errors.AsType[*mysql.MySQLError](err)
+	if !ok {
+		return false
+	}
+
+	// The same number stands for a user's hourly quotas, which a smaller pool does not save.
+	if server.Number == limitReached {
+		return strings.Contains(server.Message, "max_user_connections")
+	}
+	return server.Number == tooManyConnections || server.Number == tooManyOfUser
 }
 
 // handshakeTimeoutError means that the server accepted a connection but did not respond.
