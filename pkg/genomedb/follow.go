@@ -214,10 +214,13 @@ func (f *Follower) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	// A switch doubles the connections until the last request to the old Registry ends, and a server may refuse them.
 	if f.SQLite == "" && next.sameAs(f.current) {
 		f.logger.Info("the server has no other release", "release", f.current.ReleaseName())
 		return next.Close()
 	}
+
 	unused, err := f.Switch(ctx, next)
 	if err != nil {
 		return errors.Join(err, next.Close())
