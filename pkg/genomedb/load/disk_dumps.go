@@ -117,7 +117,7 @@ func (l *loader) estimateDatabase(disk *Disk, planned plannedDump) {
 		}
 
 		if isFetched(t) {
-			size.temporary += float64(bytesAtOnce(downloads))
+			size.temporary += bytesAtOnce(downloads)
 			disk.Download += wholeBytes(float64(max(t.file.size, 0)))
 			downloads = downloads[1:]
 		}

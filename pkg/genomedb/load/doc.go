@@ -28,6 +28,7 @@
 // A folder's file is sealed when it is complete, and never written again. The commit adds a hard link to it, so an
 // interrupted commit loses no work. An interrupted seal is undone, so the bytes do not depend on interruptions.
 //
-// Remote files are downloaded completely, a few ahead, and removed after loading. A broken transfer therefore loses no
-// rows, a second pass needs no second download, and checksums are verified before any row is read.
+// Remote files are downloaded completely, and removed after loading. A broken transfer therefore loses no rows, a
+// second pass needs no second download, and checksums are verified before any row is read. Downloads run a few files
+// ahead of the loader. Those of a folder's core database never wait for it, and the DNA comes last.
 package load
