@@ -146,7 +146,10 @@ var adviceCases = []adviceCase{
 	{name: "offline mirror", covers: "Prefetch", before: "echo BRAF | " + prefetchTo,
 		serve: "--offline --cache-dir mirror/", get: "/lookup/id/ENSG00000139618", gives: "BRCA2"},
 
-	{name: "no data", covers: "Fill", setUp: publishNewestHuman,
+	{name: "no data to serve", covers: "Fill", setUp: publishNewestHuman, says: "--kinds core --db data/",
+		fails: "origin serve --db data/ --listen 127.0.0.1:0", then: "true", gives: "dust",
+		values: map[string]string{"SPECIES": "human"}, get: "/overlap/region/human/7:1-300000?feature=repeat"},
+	{name: "no data to annotate", covers: "FillForAnnotate", setUp: publishNewestHuman, says: "--skip-tracks",
 		fails:  `origin annotate --db "it's new/" $FILES/known.vcf`,
 		values: map[string]string{"SPECIES": "human"}, gives: "CSQ"},
 	{name: "annotate", covers: "ForAnnotate EndsInCommand", before: loadHuman + "core && mv data 'my data'",

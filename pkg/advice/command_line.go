@@ -8,10 +8,15 @@ import (
 )
 
 // Fill tells how to make the data folder or file db.
-func Fill(db string) string {
+func Fill(db string) string { return fill(command{"--db", db}) }
+
+// FillForAnnotate is like [Fill], but leaves out the tracks, which origin annotate never reads.
+func FillForAnnotate(db string) string { return fill(command{"--skip-tracks", "--db", db}) }
+
+func fill(flags command) string {
 	load := append(command{"load"}, Data{}.dumpSource()...)
-	load = append(load, "--species", placeholder("SPECIES"), "--kinds", "core", "--db", db)
-	return recommend("check the path, or download a species from Ensembl", load)
+	load = append(load, "--species", placeholder("SPECIES"), "--kinds", "core")
+	return recommend("check the path, or download a species from Ensembl", append(load, flags...))
 }
 
 // Convert tells how to make a data folder from a single file.

@@ -197,6 +197,8 @@ func (cfg *config) run(ctx context.Context) error {
 		ProgramVersion: cfg.version}}
 	data.Config.Limits.StructuralVariant = cfg.maxSVSize
 	defer data.Close()
+
+	cfg.source.ForAnnotate = true
 	if err := data.OpenData(ctx, cfg.source); err != nil {
 		return err
 	}

@@ -112,7 +112,7 @@ func (cfg Flags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome
 		}
 	case c.SQLite != "":
 		if g.Follower, err = genomedb.OpenFollower(ctx, c); err != nil {
-			return nil, explainOpen(err, c.SQLite)
+			return nil, cfg.explainOpen(err)
 		}
 	default:
 		logger.Warn("serving the sample genome: its genes have real names and ids, but invented sequences and positions. " +
@@ -146,16 +146,22 @@ func (g *genome) askToReload() {
 }
 
 // explainOpen adds the command that makes the data. An error in a loaded folder has its own advice.
-func explainOpen(err error, db string) error {
+func (cfg Flags) explainOpen(err error) error {
+	db := cfg.DB
 	_, statErr := os.Stat(db)
+
+	fill := advice.Fill(db)
+	if cfg.ForAnnotate {
+		fill = advice.FillForAnnotate(db)
+	}
 
 	switch {
 	case strings.HasPrefix(db, "mysql://"):
 		return cli.Configf("--db takes a folder or a file; give the URL of a MySQL server in --dsn")
 	case errors.Is(statErr, os.ErrNotExist):
-		return cli.Configf("there is no folder or file %s; %s", db, advice.Fill(db))
+		return cli.Configf("there is no folder or file %s; %s", db, fill)
 	case errors.Is(err, folder.ErrNoManifest):
-		return cli.Configf("no data has been loaded into the folder %s; %s", db, advice.Fill(db))
+		return cli.Configf("no data has been loaded into the folder %s; %s", db, fill)
 	}
 	return cli.Configf("%w", err)
 }
