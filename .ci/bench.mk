@@ -23,7 +23,7 @@ bench-origin: build ## the origin over SQLite and MariaDB, and its loads (PEER=U
 
 # This needs bcftools, curl, sqlite3, mariadb-server-core and the test databases. It measures 61 kinds of request,
 # memory, search and BioMart. BENCH='-rows first-answer,whole-genome -baseline DIR' measures only origin run --download,
-# a whole load and whole-genome queries, beside the programs of 0.7.0 that make compat builds.
+# a whole load and whole-genome queries, beside the programs of a release that make compat builds.
 bench-release: ## the origin on generated data of a release's size; needs about 45 GB
 bench-vep: ## consequences of variants, beside bcftools csq and SnpEff
 bench-genome: ## loading GFF3 and GTF, beside gffread

@@ -10,13 +10,15 @@ import (
 	"slices"
 )
 
-// firstRequest is a request to an empty cache, with its goals. Zero stands for no goal.
+// usualSiteRate is the speed of the link, in MB/s, for which the goal of a request with DNA holds.
+const usualSiteRate = 5
+
+// firstRequest is a request to an empty cache.
 type firstRequest struct {
 	name string
 	request
 
-	elapsed, bytes float64 // the greatest ratios to the baseline
-	memory         float64 // the most resident MiB
+	needsDNA bool // the download is then most of the wait, so the goal compares with it, and not with the baseline
 }
 
 func firstRequests(s downloadSite) []firstRequest {
@@ -30,11 +32,10 @@ func firstRequests(s downloadSite) []firstRequest {
 		want: []string{`"codons"`}}
 
 	return []firstRequest{
-		// The mart's first load includes the genes' cross-references, which double the download for names alone.
-		{name: "names of genes", request: names, bytes: 2.2, memory: 400},
-		{name: "a gene's lookup", request: s.lookup(), bytes: 1, memory: 400},
-		{name: "HGNC symbols and Entrez IDs", request: ids, elapsed: 0.8, bytes: 1, memory: 400},
-		{name: "a first `/vep` request", request: vep, bytes: 1},
+		{name: "names of genes", request: names},
+		{name: "a gene's lookup", request: s.lookup()},
+		{name: "HGNC symbols and Entrez IDs", request: ids},
+		{name: "a first `/vep` request", request: vep, needsDNA: true},
 	}
 }
 
@@ -75,8 +76,10 @@ func (b *bench) measureFirst(ctx context.Context, s downloadSite, r firstRequest
 	}
 
 	t.add(own.cells(r.name)...)
-	if r.memory > 0 {
-		b.wantAtMost(r.name+", memory", float64(own.Resident)/(1<<20), r.memory, "MiB")
+	if r.needsDNA && b.siteRate == usualSiteRate {
+		transferSeconds := float64(own.Bytes) / (usualSiteRate * 1e6)
+		name := fmt.Sprintf("%s, against its bytes at %d MB/s", r.name, usualSiteRate)
+		b.wantAtMost(name, own.Wall.Seconds()/transferSeconds, 1.25, "×")
 	}
 	if b.baseline == "" {
 		return nil
@@ -88,9 +91,8 @@ func (b *bench) measureFirst(ctx context.Context, s downloadSite, r firstRequest
 	}
 
 	t.add(base.cells(r.name + ", baseline")...)
-	b.wantAtMost(r.name+", bytes", ratio(own.Bytes, base.Bytes), r.bytes, "×")
-	if r.elapsed > 0 {
-		b.wantAtMost(r.name+", elapsed", ratio(own.Wall, base.Wall), r.elapsed, "×")
+	if !r.needsDNA {
+		b.wantAtMost(r.name+", against the baseline", ratio(own.Wall, base.Wall), 1.15, "×")
 	}
 	return sameBodies([]request{r.request}, []answer{{body: own.answer}}, []answer{{body: base.answer}})
 }

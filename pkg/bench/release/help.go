@@ -16,8 +16,9 @@ The rows first-answer and whole-genome measure elapsed time on all cores, so the
 
   make bench-release BENCH='-rows first-answer,whole-genome -baseline DIR -scale 0.1 -dir KEEP'
 
-DIR holds the programs of 0.7.0, which "make compat" builds. Their answers, and the file of a whole load, must be the
-same byte for byte. -requests selects lines by the names in the first column, as in -requests 'HGNC|load|^all'.
+DIR holds the programs of a release, which "make compat" builds. The goals of first-answer are meant for 0.9.0, and
+those of whole-genome for 0.7.0. The answers must be the same byte for byte, and a whole load must have the same
+fingerprint. -requests selects lines by the names in the first column, as in -requests 'HGNC|load|^all'.
 
 Both rows use a generated download site with one human core database. The numbers of transcripts, proteins and exon
 links, and the size of the DNA, follow what others report of release 116. Those of cross-references, exons, attributes,
@@ -25,7 +26,8 @@ domains and ID history are estimates, and may be wrong by a factor of two. first
 
 first-answer runs curl once under "origin run --download", with an empty cache and the site on the loopback interface.
 It asks for all genes' names, a gene's lookup, all HGNC symbols with Entrez IDs, and one variant's consequences. Before
-a query of the mart, it lists the marts, datasets, attributes and filters, as biomaRt does.
+a query of the mart, it lists the marts, datasets, attributes and filters, as biomaRt does. The goal for the
+consequences appears only at the default -site-rate, and is meant for the full scale.
 
   Elapsed      from the start of the run to its end
   Download     the bytes that the site sends; a file counts again if it is requested again from its start

@@ -91,8 +91,8 @@ func main() {
 	flag.StringVar(&o.requests, "requests", "",
 		"in the rows first-answer and whole-genome, measure only the requests whose names match this `regexp`")
 	flag.StringVar(&o.baseline, "baseline", "",
-		"in the rows first-answer and whole-genome, compare with the programs of 0.7.0 in this `folder`")
-	flag.Float64Var(&o.siteRate, "site-rate", 5,
+		"in the rows first-answer and whole-genome, compare with the programs of a release in this `folder`")
+	flag.Float64Var(&o.siteRate, "site-rate", usualSiteRate,
 		"in the row first-answer, the `MB/s` that the site sends over all connections together; 0 is no limit")
 	flag.IntVar(&o.rounds, "rounds", 5, "in the row whole-genome, how often each query is measured")
 	flag.StringVar(&o.dir, "dir", "", "keep the data in this `folder`, and reuse what is still valid")

@@ -40,10 +40,11 @@ func TestTinyRun(t *testing.T) {
 	wanted := []string{"scattered variants", "against bcftools", "HGVS and known", "two cores", "ready with 3 species",
 		"idle memory", "unknown ID", "memory under all", "a suggestion", "table of transcripts",
 		"IDs through the mart", "transcripts through the mart", "uniqueRows", "a long gene", "new keys", "disk for",
-		"names of genes, memory", "Entrez IDs, elapsed", "whole core, elapsed", "all exons, elapsed", "eight clients"}
+		"request, against its bytes", "Entrez IDs, against the baseline",
+		"whole core, elapsed", "all exons, elapsed", "eight clients"}
 
 	o := options{origin: filepath.Join(t.TempDir(), "origin"), dir: t.TempDir(), from: from,
-		scale: 0.001, rows: selected, keys: 2, starts: 1, rounds: 1,
+		scale: 0.001, rows: selected, keys: 2, starts: 1, rounds: 1, siteRate: usualSiteRate,
 		matching: "pmcid|variantannotations"} // the row memory asks the other endpoints
 	mirrortest.Build(t, mirrortest.Root(t), filepath.Dir(o.origin))
 	o.baseline = filepath.Dir(o.origin)

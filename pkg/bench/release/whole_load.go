@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"syscall"
+
+	"mirrornet/pkg/genomedb/folder"
 )
 
 const wholeLoadName = "`origin load` of a whole core"
@@ -73,35 +75,33 @@ func (b *bench) compareLoads(ctx context.Context, s downloadSite) error {
 	return sameDatabases(own.dir, base.dir)
 }
 
-// sameDatabases returns an error unless the database files of two data folders have the same bytes.
+// sameDatabases returns an error unless the databases of two data folders have the same rows. Their files may differ,
+// because the order of the tables depends on the version.
 func sameDatabases(dir, otherDir string) error {
-	hashes, err := hashDatabases(dir)
+	prints, err := fingerprintsOf(dir)
 	if err != nil {
 		return err
 	}
-	otherHashes, err := hashDatabases(otherDir)
+	otherPrints, err := fingerprintsOf(otherDir)
 	if err != nil {
 		return err
 	}
 
-	if !slices.Equal(hashes, otherHashes) {
-		return fmt.Errorf("%w: the database files of %s and %s differ", errWrongAnswer, dir, otherDir)
+	if !slices.Equal(prints, otherPrints) {
+		return fmt.Errorf("%w: the databases of %s and %s differ", errWrongAnswer, dir, otherDir)
 	}
 	return nil
 }
 
-func hashDatabases(dir string) (hashes []string, err error) {
-	files, _ := filepath.Glob(filepath.Join(dir, "databases", "*"))
-	if len(files) == 0 {
-		return nil, fmt.Errorf("%s has no database files", dir)
+func fingerprintsOf(dir string) (prints []string, err error) {
+	snapshot, err := folder.Open(dir)
+	if err != nil {
+		return nil, err
 	}
+	defer snapshot.Close()
 
-	for _, file := range files {
-		hash, err := hashFile(file)
-		if err != nil {
-			return nil, err
-		}
-		hashes = append(hashes, hash)
+	for _, d := range snapshot.Manifest.Databases {
+		prints = append(prints, d.Fingerprint)
 	}
-	return hashes, nil
+	return prints, nil
 }
