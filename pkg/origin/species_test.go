@@ -235,6 +235,7 @@ func TestSeveralSpecies(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { testLateRelease(t, genome) })
 	})
 	t.Run("loads", func(t *testing.T) { testLoadsAfterAFailure(t, genome) })
+	t.Run("bursts", func(t *testing.T) { testBursts(t, genome) })
 	t.Run("release during a request", func(t *testing.T) { testReleaseChangesDuringARequest(t, genome) })
 	t.Run("other release", func(t *testing.T) { testOtherRelease(t, genome) })
 	t.Run("conflicts", func(t *testing.T) { testConflicts(t, genome) })
