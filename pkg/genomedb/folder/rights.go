@@ -38,9 +38,14 @@ func (w *Writer) CheckWritable() error {
 	_ = os.Remove(probe)
 
 	// Any other failure, such as a full disk, need not stop a change that frees space.
-	if errors.Is(err, fs.ErrPermission) {
-		return fmt.Errorf("cannot keep a hard link to the manifest: %w",
-			&fs.PathError{Op: "link", Path: w.join(ManifestName), Err: fs.ErrPermission})
+	if !errors.Is(err, fs.ErrPermission) {
+		return nil
 	}
-	return nil
+
+	// A file system without hard links gives the same error. It is the cause if this user has the rights.
+	const readAndWrite = 0o6
+	if syscall.Access(w.join(ManifestName), readAndWrite) != nil {
+		err = &fs.PathError{Op: "link", Path: w.join(ManifestName), Err: fs.ErrPermission}
+	}
+	return fmt.Errorf("cannot keep a hard link to the manifest: %w", err)
 }

@@ -18,7 +18,7 @@ const layers = `
 FORMATS: genomedb/bgzip genomedb/fasta genomedb/tabix genomedb/vepcache/storable
 	genomedb/internal/coreschema genomedb/internal/variationschema genomedb/internal/loadlog
 	genomedb/internal/chainschema genomedb/internal/idindex genomedb/internal/linked genomedb/internal/packeddna
-	genomedb/internal/sharing
+	genomedb/internal/sharing genomedb/internal/nodelock
 	genomedb/internal/copies genomedb/internal/homologystore genomedb/load/btree genomedb/load/dump
 	genomedb/load/internal/fastatext genomedb/load/internal/gff genomedb/load/internal/xreftable
 DATABASE: genomedb genomedb/dbserver genomedb/fingerprint genomedb/folder genomedb/internal/sqlitepool
@@ -200,7 +200,7 @@ effect: genome hgvs
 internal/genomics/edit: effect genome
 
 genomedb/memory: collapse
-FORMATS: FORMATS advice effect writefile github.com/biogo/hts modernc.org/sqlite
+FORMATS: FORMATS advice effect writefile github.com/biogo/hts modernc.org/sqlite golang.org/x/sys
 DATABASE: DATABASE FORMATS internal/genomics/coregroup advice genomedb/memory internal/genomics/sqlwatch writefile
 	modernc.org/sqlite github.com/go-sql-driver/mysql github.com/go-json-experiment/json
 READERS: READERS FORMATS internal/genomics/coregroup advice genomedb genomedb/memory cigar effect genome linkage
@@ -238,7 +238,7 @@ origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/c
 	internal/limit/ahead internal/limit/budget internal/cache/elements internal/limit/spill internal/limit/turns
 	internal/transport/urlpath internal/page/docpages genomedb/fingerprint internal/genomics/martquery
 	internal/transport/noproxy fetch lane observe ratelimit sockets spool textfile tracing vouch respond store
-	github.com/go-chi/chi/v5 golang.org/x/sync
+	github.com/go-chi/chi/v5 golang.org/x/sync internal/limit/wake
 
 cmd/internal/duration: github.com/spf13
 cmd/internal/bytesize:

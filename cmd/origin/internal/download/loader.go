@@ -67,6 +67,7 @@ const (
 	diskFailed
 	siteFailed // the error may pass
 	failed
+	unfitDisk // its file system lacks flock or hard links
 )
 
 // pollInterval is the time between two states, and between two attempts at a lock.
@@ -137,6 +138,9 @@ func stageAfter(err error) stage {
 	_, isOfLink := errors.AsType[*os.LinkError](err)
 	says := func(text string) bool { return strings.Contains(err.Error(), text) } // SQLite's errors wrap none
 
+	if lacksLocksOrLinks(err) {
+		return unfitDisk
+	}
 	if isOfFile || isOfLink || says("disk is full") || says("disk I/O error") || says(syscall.ENOSPC.Error()) {
 		return diskFailed
 	}
@@ -144,6 +148,22 @@ func stageAfter(err error) stage {
 		return siteFailed
 	}
 	return failed
+}
+
+// lacksLocksOrLinks reports whether an error comes from a file system without flock, or without hard links.
+func lacksLocksOrLinks(err error) bool {
+	isUnsupported := errors.Is(err, errors.ErrUnsupported)
+
+	// NFS answers ENOLCK if its server has no lock service.
+	if e, ok := errors.AsType[*fs.PathError](err); ok && e.Op == "lock" {
+		return isUnsupported || errors.Is(e, syscall.ENOLCK)
+	}
+
+	// Linux answers EPERM if a file system has no hard links, and some answer EXDEV for one between two folders.
+	if e, ok := errors.AsType[*os.LinkError](err); ok && e.Op == "link" {
+		return isUnsupported || errors.Is(e, syscall.EPERM) || errors.Is(e, syscall.EXDEV)
+	}
+	return false
 }
 
 // update changes the state, and sends it if that is due.
@@ -167,6 +187,7 @@ func (l *loader) loadInTurn(ctx context.Context) error {
 	}
 
 	// A load takes the folder's own lock only after it has searched the site. This one spares the site those requests.
+	// It need not reach a cluster's other nodes, because the folder's lock and checkOnlyAdds prevent a second download.
 	path := filepath.Join(l.Dir, ".download-lock")
 	turn, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o666)
 	if errors.Is(err, fs.ErrPermission) { // it belongs to another user
@@ -207,7 +228,7 @@ func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
 	}
 	l.Owners = lacking
 
-	writer, err := folder.Lock(l.Dir) // the user's own load holds only this lock
+	writer, err := folder.Lock(l.Dir) // the user's own load holds only this lock, and so may a job on another node
 	if err != nil {
 		return err
 	}
@@ -238,6 +259,11 @@ func (l *loader) loadOrder(ctx context.Context) error {
 	// A failing site would fail the smaller load too.
 	err = l.loadGroups(ctx, slices.Concat(l.Groups, l.FirstLoadGroups))
 	if err == nil || errors.Is(err, site.ErrMayPass) {
+		return err
+	}
+
+	// A job on another node has come first. The whole order waits for it, or a later request would need a second load.
+	if errors.Is(err, folder.ErrBusy) {
 		return err
 	}
 
