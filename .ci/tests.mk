@@ -32,12 +32,13 @@ PROGRAM_PACKAGES = $(filter-out ./pkg/bench% ./pkg/conformance ./pkg/mirrortest%
 NETWORK_SIDE = $(call folders,-deps ./cmd/edge ./pkg/upstream)
 
 # The detector watches the network's side, and each package that starts a goroutine. registrytest holds the tests of
-# genomedb. At full size, a goroutine of a test counts too.
+# genomedb, and EDGE_TESTS those of the edge. At full size, a goroutine of a test counts too.
 GOROUTINE = ^[[:space:]]*go [^[:space:]]|\.Go\(|time\.AfterFunc\(
 with_goroutine = $(shell grep -rlE --include '*.go' $1 '$(GOROUTINE)' ./cmd ./pkg | sed 's|/[^/]*$$||')
 
-WATCHED = $(filter $(NETWORK_SIDE) $(call with_goroutine,--exclude '*_test.go') %/registrytest,$(PROGRAM_PACKAGES))
-WATCHED_AT_FULL_SIZE = $(filter $(NETWORK_SIDE) $(call with_goroutine),$(PROGRAM_PACKAGES))
+EDGE_TESTS = ./pkg/edge/internal/tests/%
+WATCHED = $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine,--exclude '*_test.go') %/registrytest,$(PROGRAM_PACKAGES))
+WATCHED_AT_FULL_SIZE = $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine),$(PROGRAM_PACKAGES))
 
 # These rely on how net/http works inside, which can change with each series of Go.
 NET_HTTP_PACKAGES = ./pkg/lane/... ./pkg/sockets ./pkg/respond

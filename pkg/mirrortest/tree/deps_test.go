@@ -53,6 +53,8 @@ internal/genomics/columntitles:
 internal/genomics/knownspecies:
 internal/collection/lists:
 internal/testkit/badday: apispec
+internal/testkit/edgetest: apispec cachekey drain edge fetch geo health internal/cache/elements internal/cache/parts
+	internal/testkit/rig internal/transport/packed lane mirrortest/standin purge region rendezvous store upstream
 internal/testkit/logtest:
 internal/testkit/madetable:
 internal/testkit/madevariants:
@@ -179,6 +181,7 @@ edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/to
 	internal/cache/elements internal/cache/gather internal/cache/httpcache internal/collection/ttlmap
 	internal/limit/turns observe purge internal/limit/budget rfc9111 tracing internal/limit/wake
 edge/internal/outage: status
+edge/internal/tests/...:
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status internal/transport/reach
 	internal/transport/author internal/transport/siteproxy internal/collection/ttlmap
 edge/internal/unlocated: geo region
