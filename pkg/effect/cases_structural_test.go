@@ -41,6 +41,8 @@ func TestRulesOfStructuralVariants(t *testing.T) {
 			SetOf(SpliceDonor)},
 		{"deletion of the acceptor in a stop codon", byOracle, draw("ATG T", intron, "AA"), Deletion, "c.5-2_5-1", 0,
 			SetOf(SpliceAcceptor)},
+		{"insertion whose interval reaches a donor", byOracle, spliced, Insertion, "c.6+2_6+8", 0,
+			SetOf(SpliceDonor, Intron)},
 		{"copy in the tract", byVEP, spliced, Duplication, "c.7-9_7-5", 0, SetOf(SplicePolypyrimidineTract, Intron)},
 		{"copy in a UTR", byVEP, withUTRs, Duplication, "c.*1_*2", 0, SetOf(FeatureElongation, ThreePrimeUTR)},
 		{"copy past the end", byVEP, withUTRs, Duplication, "c.*1_*3", 0, SetOf(ThreePrimeUTR)},
@@ -71,6 +73,32 @@ func TestRulesOfStructuralVariants(t *testing.T) {
 				t.Errorf("%s, strand %d: got %v, want %v by %s", c.rule, p.Strand, got, c.want, c.by)
 			}
 		})
+	}
+}
+
+// A symbolic insertion breaks a splice site where one with spelled bases does.
+func TestInsertionsAtSpliceSites(t *testing.T) {
+	d := draw("ATG GCT", intron, "AAA TAA")
+	sites := SetOf(SpliceDonor, SpliceAcceptor)
+
+	for between, want := range map[string]Terms{
+		"c.6_6+1":   0,
+		"c.6+1_6+2": SetOf(SpliceDonor),
+		"c.6+2_6+3": 0,
+		"c.7-3_7-2": 0,
+		"c.7-2_7-1": SetOf(SpliceAcceptor),
+		"c.7-1_7":   0,
+	} {
+		spelled := d.allele(between + "insCCCCCC")
+		symbolic := Variant{Range: spelled.Range, Kind: Insertion}
+
+		for _, v := range []Variant{spelled, symbolic} {
+			d.onBothStrands(t, v, func(p *Prepared, v *Variant, genome Bases) {
+				if got := judged(p, v, genome); got&sites != want {
+					t.Errorf("%s, kind %d, strand %d: got %v, want the sites %v", between, v.Kind, p.Strand, got, want)
+				}
+			})
+		}
 	}
 }
 
