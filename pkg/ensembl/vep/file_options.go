@@ -24,6 +24,10 @@ type FileOptions struct {
 	// OfferColumns, if set beside Remark, is told how the command line chooses other columns of the input's table.
 	OfferColumns func(advice string)
 
+	// ReadsAhead tells that the caller does not wait for a line's result before it gives the next line. So even the
+	// first names such as 7:43810:C:A can count as most of their file does.
+	ReadsAhead bool
+
 	RefAllele bool // add the field REF_ALLELE, which is ref_allele in JSON
 	KeepInput bool // JSON repeats each line of the input as it is, with its tabs
 

@@ -246,6 +246,7 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 
 	var common atomic.Int64
 	cfg.fileOptions.CommonLines = &common
+	cfg.fileOptions.ReadsAhead = true
 	cfg.fileOptions.Command = cfg.vepLine.Command()
 	cfg.fileOptions.Unmet = func() []string { return cfg.unmet }
 	cfg.fileOptions.EmptyField = func(name string) {
