@@ -36,7 +36,7 @@ export function writeCommands(species, job, annotatesItself) {
     `origin annotate --db data/ --species ${shellWord(species.name)} ${flags.join(' ')} ` +
     `${input} -o ${output('vcf.gz')}`;
   $('remote-command').textContent =
-    `gzip -dcf ${input} | awk '!/^##/ || /^##(fileformat|contig|INFO|FILTER)=/' | cut -f 1-8 |\n` +
+    `gzip -dcf ${input} | awk '!/^##/ || /^##(fileformat|contig|INFO|FILTER|counts-from)=/' | cut -f 1-8 |\n` +
     `  curl --fail -X POST -T - -H 'Accept: text/x-vcf' -H 'Ensembl-Forward: never' \\\n` +
     `  ${shellWord(target.href)} -o ${output('vcf')}`;
 }

@@ -1,7 +1,7 @@
 // The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
 import {assembliesIn, otherAssemblyIn, titleOfInput} from './annotate-assembly.js';
 import {showChooser} from './annotate-chooser.js';
-import {findMajority} from './annotate-colons.js';
+import {findMajority, statedCounting} from './annotate-colons.js';
 import {writeCommands} from './annotate-commands.js';
 import {TooLarge} from './annotate-file.js';
 import {acceptDrops, doubtAbout, focusMenu, show, showForm, showMenu, showProgress} from './annotate-frame.js';
@@ -279,8 +279,10 @@ class Job {
     this.preview.wasSent = true;
     if (this.view) showForm(false);
 
+    input.header.majority ??= statedCounting(input);
+
     // The loaded genome's bases cannot tell how the positions of another assembly count.
-    if (this.liftFrom) input.header.majority = {from: 1};
+    if (this.liftFrom) input.header.majority = statedCounting(input) ?? {from: 1};
     input.header.majority ??= await findMajority(results.species.name, input.variants, service, signal);
     let rowsShown = 0;
 
