@@ -46,13 +46,13 @@ NET_HTTP_PACKAGES = ./pkg/lane/... ./pkg/sockets ./pkg/respond
 ## Test
 
 .PHONY: test check test-race test-real test-release-go test-all long-tests long-race
-.PHONY: compiled tools real-tools long-tools formatted lint vet staticcheck
+.PHONY: compiled tools real-tools long-tools formatted lint lint-scripts vet staticcheck
 
 # With -short, a property test draws a fifth of RAPID_CHECKS. No heap profile is written, so none is sampled.
 test: go-version tools ## the short tests of every package of the two programs; as root on Debian it installs what is missing
 	@GOGC=300 GODEBUG=memprofilerate=0 RAPID_CHECKS=500 $(GO_TEST) $(SHORT) $(PROGRAM_PACKAGES)
 
-check: go-version formatted lint ## gofmt, vet and staticcheck
+check: go-version formatted lint lint-scripts ## gofmt, vet and staticcheck; ESLint and ShellCheck on new scripts
 
 test-race: go-version tools
 	@GOGC=300 $(RACE_TEST) $(SHORT) $(WATCHED)
@@ -95,6 +95,10 @@ formatted:
 
 lint: # vet and staticcheck in one process; without garbage collection it is a fifth faster
 	@GOGC=off GOMEMLIMIT=2GiB $(THRIFTY_GO) run ./.ci/lint -go $(shell sed -n 's/^go //p' go.mod) $(or $(PACKAGES),./... ./.ci/fuzz ./.ci/lint)
+
+lint-scripts:
+	@.ci/tools lint
+	@.ci/scripts/lint
 
 vet:
 	go vet ./...

@@ -33,6 +33,7 @@ updates:
 
   - package-ecosystem: npm
     directories:
+      - /.ci/scripts
       - /pkg/conformance
       - /pkg/mirrortest/browser
       - /pkg/mirrortest/clients
