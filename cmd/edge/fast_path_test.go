@@ -11,7 +11,7 @@ import (
 
 func needFastPath(t *testing.T) {
 	if !lane.Available() {
-		t.Skip("the fast path is off with this Go; see Admit a series of Go in CONTRIBUTING.md")
+		t.Skip("the fast path is off with this Go; see pkg/lane/README.md")
 	}
 }
 

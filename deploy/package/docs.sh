@@ -19,7 +19,8 @@ copy_page() {
 
 # The rest of deploy/compose is left out: it may hold an operator's keys, and it needs the source.
 files=$(find README.md ARCHITECTURE.md CONTRIBUTING.md RELEASING.md SECURITY.md LICENSE docs regions \
-  pkg/README.md pkg/ensembl/README.md pkg/genomedb/README.md deploy/compose/README.md \
+  pkg/README.md pkg/PROTOCOL.md pkg/ensembl/README.md pkg/genomedb/README.md pkg/lane/README.md pkg/region/README.md \
+  deploy/compose/README.md \
   deploy/kubernetes deploy/monitoring deploy/package/systemd \
   -type f ! -name '.*' ! -name '*_test.*' ! -name '*.key' ! -name '*.token')
 

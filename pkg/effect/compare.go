@@ -4,10 +4,6 @@ import "strings"
 
 // This file translates an edited transcript. compare_start.go finds where translation begins, and compare_end.go where
 // the CDS ends.
-//
-// The examples of this package show a CDS in upper case, a UTR in lower case, and an intron in brackets. An allele is
-// in HGVS notation, but meant as it is written: neither trimmed nor shifted. Terms lack their ending _variant. Each
-// example is a case in a file cases_*_test.go.
 
 // comparison relates the protein of an edited transcript to the reference protein.
 type comparison struct {

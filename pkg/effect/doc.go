@@ -12,4 +12,8 @@
 //
 // Positions are 1-based and inclusive, as in Ensembl's databases. Genomic positions and alleles refer to the forward
 // strand.
+//
+// The examples in the comments show a CDS in upper case, a UTR in lower case, and an intron in brackets. An allele is
+// in HGVS notation, but meant as it is written: neither trimmed nor shifted. Terms lack their ending _variant. Each
+// example is a case in a file cases_*_test.go.
 package effect

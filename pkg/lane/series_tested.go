@@ -2,5 +2,5 @@
 
 package lane
 
-// CONTRIBUTING.md tells how to admit the next series. The tag untestedgo makes any Go count as untested.
+// README.md tells how to admit the next series. The tag untestedgo makes any Go count as untested.
 const testedSeries = true

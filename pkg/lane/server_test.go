@@ -211,7 +211,7 @@ func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *serv
 
 func needFastPath(t testing.TB) {
 	if !Available() {
-		t.Skip("the fast path is off with this Go; see Admit a series of Go in CONTRIBUTING.md")
+		t.Skip("the fast path is off with this Go; see pkg/lane/README.md")
 	}
 }
 

@@ -113,7 +113,7 @@ func TestServerCutsOffAfterDrain(t *testing.T) {
 
 func TestServerFastPath(t *testing.T) {
 	if !lane.Available() {
-		t.Skip("the fast path is off with this Go; see Admit a series of Go in CONTRIBUTING.md")
+		t.Skip("the fast path is off with this Go; see pkg/lane/README.md")
 	}
 
 	h, err := New(Config{Upstream: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -47,7 +47,7 @@ var text = strings.Repeat("0123456789abcdefg", 1<<16)
 
 func newServer(t testing.TB) *server {
 	if !lane.Available() {
-		t.Skip("the fast path is off with this Go; see Admit a series of Go in CONTRIBUTING.md")
+		t.Skip("the fast path is off with this Go; see pkg/lane/README.md")
 	}
 
 	s := new(server)

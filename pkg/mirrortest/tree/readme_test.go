@@ -63,13 +63,42 @@ func TestNamedPathsExist(t *testing.T) {
 	}
 }
 
-// TestOriginWalksNameRealFiles checks the files that the walks name without a folder, which is the one named last.
-func TestOriginWalksNameRealFiles(t *testing.T) {
-	_, walks, _ := strings.Cut(readPage(t, "ARCHITECTURE.md"), "\n## One request through an origin\n")
-	walks, _, isFound := strings.Cut(walks, "\n## Rules\n")
+// architectureBetween returns the text of ARCHITECTURE.md between two headings.
+func architectureBetween(t *testing.T, first, next string) string {
+	_, text, _ := strings.Cut(readPage(t, "ARCHITECTURE.md"), "\n## "+first+"\n")
+	text, _, isFound := strings.Cut(text, "\n## "+next+"\n")
 	if !isFound {
-		t.Fatal("ARCHITECTURE.md has no walks through the origin before its rules")
+		t.Fatalf("ARCHITECTURE.md has no section %q before %q", first, next)
 	}
+	return text
+}
+
+func TestPromisesNameRealTests(t *testing.T) {
+	rows := regexp.MustCompile("`(Test\\w+)` \\| `([^`]+)`").FindAllStringSubmatch(
+		architectureBetween(t, "Promises", "Rules"), -1)
+	if len(rows) == 0 {
+		t.Fatal("ARCHITECTURE.md lists no promise with its test")
+	}
+
+	for _, row := range rows {
+		test, folder := row[1], row[2]
+		files, _ := filepath.Glob(filepath.Join(repository, folder, "*_test.go"))
+
+		hasTest := func(file string) bool {
+			text, _ := os.ReadFile(file)
+			return strings.Contains(string(text), "\nfunc "+test+"(")
+		}
+		if !slices.ContainsFunc(files, hasTest) {
+			t.Errorf("ARCHITECTURE.md names %s in %s, which has no such test", test, folder)
+		}
+	}
+}
+
+// TestOriginWalksNameRealFiles checks the files that the walks name without a folder, which is the one named last. The
+// walk of a mirrored file names them in the same way.
+func TestOriginWalksNameRealFiles(t *testing.T) {
+	walks := architectureBetween(t, "One mirrored file", "One failure of a region") +
+		architectureBetween(t, "One request through an origin", "Promises")
 
 	folder := ""
 	for _, match := range regexp.MustCompile("`((?:pkg|cmd)/[^`]+|\\w+\\.go)`").FindAllStringSubmatch(walks, -1) {

@@ -24,7 +24,16 @@ const DefaultStaleIfError = 24 * time.Hour
 var ConditionalHeaders = [...]string{"If-None-Match", "If-Modified-Since", "If-Match", "If-Unmodified-Since",
 	"If-Range", "Range"}
 
-// Request describes how to look up and fetch one response.
+// Request describes how to look up and fetch one response. Each kind of caller sets these of its nine switches:
+//
+//	caller                                     always                           for some requests
+//	an edge, for an endpoint of the catalogue  ShareErrors                      ForData, Long, NeedsFullBody
+//	an edge, for another path of the API       ByVary                           ForData, Long, NeedsFullBody
+//	an edge with "catalogue: none"             Strict, ByVary                   Long, NeedsFullBody
+//	an edge, for a download site's file        Strict, ByVary, Public, Lasting  Long, NeedsFullBody
+//	a mirror (package upstream)                ShareErrors                      Lasting, NoFallback
+//
+// An element of a batch inherits ForData, Lasting and NoFallback from the batch. Add no further switch.
 type Request struct {
 	Key string // set by [Cache.SetKey]
 	// Dataset selects the purges that apply. It is empty for the default dataset.
@@ -51,10 +60,12 @@ type Request struct {
 	Data          Data              // nil accepts any
 	Tags          []string
 	Policy        rfc9111.Policy
-	Strict        bool   // follow RFC 9111 only, without the mirror network's own rules
 	ShareErrors   bool   // collapsed requests share a 5xx or 429 response
 	NeedsFullBody bool   // the caller cannot use a stream, as for a range or JSONP
 	Range         string // that the client of a GET wants, or empty
+	// Strict marks a request to a site, which has no catalogue. RFC 9111 decides in place of the API's rules, and the
+	// rules for files apply: their parts, their versions and htslib's way of reading them.
+	Strict bool
 	// ByVary stores variants under the key, selected by Vary. Otherwise the key alone determines the response.
 	ByVary bool
 	// Public marks a request for a file of a mirrored site. It holds nothing of its client.

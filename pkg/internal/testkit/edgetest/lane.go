@@ -33,7 +33,7 @@ var Peers = []string{"127.0.0.1:5", "192.0.2.9:5", rig.Japan.String() + ":5"}
 
 func NewBothPaths(t testing.TB, n *rig.Network, options ...rig.Option) *BothPaths {
 	if !lane.Available() {
-		t.Skip("the fast path is off with this Go; see Admit a series of Go in CONTRIBUTING.md")
+		t.Skip("the fast path is off with this Go; see pkg/lane/README.md")
 	}
 
 	b := &BothPaths{LogLines: &bytes.Buffer{}, Connections: map[string]*lane.Client{}}

@@ -42,7 +42,7 @@ func (e *Edge) LaneAddress() string {
 	}
 
 	if !lane.Available() {
-		e.network.t.Skip("the fast path is off with this Go; see Admit a series of Go in CONTRIBUTING.md")
+		e.network.t.Skip("the fast path is off with this Go; see pkg/lane/README.md")
 	}
 
 	if e.lane == nil {

@@ -95,7 +95,7 @@ func TestLaneKeepsClientsApart(t *testing.T) {
 
 func TestHTTP2KeepsNoUnusableBodies(t *testing.T) {
 	if !lane.Available() {
-		t.Skip("the fast path is off with this Go; see Admit a series of Go in CONTRIBUTING.md")
+		t.Skip("the fast path is off with this Go; see pkg/lane/README.md")
 	}
 
 	for _, k := range []struct {
