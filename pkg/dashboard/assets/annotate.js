@@ -279,11 +279,10 @@ class Job {
     this.preview.wasSent = true;
     if (this.view) showForm(false);
 
-    input.header.majority ??= statedCounting(input);
-
     // The loaded genome's bases cannot tell how the positions of another assembly count.
-    if (this.liftFrom) input.header.majority = statedCounting(input) ?? {from: 1};
-    input.header.majority ??= await findMajority(results.species.name, input.variants, service, signal);
+    const stated = statedCounting(input);
+    if (this.liftFrom) input.header.majority = stated ?? {from: 1};
+    input.header.majority ??= stated ?? (await findMajority(results.species.name, input.variants, service, signal));
     let rowsShown = 0;
 
     while (!results.isComplete) {

@@ -129,6 +129,12 @@ func (r *tableReader) next() (ensembl.Line, error) {
 // readOutsideTable reads a line while no table has begun.
 func (r *tableReader) readOutsideTable(line ensembl.Line) (ensembl.Line, error) {
 	r.splitAtReturns(&line)
+
+	// In quotes, a stated counting would be no part of the header, and so would be ignored in silence.
+	if _, ok := statedCounting(line.Text); ok {
+		line.Text = strings.ReplaceAll(line.Text, `"`, "")
+	}
+
 	if textfile.IsComment(line.Text) && !r.titles.isNumberedRow(line.Text) {
 		return r.readComment(line), nil
 	}
