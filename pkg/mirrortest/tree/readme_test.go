@@ -48,6 +48,7 @@ func TestNamedPathsExist(t *testing.T) {
 		{"pkg/README.md", "(?m)^(?:\\||\\d\\.) `([^`]+)`", "pkg"}, // the first word of a row or list item
 		{"pkg/README.md", "`((?:ensembl|genomedb)/[^`]+)`", "pkg"},
 		{"ARCHITECTURE.md", "`((?:pkg|cmd)/[^`]+)`", "."},
+		{protocolPage, "`((?:pkg|cmd)/[^`]+)`", "."},
 		{"pkg/edge/doc.go", `(?m)^//   - (pkg/\S+):`, "."},
 	} {
 		found := regexp.MustCompile(test.pattern).FindAllStringSubmatch(readPage(t, test.page), -1)
