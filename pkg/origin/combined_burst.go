@@ -25,6 +25,9 @@ const (
 	longestBurst = 30 * time.Second
 	// burstPause is the time between a failure and the next attempt.
 	burstPause = time.Second
+	// restAfterVainWait is how long no request waits for the end of a burst, after one has waited in vain. A server may
+	// fail certain inputs every time, or a script may give up sooner, and each such request would otherwise pay for that.
+	restAfterVainWait = 5 * time.Minute
 )
 
 // staysPartial reports whether the request's local answer would lack data, even after all downloads of origin run.
@@ -62,28 +65,35 @@ func (c *combined) askThroughBurst(w http.ResponseWriter, r *http.Request, ask h
 		end = began.Add(timeout)
 	}
 
-	for failure != nil && isOutage(failure.status) && time.Until(end) >= burstPause {
+	mayWait := time.Since(h.fallback.vainWait.time()) >= restAfterVainWait
+	hasWaited := false
+
+	for mayWait && failure != nil && isOutage(failure.status) && time.Until(end) >= burstPause {
+		hasWaited = true
 		stillWaits := wake.After(r.Context(), burstPause)
 		if !stillWaits {
-			return failure
+			break
 		}
 		failure = c.askAcrossRelease(w, r, ask)
 	}
 
-	if failure == nil {
-		h.fallback.whole.note(w.Header())
+	switch {
+	case failure == nil:
+		h.fallback.whole.noteAnswer(w.Header())
+	case hasWaited:
+		h.fallback.vainWait.note(time.Now())
 	}
 	return failure
 }
 
-// lastAnswer is the latest time at which the upstream server has answered. It is safe for concurrent use.
-type lastAnswer struct {
+// lastTime is the latest time at which something has happened. It is safe for concurrent use.
+type lastTime struct {
 	mutex sync.Mutex
 	at    time.Time
 }
 
-// note takes the header of a response that a client has got.
-func (l *lastAnswer) note(header http.Header) {
+// noteAnswer notes when the upstream server gave a response that a client has got.
+func (l *lastTime) noteAnswer(header http.Header) {
 	// The local answer has turned out to be complete.
 	if !strings.Contains(header.Get(SourceField), fromUpstream) {
 		return
@@ -91,8 +101,10 @@ func (l *lastAnswer) note(header http.Header) {
 
 	// Kept answers also come in an outage. If they counted as new, each of them would start another wait.
 	age, _ := strconv.Atoi(header.Get("Age")) // zero without the field
-	at := time.Now().Add(-time.Duration(age) * time.Second)
+	l.note(time.Now().Add(-time.Duration(age) * time.Second))
+}
 
+func (l *lastTime) note(at time.Time) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 
@@ -101,7 +113,7 @@ func (l *lastAnswer) note(header http.Header) {
 	}
 }
 
-func (l *lastAnswer) time() time.Time {
+func (l *lastTime) time() time.Time {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 

@@ -134,6 +134,21 @@ func testBursts(t *testing.T, genome *genomedb.Registry) {
 		wantAnswerAfter(t, h, gene, partial, 0)
 	})
 
+	run("inputs that always fail delay one request", func(t *testing.T) {
+		const failing = "/gene/human/h2?reads=funcgen" + offersLoads
+
+		h, server := beforeBursts(t, genome, 0)
+		for _, wait := range []time.Duration{longestBurst, 0, 0} {
+			wantAnswerAfter(t, h, gene, far, 0)
+			wantAnswerAfter(t, h, failing, partial, wait)
+		}
+
+		time.Sleep(restAfterVainWait)
+		wantAnswerAfter(t, h, gene, far, 0)
+		server.until = time.Now().Add(8 * second)
+		wantAnswerAfter(t, h, gene, far, 8*second)
+	})
+
 	run("answers to others do not prolong the wait", func(t *testing.T) {
 		h, _ := beforeBursts(t, genome, 0)
 		wantAnswerAfter(t, h, gene, far, 0)
@@ -159,5 +174,8 @@ func testBursts(t *testing.T, genome *genomedb.Registry) {
 		if took := time.Since(began); took != limit || w.Code != server.status {
 			t.Errorf("status %d after %v, want the server's %d after %v", w.Code, took, server.status, limit)
 		}
+
+		// The script's next request must not run out of time too.
+		wantAnswerAfter(t, h, gene, partial, 0)
 	})
 }

@@ -237,7 +237,7 @@ var otherWaits = map[string]string{
 	"missed purges":      "purge TestDeadNodeDoesNotProlongAPause",
 	"a sibling's switch": "edge/internal/tests/data TestHungRelativeDoesNotHoldBackSiblings",
 	"a mirror's release": "upstream TestMissWaitsTwentySecondsForTheMachinesToAgree",
-	"a burst of errors":  "origin ",
+	"a burst of errors":  "origin TestSeveralSpecies",
 }
 
 type waitRequest struct{ method, target, body string }
