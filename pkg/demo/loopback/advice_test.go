@@ -1,7 +1,9 @@
 package loopback
 
 import (
+	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -22,6 +24,23 @@ func TestEdgeCommandFitsTheStart(t *testing.T) {
 	} {
 		if got := (&demo{Config: c.config}).edgeCommand("asia"); got != c.want {
 			t.Errorf("%+v gives %s, want %s", c.config, got, c.want)
+		}
+	}
+}
+
+// The refusal spells the offset as the caller's command takes it.
+func TestEdgeWithoutADemoNamesTheOffset(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, geoFile), nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+
+	for want, isMake := range map[string]bool{"OFFSET=": true, "--offset ": false} {
+		d := &demo{Config: Config{Make: isMake, Edge: "edge", Dir: dir, Offset: MaxOffset}}
+
+		err := d.oneEdge(t.Context(), "asia")
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want a refusal with %q", err, want)
 		}
 	}
 }

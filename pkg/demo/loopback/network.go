@@ -116,8 +116,8 @@ func (d *demo) oneEdge(ctx context.Context, region string) error {
 		return errors.New("the network is not running; start it with " + d.startCommand())
 	}
 	if !slices.ContainsFunc(d.addresses(), listens) {
-		return fmt.Errorf("no demo runs with offset %d; give the running demo's offset, or start one with %s",
-			d.Offset, d.startCommand())
+		return fmt.Errorf("no demo runs with offset %d; add the running demo's offset, as in%s, or start one with %s",
+			d.Offset, d.option("offset", "20000"), d.startCommand())
 	}
 	if err := checkFree(p.http()); err != nil { // the other process would pass the health check
 		return fmt.Errorf("the edge of %s is already running, or another program has its port: %w", region, err)
