@@ -173,7 +173,6 @@ function setList(list) {
   box.value = '';
   box.hidden = Boolean(held);
   $('file-name').hidden = $('clear-ids').hidden = !held;
-  setText($('hidden-rows'), held?.note ?? '');
   moveFocus(held ? $('clear-ids') : box);
   reportChange();
   focusQuestion();
@@ -189,7 +188,7 @@ function focusQuestion() {
  * readForm returns the visitor's choice, and shows the controls that apply to it. In the result, call is the request
  * for the whole table, and filters are its parameters without the species and the columns. problem tells why the
  * pasted text cannot be read, or is ''. unloaded names the wanted columns that the server lacks. While list.waits,
- * nothing may be sent. keeps tells that the download has the visitor's columns.
+ * nothing may be sent. keeps tells that the saved file has the visitor's columns.
  */
 export function readForm(species) {
   const table = tableName();
@@ -285,6 +284,7 @@ function showList(reading) {
 
   const sentence = list.problem ? '' : `${sendingNote(list)} ${skippedNote(headings)}`.trim();
   setText($('ids-count'), sentence);
+  setText($('hidden-rows'), `${held?.note ?? ''} ${commentsNote(list)}`.trim());
   showTable(list);
 
   const rows = list.isPartial || list.problem ? '' : `, ${count(list.ids.length + list.empty - titleLines, 'row')}`;
@@ -297,9 +297,17 @@ function showList(reading) {
   return list;
 }
 
-function sendingNote({column, empty, skipped}) {
+// A row may begin with a clone's number, such as #2. Only the visitor can tell it from a row that was commented out.
+function commentsNote({comments, isPartial, problem}) {
+  if (comments === 0 || isPartial || problem) return '';
+
+  const cause = comments === 1 ? 'a comment, because it begins' : 'comments, because they begin';
+  return `Left out ${count(comments, 'line')} as ${cause} with #. To convert such a line, remove its #.`;
+}
+
+function sendingNote({column, empty, captions}) {
   const sent = column > 0 ? 'Only the column of the IDs is sent.' : '';
-  const omissions = [empty > 0 && count(empty, 'empty cell'), skipped > 0 && count(skipped, 'other line')];
+  const omissions = [empty > 0 && count(empty, 'empty cell'), captions > 0 && count(captions, 'other line')];
   const leftOut = omissions.filter(Boolean).join(' and ');
   return leftOut ? `${sent} Left out ${leftOut}.` : sent;
 }

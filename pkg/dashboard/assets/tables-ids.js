@@ -8,6 +8,9 @@ import {clean, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
 
 const rowsPerStep = 2000;
 
+// These stand in for the separator of a list, which may be a table whose rows a stray quote has joined.
+const likelySeparators = ['\t', ';', ',', '|'];
+
 const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Python or R
 
 /**
@@ -18,7 +21,8 @@ const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Pyth
  *   headings  the titles above that column
  *   column    its number from 1, or 0 for a list; title is its title
  *   empty     the number of its empty cells
- *   skipped   the number of comments and other lines that were left out
+ *   captions  the number of lines above the header that were left out
+ *   comments  the number of lines that were left out because they begin with #
  *   table     the layout of a table, or null; text has its lines, and width the cells of its widest row
  *   problem   why the text cannot be read, or ''
  */
@@ -27,7 +31,8 @@ export const readIDs = (pasted, wanted) => [...readInSteps(pasted, wanted)].at(-
 /** readInSteps yields the result of readIDs. Within a long table, it also yields what it has so far, with isPartial. */
 export function* readInSteps(pasted, wanted = '') {
   const text = pasted.replace(/^\uFEFF|\x1a/g, '').replace(/\r\n?/g, '\n');
-  const reading = {ids: [], headings: [], column: 0, title: '', empty: 0, skipped: 0, text, width: 0, problem: ''};
+  const leftOut = {empty: 0, captions: 0, comments: 0};
+  const reading = {ids: [], headings: [], column: 0, title: '', ...leftOut, text, width: 0, problem: ''};
 
   const inBrackets = programList.exec(text);
   const column = Number(wanted) || 0;
@@ -57,7 +62,7 @@ export function possibleTable(text) {
 
 function readList(reading, text) {
   for (const row of textRows(text, WHOLE_LINES, reading)) {
-    for (const item of quotedCells(row.cell(0))) add(reading, item, row.line);
+    for (const item of quotedCells(row.cell(0))) add(reading, item, row.line, likelySeparators);
   }
 }
 
@@ -69,7 +74,7 @@ function* readColumn(reading, text, table, column) {
   const areKnown = (titles) => headingLines(titles) === titles.length;
   const all = [...table.above.map((row) => row.cell(0)), reading.title];
   reading.headings = [all, [reading.title]].find(areKnown) ?? [];
-  if (!areKnown(all)) reading.skipped += table.above.length;
+  if (!areKnown(all)) reading.captions += table.above.length;
 
   let rowCount = 0;
   for (const row of textRows(text, table.separator, reading, Infinity)) {
@@ -84,14 +89,25 @@ function* readColumn(reading, text, table, column) {
 
     reading.width = Math.max(reading.width, row.width);
     if (row.cell(column) === '') reading.empty++;
-    add(reading, row.cell(column), row.line);
+    add(reading, row.cell(column), row.line, [table.separator]);
   }
 }
 
-function add({ids}, item, line) {
-  if (item.includes('\n')) throw new Unreadable(`Line ${line} of the list opens a quote that a later line closes.`);
-  if (item !== '') ids.push(item);
+function add({ids}, cell, line, separators) {
+  // Such a cell may be several rows between stray quotes, whose other columns must stay in the browser.
+  const mayJoinRows = cell.includes('\n') && separators.some((separator) => cell.includes(separator));
+  if (mayJoinRows) {
+    throw new Unreadable(
+      `Line ${line} of the list opens a quote that a later line closes, so its cell may hold other columns. ` +
+        'Remove both quotes, or the line break in that cell.',
+    );
+  }
+
+  if (cell !== '') ids.push(oneLine(cell));
 }
+
+/** oneLine returns a cell as it is sent. A line break separates IDs, as a space does. */
+export const oneLine = (cell) => cell.replaceAll('\n', ' ');
 
 /** likelyIDs splits an item without the data. It serves to count IDs, and for a server that splits nothing. */
 export const likelyIDs = (item) => splitItem(item, (text) => numberedName.test(text));

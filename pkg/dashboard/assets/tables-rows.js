@@ -53,14 +53,14 @@ function isRemark(line) {
   return /^#$|^##|[ \t,;]/.test(line.trim());
 }
 
-/** textRows yields the rows of a text, and counts its comments in counts.skipped. */
-export function* textRows(text, separator, counts = {skipped: 0}, mostColumns = MOST_COLUMNS) {
+/** textRows yields the rows of a text, and counts its comments in counts.comments. */
+export function* textRows(text, separator, counts = {comments: 0}, mostColumns = MOST_COLUMNS) {
   for (let line = 1, rest = text; rest !== ''; line++) {
     const end = rest.indexOf('\n');
     const firstLine = end < 0 ? rest : rest.slice(0, end);
     const isBlank = /^[\s\p{Cc}\p{Cf},;"]*$/u.test(firstLine);
 
-    if (isRemark(firstLine)) counts.skipped++;
+    if (isRemark(firstLine)) counts.comments++;
     if (isBlank || isRemark(firstLine) || separatorNote.test(firstLine)) {
       rest = rest.slice(firstLine.length + 1);
       continue;

@@ -2,7 +2,7 @@
 import {pacer} from './annotate-file.js';
 import {padded, quoted} from './spreadsheet.js';
 import {mayBeID} from './tables-column.js';
-import {joinDate, linesOf, splitItem} from './tables-ids.js';
+import {joinDate, linesOf, oneLine, splitItem} from './tables-ids.js';
 import {range} from './tables-kinds.js';
 import {cutRow, textRows} from './tables-rows.js';
 
@@ -69,7 +69,8 @@ export async function appendedFile({text, table, column, width}, response, {form
   const pace = pacer(signal);
 
   // A doubtful title was sent too. If it was found, it is none.
-  const isRow = mayBeID(table, column - 1) && !withoutValues.includes(resultOf(table.title(column - 1)).match);
+  const title = oneLine(table.title(column - 1));
+  const isRow = mayBeID(table, column - 1) && !withoutValues.includes(resultOf(title).match);
   const firstLine = isRow ? table.header.line : table.body[0].line;
   const titleRows = isRow ? [[]] : titleRowsOf(table, guard);
   const ownWidth = Math.max(width, ...titleRows.map((titles) => titles.length));
@@ -83,7 +84,7 @@ export async function appendedFile({text, table, column, width}, response, {form
   for (const row of textRows(text, table.separator, undefined, Infinity)) {
     if (row.line < firstLine) continue;
 
-    const result = resultOf(joinDate(row.cell(column - 1)));
+    const result = resultOf(joinDate(oneLine(row.cell(column - 1))));
     const added = names.map((name) => cellText(result[name]));
     lines.push(line(guard.cellsOf(row), added));
     await pace();

@@ -1,4 +1,4 @@
-// Entry point of the tables page. It previews and downloads the table that the form describes.
+// Entry point of the tables page. It previews and saves the table that the form describes.
 //
 // The address holds everything except the list of IDs, which is sent only in the body of a POST.
 import {ApiError, isUnloaded, link, pageLink, query, send} from './api.js';
@@ -29,6 +29,10 @@ async function start() {
   fillForm(query);
   $('result').append(result.element);
 
+  // A phone folds the settings, so that the result begins on its first screen. The filters of a link stay in sight.
+  $('settings').ariaExpanded = $('filters').open;
+  $('settings').addEventListener('click', () => ($('settings').ariaExpanded = $('settings').ariaExpanded !== 'true'));
+
   if (location.hash === '#ids') $('ids').focus(); // the home page links here
 
   showSpecies(await chooseSpecies($('species'), showSpecies));
@@ -57,14 +61,15 @@ function showSpecies(entry) {
 // update brings the address, the download and the preview into line with the form.
 function update() {
   const choice = readForm(species);
-  const call = JSON.stringify([choice.call, choice.problem, choice.keeps, choice.list.waits, choice.list.isPartial]);
+  const {waits, isPartial, comments} = choice.list;
+  const call = JSON.stringify([choice.call, choice.problem, choice.keeps, waits, isPartial, comments]);
   if (call === shownCall) return;
   shownCall = call;
 
   history.replaceState(null, '', addressOf(choice));
   $('download-status').textContent = '';
 
-  const {waits} = choice.list;
+  $('settings-set').title = $('settings-set').textContent = settingsOf(choice);
   result.element.hidden = waits;
 
   result.run(async (p) => {
@@ -90,6 +95,11 @@ function update() {
 
 const subjects = {xrefs: 'cross-references', protein: 'proteins', cdna: 'cDNA sequences', cds: 'coding sequences'};
 const subjectOf = ({table, format}) => subjects[format] ?? subjects[table] ?? table;
+
+function settingsOf(choice) {
+  const filters = Object.keys(choice.filters).length;
+  return [species.display_name, subjectOf(choice), filters > 0 && count(filters, 'filter')].filter(Boolean).join(', ');
+}
 
 function announce(heading, sentence = '') {
   const source = `${species.display_name} ${sourceOf(species)}`.trim();
@@ -119,11 +129,12 @@ function announceFound(summary, {likely, list, keeps}) {
   const doubt = list.column
     ? `${column} is the column of your genes, and that this is their species`
     : 'this is the species of your list';
-  const file = keeps ? 'is your table, row for row, with the results at its right' : `keeps your order${marks}`;
+  const extent = list.comments > 0 ? `without ${count(list.comments, 'comment line')}` : 'row for row';
+  const file = keeps ? `is your table, ${extent}, with the results at its right` : `keeps your order${marks}`;
   const advice = entrezNote(summary, species) ? '' : `Check that ${doubt}.`;
 
   if (found === 0) announce(`Found none of ${all}`, advice);
-  else announce(`Found ${found.toLocaleString('en')} of ${all}`, `${lack}The download ${file}.`);
+  else announce(`Found ${found.toLocaleString('en')} of ${all}`, `${lack}The saved file ${file}.`);
 }
 
 function addressOf({table, format, filters, columns, hasOwnColumns, call}) {
@@ -138,14 +149,26 @@ function addressOf({table, format, filters, columns, hasOwnColumns, call}) {
 const fileName = ({table, format}) =>
   table === 'sequences' ? `${species.name}.${format}.fa` : `${species.name}.${table}.${format}`;
 
+const formatTitles = {tsv: 'TSV', csv: 'CSV', ndjson: 'JSON lines'};
+
+// saveLabel tells which file the visitor gets.
+function saveLabel({ids, list, keeps, format}) {
+  if (keeps) return 'Save my table with results';
+
+  const hasInput = ids.length > 0 || list.waits;
+  return `Save ${hasInput ? 'results only' : 'table'} (${formatTitles[format] ?? 'FASTA'})`;
+}
+
 // offerDownload shows a link for a GET, so that the browser streams the table to disk. A POST needs a button.
 function offerDownload(choice, isPossible) {
   const isList = choice.ids.length > 0;
   $('download-list').hidden = !isList && !download;
   $('download-list').disabled = !isPossible && !download;
+  if (!download) $('download-list').textContent = saveLabel(choice);
 
   const anchor = $('download-table');
   anchor.hidden = isList;
+  anchor.textContent = saveLabel(choice);
   anchor.download = fileName(choice);
   if (isPossible && !isList) anchor.href = link(choice.call);
   else anchor.removeAttribute('href');
@@ -171,7 +194,7 @@ async function load(choice, p) {
   const shown = rows.slice(0, most);
   const isCut = rows.length > most;
   const extent = isCut
-    ? `These are the first ${most} ${unit}s, and the download has all.`
+    ? `These are the first ${most} ${unit}s, and the saved file has all.`
     : `The ${whole} has ${count(rows.length, unit)}.`;
 
   if (summary) announceFound(summary, choice);
@@ -206,7 +229,7 @@ function check({columns, ids, problem, spec}) {
   const most = spec.body?.max_items;
   if (most && ids.length > most) {
     const limit = `The list has ${count(ids.length, 'ID')}, and the limit is ${most.toLocaleString('en')}.`;
-    throw refusal(`${limit} Split the list, or download the whole table.`);
+    throw refusal(`${limit} Split the list, or save the whole table.`);
   }
 }
 
@@ -275,7 +298,7 @@ async function downloadList() {
   download = new AbortController();
   $('download-list').textContent = 'Cancel';
   status.className = '';
-  status.textContent = 'Downloading…';
+  status.textContent = 'Saving…';
 
   try {
     const {call, list, keeps, format} = choice;
@@ -283,14 +306,14 @@ async function downloadList() {
     const options = {format, guard, signal: download.signal};
     const response = await send(keeps ? asRows(call) : call, {signal: download.signal});
     save(await (keeps ? appendedFile(list, rowsOf(response), options) : plainFile(response, options)), name);
-    status.textContent = `Downloaded ${name}. ${guard.note()}`;
+    status.textContent = `Saved ${name}. ${guard.note()}`;
   } catch (error) {
     const cause = error instanceof ApiError ? error.message : connectionLost;
     status.className = download.signal.aborted ? '' : 'problem';
     status.textContent = download.signal.aborted ? 'Cancelled. Nothing was saved.' : `${cause} Nothing was saved.`;
   } finally {
     download = null;
-    $('download-list').textContent = 'Download';
+    $('download-list').textContent = saveLabel(readForm(species));
     $('download-list').hidden = !$('download-table').hidden;
   }
 }

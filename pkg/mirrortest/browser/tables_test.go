@@ -49,6 +49,77 @@ func testTables(t *testing.T, c *chromium) {
 	t.Run("sequences", func(t *testing.T) { testTableOfSequences(t, c) })
 	t.Run("files", func(t *testing.T) { testFilesOfIDs(t, c) })
 	t.Run("keyboard", func(t *testing.T) { testTablesByKeyboard(t, c) })
+	t.Run("odd rows", func(t *testing.T) { testOddRowsOfIDs(t, c) })
+	t.Run("phone", func(t *testing.T) { testTablesOnAPhone(t, c) })
+}
+
+// testOddRowsOfIDs converts a table with rows that begin with #, and with two genes on two lines of a cell.
+func testOddRowsOfIDs(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae"))
+	p.shows("#lead", "The first 50 rows")
+
+	p.paste("#ids", "clone\tgene\nA1\tACT1\n#2\tGAL4\n#3\tGAL1\nB4\t\"CDC28\nTUB1\"\n")
+	p.convertColumn("2")
+	p.shows("#answer", "Found 3 of 3")
+	p.shows("#hidden-rows", "2 lines as comments, because they begin with #")
+	if lead := p.text("#lead"); strings.Contains(lead, "row for row") {
+		t.Errorf("two rows are left out, but the page says %q", lead)
+	}
+	p.review("tables-comments")
+
+	file := strings.Join(p.downloadTable("#download-list", "saccharomyces_cerevisiae.genes.tsv"), "\n")
+	if !strings.Contains(file, "B4\tCDC28 TUB1\t") || !strings.Contains(file, "YBR160W|YML085C") {
+		t.Errorf("the file is %q, want one row with both genes of the cell", file)
+	}
+
+	p.paste("#ids", "clone\tgene\nA1\tACT1\n2\tGAL4\n")
+	p.convertColumn("2")
+	p.shows("#lead", "row for row")
+	p.until("the warning is gone", `!document.querySelector('#hidden-rows').textContent`)
+}
+
+// testTablesOnAPhone checks that the first result is on the first screen, and that keys reach the folded settings.
+func testTablesOnAPhone(t *testing.T, c *chromium) {
+	const lowestStart = 650 // pixels
+
+	p := c.open(t, phone, "")
+	checkFirstRow := func(name, label string) {
+		p.shows("#download", label)
+		p.settle()
+
+		top := eval[float64](p, `document.querySelector('#rows tbody tr').getBoundingClientRect().top + scrollY`)
+		t.Logf("%s: the first result begins at %.0f px", name, top)
+		if top > lowestStart {
+			t.Errorf("%s: the first result begins below %d px", name, lowestStart)
+		}
+		p.review(name)
+	}
+
+	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae"))
+	p.shows("#lead", "The first 50 rows")
+	checkFirstRow("tables-phone-export", "Save table (TSV)")
+
+	p.paste("#ids", "ACT1\nCDC28\nTUB1\nGAL4\nGAL1\n")
+	p.shows("#answer", "Found 5 of 5")
+	checkFirstRow("tables-phone-list", "Save results only (TSV)")
+
+	p.paste("#ids", "gene,lfc\nACT1,1.5\nCDC28,2.5\nTUB1,0.5\nGAL4,1.1\n")
+	p.shows("#own-rows", "CDC28")
+	p.review("tables-phone-question")
+	p.click("#convert")
+	p.shows("#answer", "Found 4 of 4")
+	checkFirstRow("tables-phone-table", "Save my table with results")
+
+	p.focusOn("#settings")
+	p.keys(kb.Enter)
+	for _, control := range []string{"#species", "#table", "#filters summary", "#format", "#keep"} {
+		p.tabTo(control)
+	}
+	p.keys(" ")
+	p.shows("#download-list", "Save results only (TSV)")
+	p.shows("#lead", "keeps your order")
+	p.review("tables-phone-settings")
 }
 
 // tabTo presses Tab until an element has the focus.

@@ -19,6 +19,7 @@ func TestTablesThroughAnEdge(t *testing.T) {
 	for name, check := range map[string]func(*testing.T, *rig.Edge){
 		"formats": eachFormatIsFetchedOnce, "lists": listsShareATableButNotItsNote,
 		"missing format": missingFormatOfAStoredTableIsRefused, "broken": brokenTableIsNotStored,
+		"large": largeTableIsToldTheWayOut,
 	} {
 		t.Run(name, func(t *testing.T) {
 			rig.Run(t, func(t *testing.T, n *rig.Network) {
@@ -49,10 +50,28 @@ func eachFormatIsFetchedOnce(t *testing.T, e *rig.Edge) {
 	}
 }
 
+func largeTableIsToldTheWayOut(t *testing.T, e *rig.Edge) {
+	const rows = 5000
+	table := "gene,note\n" + strings.Repeat("BRAF,"+strings.Repeat("x", 1000)+"\n", rows)
+
+	got := e.Do(http.MethodPost, geneTable, table, "Content-Type", apispec.Plain)
+	must(t, got.Err)
+	if got.Status != http.StatusRequestEntityTooLarge || !strings.Contains(got.Body, "only the column of the IDs") {
+		t.Errorf("a table of %d bytes gets %v, want 413 and the advice to send one column", len(table), got)
+	}
+
+	got = e.Do(http.MethodPost, geneTable, "gene\n"+strings.Repeat("BRAF\n", rows), "Content-Type", apispec.Plain)
+	must(t, got.Err)
+	if found := strings.Count(got.Body, "\tsymbol\t"); found != rows {
+		t.Errorf("its column gets %d rows, want %d", found, rows)
+	}
+}
+
 func listsShareATableButNotItsNote(t *testing.T, e *rig.Edge) {
 	for _, c := range []struct{ query, body, note string }{
 		{"", "hit\tlfc\n1\tBRCA2\t1.5\n2\tIRAK1\t2\n", `column=2, title="hit"`},
 		{"", "BRCA2\nIRAK1\n", ""},
+		{"", "BRCA2\n#2 BRAF\nIRAK1\n", "skipped-lines=1, comment-lines=1"},
 		{"?input_column=2", "BRAF,BRCA2\nBRAF,IRAK1\n", "column=2"},
 	} {
 		got := e.Do(http.MethodPost, geneTable+c.query, c.body, "Content-Type", apispec.Plain)

@@ -64,7 +64,8 @@ func TestPastedIDs(t *testing.T) {
 	}
 	readings := runTablesScript[[]reading](t, `JSON.parse(input[0]).map(({text, column}) => {
 		const r = readIDs(text, column);
-		const note = {column: r.column, title: r.title, 'empty-cells': r.empty, 'skipped-lines': r.skipped};
+		const note = {column: r.column, title: r.title, 'empty-cells': r.empty,
+			'skipped-lines': r.captions + r.comments, 'comment-lines': r.comments};
 		const members = Object.entries(note).filter(([, v]) => v).map(([name, v]) => name + '=' + JSON.stringify(v));
 		return {ids: [...r.headings, ...r.ids], note: members.join(', '), problem: r.problem};
 	})`, []string{string(file)})

@@ -110,11 +110,12 @@ type reading struct {
 	limit          int
 	endpointSplits bool
 
-	ids     []string
-	column  int    // from 1; 0 for a list
-	title   string // of the column
-	empty   int    // rows without a value in the column
-	skipped int    // comments, and lines above the header that are not among the ids
+	ids      []string
+	column   int    // from 1; 0 for a list
+	title    string // of the column
+	empty    int    // rows without a value in the column
+	captions int    // lines above the header that are not among the ids
+	comments int    // lines that were left out because they begin with #
 }
 
 var (
@@ -158,7 +159,7 @@ func (r *reading) readOnlyColumn(text, column string) error {
 	for i, id := range r.ids[:min(len(r.ids), mostTitleLines+1)] {
 		if strings.EqualFold(id, column) {
 			r.column, r.title = 1, id
-			r.skipped += i
+			r.captions += i
 			r.ids = r.ids[i+1:]
 			return nil
 		}
@@ -168,9 +169,9 @@ func (r *reading) readOnlyColumn(text, column string) error {
 
 // readList takes each line as an item. Quotes make items of the cells of a line.
 func (r *reading) readList(text string) error {
-	for row := range rowsOf(text, wholeLines, &r.skipped) {
+	for row := range rowsOf(text, wholeLines, &r.comments) {
 		for _, item := range quotedCells(row.Cell(0)) {
-			if err := r.add(item, row.line); err != nil {
+			if err := r.add(item, row.line, likelySeparators); err != nil {
 				return err
 			}
 		}
@@ -182,7 +183,7 @@ func (r *reading) readColumn(text string, t *table, column int) error {
 	r.column, r.title = column+1, t.title(column)
 	r.addHeadings(t, column)
 
-	for row := range rowsOf(text, t.separator, &r.skipped) {
+	for row := range rowsOf(text, t.separator, &r.comments) {
 		if row.line < t.body[0].line {
 			continue
 		}
@@ -196,7 +197,7 @@ func (r *reading) readColumn(text string, t *table, column int) error {
 		if row.Cell(column) == "" {
 			r.empty++
 		}
-		if err := r.add(row.Cell(column), row.line); err != nil {
+		if err := r.add(row.Cell(column), row.line, string(t.separator)); err != nil {
 			return err
 		}
 	}
@@ -221,18 +222,27 @@ func (r *reading) addHeadings(t *table, column int) {
 		return
 	}
 
-	r.skipped += len(t.above)
+	r.captions += len(t.above)
 	if isKnown(headings[len(t.above):]) {
 		r.ids = headings[len(t.above):]
 	}
 }
 
-func (r *reading) add(item string, line int) error {
+// likelySeparators stand in for the separator of a list, which may be a table whose rows a stray quote has joined.
+const likelySeparators = "\t;,|"
+
+// add takes a cell's IDs. A line break separates them as a space does, unless the cell also has one of the separators
+// of columns. It may then be several rows between stray quotes, whose other columns must not be looked up.
+func (r *reading) add(cell string, line int, separators string) error {
+	mayJoinRows := strings.Contains(cell, "\n") && strings.ContainsAny(cell, separators)
+	item := strings.ReplaceAll(cell, "\n", " ")
+
 	switch {
 	case !utf8.ValidString(item):
 		return refuse("Line %d of the list is neither UTF-8 nor UTF-16; %s", line, textfile.Advice)
-	case strings.Contains(item, "\n"):
-		return refuse("Line %d of the list opens a quote that a later line closes. Remove both", line)
+	case mayJoinRows:
+		return refuse("Line %d of the list opens a quote that a later line closes, so its cell may hold other columns. "+
+			"Remove both quotes, or the line break in that cell", line)
 	case len(item) > longestID && len(item) >= (longestID+1)*iditem.Count(item):
 		return refuse("Line %d of the list is too long for an ID. curl -d removes the line breaks of a file. %s", line,
 			sendFile)
@@ -266,7 +276,8 @@ func (r *reading) note() string {
 		members = append(members, fmt.Sprintf("title=%.60q", strings.Map(printableASCII, r.title)))
 	}
 	count("empty-cells", r.empty)
-	count("skipped-lines", r.skipped)
+	count("skipped-lines", r.captions+r.comments)
+	count("comment-lines", r.comments)
 	return strings.Join(members, ", ")
 }
 
