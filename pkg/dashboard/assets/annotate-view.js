@@ -79,6 +79,9 @@ export class ResultsView {
       this.part(id).addEventListener('change', () => this.update());
     }
 
+    const fold = this.part('show-filters');
+    fold.addEventListener('click', () => (fold.ariaExpanded = fold.ariaExpanded !== 'true'));
+
     this.part('clear-filters').addEventListener('click', () => {
       this.part('terms-title').focus();
       this.clearFilters();
@@ -129,7 +132,7 @@ export class ResultsView {
     const {isComplete, input} = this.results;
     const [table, own, vcf] = ['save-tsv', 'save-own', 'save-vcf'].map((id) => this.part(id));
 
-    table.textContent = isComplete ? 'Save table as TSV' : 'Save incomplete TSV';
+    table.textContent = isComplete ? 'Save results only (TSV)' : 'Save incomplete results (TSV)';
     own.disabled = !isComplete;
     vcf.disabled = !isComplete;
 

@@ -51,6 +51,9 @@ func TestLift(t *testing.T) {
 
 	t.Run("table", func(t *testing.T) { testLiftedTable(openAnnotate(t, c, "", "human")) })
 	t.Run("menu", func(t *testing.T) { testAssemblyMenu(openAnnotate(t, c, "", "human")) })
+	t.Run("short lists", func(t *testing.T) { testShortLists(openAnnotate(t, c, "", "human")) })
+	t.Run("wrong columns", func(t *testing.T) { testWrongColumns(openAnnotate(t, c, "", "human")) })
+	t.Run("phone", func(t *testing.T) { testAnnotateOnPhone(openAnnotate(t, c, "", "human")) })
 	t.Run("titles", func(t *testing.T) { testAssemblyInTitles(openAnnotate(t, c, "", "human")) })
 	t.Run("VCF", func(t *testing.T) { testLiftedVCF(openAnnotate(t, c, "", "human")) })
 	t.Run("ignored", func(t *testing.T) { testIgnoredLift(openAnnotate(t, c, "", "human")) })
@@ -185,7 +188,7 @@ func testAssemblyMenu(p annotatePage) {
 	p.drop("few.txt", onNewAssembly+"\n"+onOldAssembly+"\n* Confirmed in a second sample")
 	p.annotated("of 2 variants")
 	p.shows("#table", onOldAssembly)
-	p.until("no doubt is raised", `document.querySelector('#job').hidden`)
+	p.until("no lift is offered", offersNoLift)
 
 	p.click("#change-assembly")
 	p.keys(kb.ArrowDown + kb.Tab + kb.Enter)

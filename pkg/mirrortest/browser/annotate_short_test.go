@@ -1,0 +1,105 @@
+package browser
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/chromedp/chromedp/kb"
+)
+
+// At this position, GRCh38 has G.
+const (
+	fittingLine = "22-50625999-G-A\n"
+	swappedLine = "22-50625999-A-G\n"
+	foreignLine = "22-50625999-T-A\n"
+	failingLine = "99-100-G-A\n"
+)
+
+// finish drops a list and waits for all its results.
+func (p annotatePage) finish(name, list string) {
+	p.Helper()
+	p.drop(name, list)
+	p.shows("#source", name)
+	p.shows("h1", "impact")
+}
+
+// A list with too few misfits for the server's verdict gets the page's doubt, which neither stops nor offers a lift.
+func testShortLists(p annotatePage) {
+	for i, c := range []struct{ list, doubted, failed string }{
+		{fittingLine, "", ""},
+		{foreignLine, "the variant", ""},
+		{fittingLine + foreignLine, "1 of 2 variants", ""},
+		{fittingLine + fittingLine + foreignLine, "", ""},
+		{fittingLine + swappedLine, "", ""},
+		{strings.Repeat(fittingLine, 3) + swappedLine + swappedLine + foreignLine, "3 of 6 variants", ""},
+		{swappedLine + swappedLine + swappedLine + foreignLine, "", ""},
+		{fittingLine + failingLine + "22 50625999 . G .\n", "", "1 line failed"},
+		{fittingLine + foreignLine + foreignLine + failingLine + failingLine, "2 of 3 variants", "2 lines failed"},
+	} {
+		p.finish(fmt.Sprintf("list%d.txt", i), c.list)
+
+		doubt := p.text("#job:not([hidden])")
+		if (doubt == "") != (c.doubted == "") || !strings.Contains(doubt, c.doubted) {
+			p.Errorf("%q has the doubt %q, want one about %q", c.list, doubt, c.doubted)
+		}
+		if _, failed, _ := strings.Cut(p.text("h1"), "; "); failed != c.failed {
+			p.Errorf("the heading of %q ends with %q, want %q", c.list, failed, c.failed)
+		}
+		p.until("the job offers no step", offersNoLift+` && document.querySelector('#job-action').hidden`)
+	}
+	p.review("annotate-short-doubt")
+
+	// isForeign in annotate-results.js recognises a swap by these words of the server.
+	p.finish("swapped.txt", swappedLine)
+	p.notes("[data-code=ref_mismatch]", "may be swapped")
+}
+
+// If all rows fail, the page points to their columns, and the visitor can mend those in place.
+func testWrongColumns(p annotatePage) {
+	p.drop("mixed.csv", "Chr,Pos,Ref,Alt,Other\n99,50625999,G,A,22\n")
+	p.click("#annotate-rows")
+	p.shows("#job", "each column")
+	p.review("annotate-wrong-columns")
+
+	p.choose(roleMenu(4), "chr")
+	p.click("#annotate-rows")
+	p.shows("#table", onNewAssembly)
+}
+
+// On a phone, the first result is on the first screen, because the filters are folded.
+func testAnnotateOnPhone(p annotatePage) {
+	const (
+		limit       = 650 // pixels
+		firstResult = `document.querySelector('#table tbody').getBoundingClientRect().top + scrollY`
+	)
+	measure := func(name string) {
+		p.Helper()
+		p.settle()
+
+		top := eval[float64](p.page, firstResult)
+		p.Logf("the first result of the %s begins at %.0f px", name, top)
+		if top > limit {
+			p.Errorf("want at most %d px", limit)
+		}
+		p.review("annotate-small-" + name)
+	}
+
+	p.emulate(phone)
+	p.finish("list.txt", fittingLine+"22-50625999-G-T\n")
+	measure("list")
+
+	// A table has one more link, and the failure and the warning lengthen the heading and the notes.
+	p.drop("candidates.csv", "Chr,Pos,Ref,Alt\n22,50625999,G,A\n22,50625999,A,G\n99,100,G,A\n")
+	p.click("#annotate-rows")
+	p.shows("h1", "1 line failed")
+	measure("table")
+
+	p.tabTo("#show-filters")
+	p.keys(kb.Tab)
+	p.until("the folded filters are skipped", `document.activeElement.matches('#save-own')`)
+
+	p.focusOn("#show-filters")
+	p.keys(kb.Enter + kb.Tab + onNewAssembly)
+	p.shows("#table .head", "1 variant that passes")
+	p.review("annotate-small-filters")
+}
