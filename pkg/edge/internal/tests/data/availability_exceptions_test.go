@@ -74,6 +74,15 @@ var exceptions = []exception{
 		return q.kind.form == martQuery && isRemote && slices.ContainsFunc(q.nodes, isCutOff)
 	}},
 
+	// Until its probes show that the origin is only slow, that region reports the endpoint class as lost. The report
+	// outlasts its cause by a hold time, and no miss goes to a region with such a report.
+	{"the other region's last origin for the class has just become slow", func(q *trial, w way) bool {
+		hasLostClass := func(origin string) bool { return q.origins[origin].lostClass == q.kind.class }
+		isRemote := rig.RegionOf(w.via) != rig.RegionOf(q.node)
+		return isRemote && q.origins[w.origin].probeDelay > 0 &&
+			slices.ContainsFunc(q.originsOf[rig.RegionOf(w.via)], hasLostClass)
+	}},
+
 	// Nobody can know beforehand that an origin will fail a request, or take too long for it.
 	{"detours and work exceed the timeout", func(q *trial, w way) bool {
 		return q.detours(w)+q.origins[w.origin].takes() > answerTimeout
