@@ -151,8 +151,12 @@ prove-package: ## install, restart, upgrade and remove the packages on a minimal
 deadcode: ## list the functions that no program or test calls
 	@.ci/deadcode
 
+# Most tests of pkg/edge stand in other packages, so its figure needs a profile of them all.
 cover: ## statement coverage, by package
-	go test -cover ./...
+	@go test -cover $(filter-out ./pkg/edge $(EDGE_TESTS),$(call folders,-find ./...))
+	@mkdir -p bin
+	@go test -coverpkg ./pkg/edge -coverprofile bin/edge.cover ./pkg/edge ./pkg/edge/internal/tests/...
+	@go tool cover -func bin/edge.cover | awk 'END { print "pkg/edge in all:", $$NF, "of statements" }'
 
 ## Look at the pages
 
