@@ -110,7 +110,7 @@ staticcheck:
 
 .PHONY: compat conformance properties keys oracle fuzz restarts soak e2e-world prove-package deadcode cover
 
-compat: go-version real-tools ## this version beside the programs of each released one: answers, pages, mixed networks, upgrades and rollbacks
+compat: go-version real-tools ## this version beside the latest release: answers, pages, a mixed network, an upgrade and a rollback
 	go test -count=1 -timeout 1h ./pkg/mirrortest/compat
 
 pkg/conformance/node_modules: pkg/conformance/package-lock.json

@@ -16,7 +16,7 @@ The rows first-answer and whole-genome measure elapsed time on all cores, so the
 
   make bench-release BENCH='-rows first-answer,whole-genome -baseline DIR -scale 0.1 -dir KEEP'
 
-DIR holds the programs of a release, which "make compat" builds. The goals of first-answer are meant for 0.9.0, and
+DIR holds the programs of a release, as "make build" writes them. The goals of first-answer are meant for 0.9.0, and
 those of whole-genome for 0.7.0. The answers must be the same byte for byte, and a whole load must have the same
 fingerprint. -requests selects lines by the names in the first column, as in -requests 'HGNC|load|^all'.
 

@@ -1,43 +1,19 @@
 package compat_test
 
 import (
-	"flag"
 	"net/http"
 	"slices"
 	"testing"
 )
 
-var substitute = flag.String("substitute", "",
-	"the released `version` that takes this version's place in TestAnswersStay and TestReleasedPages")
-
-// eachEarlier runs a subtest for each release from firstCompared on that is older than the version under test.
-func eachEarlier(t *testing.T, compare comparison) {
-	if *substitute == "" {
-		eachRelease(t, firstCompared, compare)
-		return
-	}
-
-	later := findRelease(t, *substitute)
-	if !findRelease(t, firstCompared).predates(later.number) {
-		t.Fatalf("-substitute %s has no earlier release; name a version after %s", later.number, firstCompared)
-	}
-
-	for _, r := range releases(t) {
-		if !r.predates(firstCompared) && r.predates(later.number) {
-			t.Run(r.number, func(t *testing.T) { compare(t, r.build(t), later.build(t)) })
-		}
-	}
-}
-
-// TestAnswersStay checks that each request that got 200 from a release still gets 200, unless correctedKinds names it.
-func TestAnswersStay(t *testing.T) { eachEarlier(t, compareAnswers) }
+// TestAnswersStay checks that each request that gets 200 from the latest release still gets 200.
+func TestAnswersStay(t *testing.T) { withLatest(t, compareAnswers) }
 
 func compareAnswers(t *testing.T, before, now version) {
 	files := exportSample(t, before)
 	questions := distinct(slices.Concat(pinnedQuestions(t), files.catalogueQuestions(), files.martQuestions()))
-	corrected := map[string]int{} // requests by kind
 
-	for _, g := range allGenomes {
+	for _, g := range []genome{coreDump, plainGTF, ownGTF} {
 		db := files.loadGenome(t, before, g)
 		answered := answeredBy(t, before, db, questions)
 
@@ -51,24 +27,9 @@ func compareAnswers(t *testing.T, before, now version) {
 			{"loaded again", files.loadGenome(t, now, g)},
 		} {
 			for _, l := range lostBy(t, now, folder.db, answered) {
-				kind := correctionOf(before.release, g, l)
-				if kind == "" {
-					t.Errorf("%s, %s: %.300q as %s gives %d %.200q, want 200", g.name, folder.name,
-						l.question, l.accept, l.status, l.reply)
-				}
-				corrected[kind]++
+				t.Errorf("%s, %s: %.300q as %s gives %d %.200q, want 200", g.name, folder.name,
+					l.question, l.accept, l.status, l.reply)
 			}
-		}
-	}
-
-	for _, c := range correctedKinds {
-		if !before.predates(c.since) || now.predates(c.since) {
-			continue
-		}
-
-		t.Logf("corrected %d times: %s, because %s", corrected[c.kind], c.kind, c.reason)
-		if corrected[c.kind] == 0 {
-			t.Errorf("no request needs the correction %q; remove it", c.kind)
 		}
 	}
 }

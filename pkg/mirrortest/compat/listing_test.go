@@ -10,7 +10,6 @@ import (
 
 // These files list what a release has added, with one fact a line.
 const (
-	namesFile    = "names.txt"
 	commandsFile = "commands.txt"
 	settingsFile = "settings.txt"
 	routesFile   = "routes.txt"

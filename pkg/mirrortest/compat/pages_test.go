@@ -13,9 +13,8 @@ import (
 	"mirrornet/pkg/mirrortest"
 )
 
-// TestReleasedPages uses the pages of a released edge before an origin of this version. The pages of 0.5.0 always ask
-// for MANE, which the genome lacks.
-func TestReleasedPages(t *testing.T) { eachEarlier(t, usePages) }
+// TestReleasedPages uses the pages of the latest release's edge before an origin of this version.
+func TestReleasedPages(t *testing.T) { withLatest(t, usePages) }
 
 func usePages(t *testing.T, before, now version) {
 	browser := startChromium(t)

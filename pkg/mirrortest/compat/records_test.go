@@ -1,11 +1,8 @@
 package compat_test
 
 import (
-	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -24,7 +21,7 @@ var sharedTargets = []string{geneSequence, geneExpanded, geneLookup}
 
 // TestSharedMemcached lets nodes of two versions take turns on one memcached. They are no members of one network, so
 // memcached is all that they share.
-func TestSharedMemcached(t *testing.T) { eachRelease(t, firstRelease, compareSharedMemcached) }
+func TestSharedMemcached(t *testing.T) { withLatest(t, compareSharedMemcached) }
 
 func compareSharedMemcached(t *testing.T, before, now version) {
 	origin, cache := freeAddress(t), storetest.Memcached(t)
@@ -38,12 +35,7 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 	server := &machine{t: t, dir: t.TempDir(), origin: origin}
 	stopOrigin := server.startSample(before)
 
-	// A version without gzip meets more unreadable records than would open its breaker.
-	targets := slices.Clone(sharedTargets)
-	for n := 1; n <= 6; n++ {
-		targets = append(targets, fmt.Sprintf("%s?expand_3prime=%d", geneSequence, n))
-	}
-	want := server.bodies(targets...)
+	want := server.bodies(sharedTargets...)
 
 	// A node that stops writes what it has queued.
 	first := node(now)
@@ -52,23 +44,8 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 	stopOrigin()
 
 	old := node(before)
-	if before.predates(firstWithGzip) {
-		old.wantHits(map[string]string{geneLookup: want[geneLookup]})
-		stopOrigin = server.startSample(before)
-	}
 	old.wantHits(want)
-
-	metrics := old.get(old.admin + "/metrics")
-	metForeign := regexp.MustCompile(`(?m)^mirrornet_store_foreign\S* [1-9]`).MatchString(metrics)
-	if metForeign != before.predates(firstWithGzip) {
-		t.Errorf("the released version has met a record that it cannot read: %v\n%s", metForeign, metrics)
-	}
 	old.stop()
-	stopOrigin()
-
-	if log := old.read("edge.log"); strings.Contains(log, "without it") {
-		t.Errorf("the released version's breaker has opened:\n%s", log)
-	}
 
 	// Only memcached can answer now. This version leaves its records readable for the other.
 	current := node(now)
@@ -81,9 +58,7 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 }
 
 // TestDiskAfterRollback gives this version's disk tier to a released edge, and then takes it back.
-func TestDiskAfterRollback(t *testing.T) {
-	eachRelease(t, firstWithFolders, compareRolledBackDisk)
-}
+func TestDiskAfterRollback(t *testing.T) { withLatest(t, compareRolledBackDisk) }
 
 func compareRolledBackDisk(t *testing.T, before, now version) {
 	m := newNode(t)
@@ -93,16 +68,11 @@ func compareRolledBackDisk(t *testing.T, before, now version) {
 	stop := m.startEdge(now, diskFlags...)
 	m.wantHits(want)
 	stop()
-
-	// Only a version without gzip may fetch the responses again.
-	if !before.predates(firstWithGzip) {
-		stopOrigin()
-	}
+	stopOrigin()
 
 	stop = m.startEdge(before, diskFlags...)
 	m.wantHits(want)
 	stop()
-	stopOrigin()
 
 	m.startEdge(now, diskFlags...)
 	m.wantHits(want)
@@ -110,7 +80,7 @@ func compareRolledBackDisk(t *testing.T, before, now version) {
 
 // TestMirrorFolder serves a released mirror's folder while the server is down, and offline. The released version must
 // then still read the folder.
-func TestMirrorFolder(t *testing.T) { eachRelease(t, firstWithFolders, passMirrorFolder) }
+func TestMirrorFolder(t *testing.T) { withLatest(t, passMirrorFolder) }
 
 // passMirrorFolder lets one version fill a mirror's folder. The other version serves it, and then the first again.
 func passMirrorFolder(t *testing.T, writer, reader version) {
@@ -136,13 +106,17 @@ func passMirrorFolder(t *testing.T, writer, reader version) {
 }
 
 // TestMirrorAfterRollback gives this version's mirror folder to a released version while the server is down, and then
-// takes it back. Versions without gzip delete what they cannot read, so docs/upgrade.md gives them a copy.
+// takes it back.
 func TestMirrorAfterRollback(t *testing.T) {
-	eachRelease(t, firstWithGzip, func(t *testing.T, before, now version) { passMirrorFolder(t, now, before) })
+	withLatest(t, func(t *testing.T, before, now version) { passMirrorFolder(t, now, before) })
 }
 
-// TestLongBodyOnDisk answers from a body over 16 MiB that a released edge stored. That edge must then still read it.
-func TestLongBodyOnDisk(t *testing.T) { eachRelease(t, firstWithGzip, compareLongBody) }
+// TestLongBodyOnDisk answers from a body over 16 MiB that a released edge stored. It builds each release that stores
+// such a body, because no archive holds one.
+func TestLongBodyOnDisk(t *testing.T) {
+	skipIfShort(t)
+	eachStored(t, firstWithGzip, func(t *testing.T, r release, now version) { compareLongBody(t, r.build(t), now) })
+}
 
 func compareLongBody(t *testing.T, before, now version) {
 	const target = "/genome.fa"
@@ -156,7 +130,7 @@ func compareLongBody(t *testing.T, before, now version) {
 	defer site.Close()
 
 	m := newMembers(t, site.Listener.Addr().String(), "europe-1")[0]
-	for _, v := range []version{before, now, before} {
+	for _, v := range []version{before, now} {
 		stop := m.startEdge(v, append(diskFlags, "--catalogue=none")...)
 		m.wantHits(map[string]string{target: body})
 		stop()

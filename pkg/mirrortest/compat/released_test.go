@@ -1,8 +1,8 @@
-// Package compat_test compares this version with each released one. Programs, commands, settings and stored data that
-// work there must work here. pkg/cli/releases.txt lists the released versions.
+// Package compat_test tests the promises to users. What any release has stored must open in this version, and what
+// works with the latest release must work here. pkg/cli/releases.txt lists the released versions.
 //
 // The short tests read each release from its folder in testdata, which TestWriteRelease writes. The other tests build
-// the released programs from the git history, and run them beside this version.
+// the latest release from the git history, and run it beside this version.
 package compat_test
 
 import (
@@ -27,7 +27,6 @@ const (
 	firstWithGzip     = "0.4.0" // gzip records, and stored bodies over 16 MiB
 	firstWithRotation = "0.4.0" // rotated keys in the state folder
 	firstWithParts    = "0.5.0" // stored ranges of files
-	firstCompared     = "0.5.0" // answers and pages that make compat compares
 )
 
 // releaseLine matches a version and its commit in releases.txt.
@@ -96,17 +95,11 @@ func eachStored(t *testing.T, first string, check func(t *testing.T, r release, 
 // A comparison runs the programs of a release beside those of this version.
 type comparison func(t *testing.T, before, now version)
 
-// eachRelease runs a subtest for each release from the version first on.
-func eachRelease(t *testing.T, first string, compare comparison) {
-	skipIfShort(t)
-	eachStored(t, first, func(t *testing.T, r release, now version) { compare(t, r.build(t), now) })
-}
-
-// oneRelease runs a subtest for the release with that number.
-func oneRelease(t *testing.T, number string, compare comparison) {
+// withLatest runs the latest release beside this version.
+func withLatest(t *testing.T, compare comparison) {
 	skipIfShort(t)
 	t.Parallel()
-	t.Run(number, func(t *testing.T) { compare(t, findRelease(t, number).build(t), current(t)) })
+	compare(t, latestRelease(t).build(t), current(t))
 }
 
 func skipIfShort(t *testing.T) {

@@ -72,7 +72,7 @@ func TestServers(t *testing.T) {
 	}
 }
 
-// dependsOnSpeed matches the fields that only a fast or only a slow machine shows. The Go names cover their JSON keys.
+// dependsOnSpeed matches the fields that only a fast or only a slow machine shows.
 var dependsOnSpeed = regexp.MustCompile(`status\.json .*\.(near|slow|events|failures|down)\b`)
 
 // writeServers lists what the servers show in each of several rounds, so it omits the fields of passing states.

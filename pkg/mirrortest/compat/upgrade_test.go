@@ -1,310 +1,242 @@
 package compat_test
 
 import (
-	"crypto/rand"
-	"encoding/base64"
-	"encoding/json"
+	"context"
 	"fmt"
-	"maps"
-	"regexp"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"mirrornet/pkg/mirrortest"
-	"mirrornet/pkg/purge"
-	"mirrornet/pkg/status"
 )
 
-// beforeRevisions is the last release that cannot apply revisions of the region files.
-const beforeRevisions = "0.2.0"
+// hosts are the machines of europe, asia and useast. Nodes treat loopback differently, so these lie outside it.
+var hosts = []string{"192.0.2.10", "198.51.100.10", "203.0.113.10"}
 
-const networkFile = "canonical: [http://rest.localhost]\nhome: europe\nannounced: {urls: ['http://*.new.localhost']}\n"
+// TestRollingUpgrade upgrades three regions from the latest release as docs/operate.md says, rotates the gossip key,
+// and goes back. Clients ask each node all the while, and none may lose a request.
+func TestRollingUpgrade(t *testing.T) {
+	skipIfShort(t)
+	t.Parallel()
+	before, now := latestRelease(t).build(t), current(t)
 
-var unableRow = regexp.MustCompile(`(?m)^(asia|useast)-1 .*unable to apply`)
-
-// A member is a machine whose edge takes part in a network.
-type member struct {
-	*machine
-	name         string
-	gossip, join string // addresses
-	stop         func()
-}
-
-// TestRollingUpgrade upgrades a network of the released version one node at a time, and applies revisions meanwhile.
-// One node then returns to the released version.
-func TestRollingUpgrade(t *testing.T) { oneRelease(t, beforeRevisions, upgradeOneByOne) }
-
-func upgradeOneByOne(t *testing.T, before, now version) {
-	all := startMembers(t, before)
-	defer stopTogether(all)
-	europe, asia, useast := all[0], all[1], all[2]
-	wantMembers(t, all)
-
-	europe.stop()
-	europe.run(now, "keys", "operator")
-	europe.stop = europe.startEdge(now)
-	wantMembers(t, all)
-
-	europe.putRegions("next", "Trial")
-	table, _ := europe.applyNext(now)
-	if len(unableRow.FindAllString(table, -1)) != 2 {
-		t.Errorf("the receipt does not name both old nodes as unable to apply:\n%s", table)
-	}
-
-	first := europe.apply(now, "First", asia, useast)
-	wantMembers(t, all)
-	asia.wantPurgeConfirmed(before)
-	asia.wantTitle("", "Unchanged")
-	useast.wantTitle("", "Unchanged")
-
-	for _, m := range []*member{asia, useast} {
-		m.put("operator.pub", europe.read("operator.pub"))
-		m.replace(now)
-		m.wantTitle(first, "First")
-		wantMembers(t, all)
-	}
-	europe.apply(now, "Second")
-
-	// The released version ignores the revisions in its state folder, and reads its own files again.
-	asia.replace(before)
-	wantMembers(t, all)
-	asia.wantTitle("", "Unchanged")
-	asia.wantPurgeConfirmed(before)
-	asia.get(asia.edge + "/lookup/id/ENSG00000157764")
-	third := europe.apply(now, "Third", asia)
-
-	asia.replace(now)
-	asia.wantTitle(third, "Third")
-}
-
-// TestMixedNetwork runs this version beside released nodes that apply revisions. Purges and revisions pass both ways.
-func TestMixedNetwork(t *testing.T) { eachRelease(t, firstWithFolders, compareMembers) }
-
-func compareMembers(t *testing.T, before, now version) {
-	all := newMembers(t, freeAddress(t), "europe-1", "asia-1", "useast-1")
-	defer stopTogether(all)
-	europe, asia, useast := all[0], all[1], all[2]
-
-	europe.run(before, "keys", "operator")
-	for _, name := range []string{"operator.key", "operator.pub"} {
-		asia.put(name, europe.read(name))
-		useast.put(name, europe.read(name))
-	}
-
-	europe.startSample(before)
-	europe.stop, asia.stop, useast.stop = europe.startEdge(before), asia.startEdge(now), useast.startEdge(before)
-	wantMembers(t, all)
-
-	asia.get(asia.edge + geneLookup)
-	asia.wantPurgeConfirmed(now)
-	europe.wantPurgeConfirmed(before)
-
-	asia.wantTitle(europe.apply(before, "First"), "First")
-
-	// The released nodes take part in a rotation, or hold it back. Either way they can verify the next revision.
-	if before.predates(firstWithRotation) {
-		asia.wantRotationHeldBack(now)
-	} else {
-		asia.rotate(now, "operator")
-		europe.rotate(before, "gossip")
-	}
-
-	second := asia.apply(now, "Second")
-	useast.wantTitle(second, "Second")
-
-	// No other node is left to tell the revision, so it comes from the released version's state folder.
-	stopTogether(all)
-	useast.stop = useast.startEdge(now)
-	useast.wantTitle(second, "Second")
-
-	// So does a rotated gossip key, without which the node could not join the others.
-	if !before.predates(firstWithRotation) {
-		europe.stop, asia.stop = europe.startEdge(before), asia.startEdge(before)
-		wantMembers(t, all)
+	for name, withOrigins := range map[string]int{"all regions reach the origins": 3, "only europe does": 1} {
+		t.Run(name, func(t *testing.T) {
+			if mirrortest.Isolate(t, hosts...) {
+				upgradeAndGoBack(t, before, now, withOrigins)
+			}
+		})
 	}
 }
 
-// startMembers starts an origin, and the nodes of europe, asia and useast.
-func startMembers(t *testing.T, v version) []*member {
-	all := newMembers(t, freeAddress(t), "europe-1", "asia-1", "useast-1")
-
-	all[0].startSample(v)
-	for _, m := range all {
-		m.stop = m.startEdge(v)
+// upgradeAndGoBack lets only the first withOrigins regions reach the origins.
+func upgradeAndGoBack(t *testing.T, before, now version, withOrigins int) {
+	origins := []*machine{newMachine(t), newMachine(t)}
+	stopOrigin := map[*machine]func(){}
+	for _, o := range origins {
+		o.origin = at(hosts[0], o.origin)
+		stopOrigin[o] = o.startSample(before)
 	}
-	return all
-}
 
-// newMembers writes the files of nodes that join the first one. A name begins with the node's region.
-func newMembers(t *testing.T, origin string, names ...string) (all []*member) {
-	key := make([]byte, 32)
-	rand.Read(key)
+	all := startRegions(t, before, origins, withOrigins)
+	users := startClients(t, all, origins[0])
+	defer users.stop()
+	users.await("before the upgrade")
 
-	for i, name := range names {
-		m := &member{name: name, gossip: freeAddress(t), stop: func() {}}
-		m.machine = &machine{t: t, dir: t.TempDir(), origin: origin, edge: freeAddress(t), admin: freeAddress(t)}
-		if i > 0 {
-			m.join = all[0].gossip
+	replaceEdges := func(v version, order []*member) {
+		for _, m := range order {
+			m.install(v)
+			m.run(v, "restart")
+			wantMembers(t, all)
+			m.wantVersion(v)
+			users.await("after the restart of " + m.name)
 		}
+	}
+	replaceOrigins := func(v version) {
+		for _, o := range slices.Backward(origins) {
+			stopOrigin[o]()
+			stopOrigin[o] = o.startOrigin(v, "--db", "genome.sqlite")
+			for _, m := range all[:withOrigins] {
+				m.wantOriginsServing()
+			}
+			users.await("after the restart of the origin " + o.origin)
+		}
+	}
 
-		m.putRegions("regions", "Unchanged")
-		m.put("gossip.key", base64.StdEncoding.EncodeToString(key)+"\n")
+	replaceEdges(now, all)
+	replaceOrigins(now)
+	all[1].wantPurgeConfirmed(now)
+
+	all[0].rotate(now, "gossip")
+	users.await("after the rotation")
+
+	replaceOrigins(before)
+	replaceEdges(before, []*member{all[2], all[1], all[0]})
+	all[1].wantPurgeConfirmed(before)
+}
+
+// at moves a loopback address to a host.
+func at(host, address string) string { return strings.Replace(address, "127.0.0.1", host, 1) }
+
+// startRegions starts a node on each of hosts, with its own copy of the program.
+func startRegions(t *testing.T, v version, origins []*machine, withOrigins int) []*member {
+	all := newMembers(t, "", "europe-1", "asia-1", "useast-1")
+
+	for i, m := range all {
+		m.edge, m.gossip = at(hosts[i], m.edge), at(hosts[i], m.gossip)
+		m.join = at(hosts[0], m.join)
 		m.putSettings("")
-		all = append(all, m)
+
+		var urls []string
+		if i < withOrigins {
+			urls = []string{"http://" + origins[0].origin, "http://" + origins[1].origin}
+		}
+		m.put("edge.yaml", strings.Replace(m.read("edge.yaml"), `"http://"`, strings.Join(urls, ", "), 1))
+
+		m.install(v)
+		m.start("http://"+m.edge+geneLookup, filepath.Join(m.dir, "edge"), "serve", "--config", "edge.yaml")
 	}
+
+	wantMembers(t, all)
 	return all
 }
 
-// newNode writes the files of a network's only node.
-func newNode(t *testing.T) *member { return newMembers(t, freeAddress(t), "europe-1")[0] }
+// install replaces the node's copy of the program.
+func (m *member) install(v version) { m.execute("install", v.edge, "edge") }
 
-// putSettings writes edge.yaml. memcached is a socket's path, or empty.
-func (m *member) putSettings(memcached string) {
-	region, _, _ := strings.Cut(m.name, "-")
+// wantVersion checks that the process which serves has been started from v's program.
+func (m *member) wantVersion(v version) {
+	m.t.Helper()
 
-	m.put("edge.yaml", fmt.Sprintf(`node: %s
-region: %s
-regions: ./regions
-state: ./state
-listen: {http: "%s"}
-admin: {listen: "%s"}
-origins: ["http://%s"]
-cache: {memory: 16MiB, memcached: [%s]}
-gossip: {listen: "%s", join: [%s], key_file: ./gossip.key}
-`, m.name, region, m.edge, m.admin, m.origin, memcached, m.gossip, m.join))
+	var started []string
+	programs, _ := filepath.Glob("/proc/[0-9]*/exe")
+	for _, program := range programs {
+		path, _ := os.Readlink(program) // a replaced program's path has a suffix
+		if path == filepath.Join(m.dir, "edge") {
+			started = append(started, program)
+		}
+	}
+
+	if len(started) != 1 {
+		m.t.Fatalf("%s runs the installed program as %q, want one process", m.name, started)
+	}
+	m.execute("cmp", v.edge, started[0])
 }
 
-// stopTogether saves time, because each node waits for its last clients.
-func stopTogether(all []*member) {
-	var stopping sync.WaitGroup
+// wantOriginsServing waits until the node would use each of its origins.
+func (m *member) wantOriginsServing() {
+	m.t.Helper()
+	mirrortest.Within(m.t, 3*time.Minute, m.name+" uses all origins", func() error {
+		for _, o := range m.status().Origins {
+			if o.State != "serving" {
+				return fmt.Errorf("it has %+v", o)
+			}
+		}
+		return nil
+	})
+}
+
+// clients ask each node for hits, misses and batches until they are stopped. A wrong response fails the test.
+type clients struct {
+	t     *testing.T
+	bases string // the start of chromosome 13
+	gene  string // the response to geneLookup
+	stop  func()
+
+	intervals atomic.Int64 // numbers the requests that no cache has
+	rounds    map[*member]*atomic.Int64
+}
+
+const clientBases = 20_000
+
+func startClients(t *testing.T, all []*member, origin *machine) *clients {
+	c := &clients{t: t, rounds: map[*member]*atomic.Int64{}, gene: origin.get(origin.origin + geneLookup + asJSON)}
+	c.bases = origin.get(fmt.Sprint(origin.origin, "/sequence/region/human/13:1-", clientBases, asText))
+
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+	var asking sync.WaitGroup
+	c.stop = func() {
+		cancel()
+		asking.Wait()
+	}
+
 	for _, m := range all {
-		stopping.Go(m.stop)
+		rounds := new(atomic.Int64)
+		c.rounds[m] = rounds
+		asking.Go(func() {
+			for ticks := time.Tick(40 * time.Millisecond); ctx.Err() == nil; <-ticks {
+				c.askOnce(m)
+				rounds.Add(1)
+			}
+			t.Logf("%s got %d requests", m.name, 3*rounds.Load())
+		})
 	}
-	stopping.Wait()
+	return c
 }
 
-// putRegions writes a regions folder in which europe has the given title.
-func (m *member) putRegions(folder, title string) {
-	const region = "title: %s\nurl: http://%s.localhost\nlocation: {lat: %d, lon: %d, country: %s}\n"
-	m.put(folder+"/network.yaml", networkFile)
-	m.put(folder+"/europe.yaml", fmt.Sprintf(region, title, "europe", 52, 0, "GB"))
-	m.put(folder+"/asia.yaml", fmt.Sprintf(region, "Asia", "asia", 1, 104, "SG"))
-	m.put(folder+"/useast.yaml", fmt.Sprintf(region, "US East", "useast", 39, -77, "US"))
+const (
+	asJSON = "?content-type=application/json"
+	asText = "?content-type=text/plain"
+)
+
+func (c *clients) askOnce(m *member) {
+	c.want(m, http.MethodGet, geneLookup+asJSON, "", c.gene)
+
+	interval, bases := c.newInterval()
+	c.want(m, http.MethodGet, "/sequence/region/human/"+interval+asText, "", bases)
+
+	interval, bases = c.newInterval()
+	c.want(m, http.MethodPost, "/sequence/region/human"+asJSON, `{"regions": ["13:1-50", "`+interval+`"]}`, bases)
 }
 
-// replace restarts the node as another version.
-func (m *member) replace(v version) {
-	m.stop()
-	m.stop = m.startEdge(v)
+func (c *clients) newInterval() (interval, bases string) {
+	n := int(c.intervals.Add(1))
+	start := n % (clientBases / 2)
+	end := start + 60 + n/(clientBases/2)
+	return fmt.Sprintf("13:%d-%d", start+1, end), c.bases[start:end]
 }
 
-// command runs an edge command in the node's folder, and returns its standard output.
-func (m *member) command(v version, args ...string) (string, error) {
-	return m.output(v.edge, append(args, "--config", "edge.yaml")...)
-}
-
-func (m *member) run(v version, args ...string) string {
-	m.t.Helper()
-	return m.execute(v.edge, append(args, "--config", "edge.yaml")...)
-}
-
-// applyNext applies the folder next. A busy machine can miss the receipt's time limit, so it may ask for a new receipt.
-func (m *member) applyNext(v version, flags ...string) (out string, exit error) {
-	m.t.Helper()
-	mirrortest.Within(m.t, time.Minute, "all nodes respond to a revision", func() error {
-		out, exit = m.command(v, append([]string{"regions", "apply", "next", "--yes"}, flags...)...)
-		if strings.Contains(out, string(purge.Unconfirmed)) {
-			return fmt.Errorf("the receipt is\n%s", out)
-		}
-		return nil
-	})
-	return out, exit
-}
-
-// apply gives europe a new title, and returns the revision's ID. The receipt must name old as unable to apply it.
-func (m *member) apply(v version, title string, old ...*member) string {
-	m.t.Helper()
-	m.putRegions("next", title)
-	out, err := m.applyNext(v, "--output", "json")
-
-	var receipt purge.Receipt
-	if json.Unmarshal([]byte(out), &receipt) != nil {
-		m.t.Fatalf("no receipt: %s (%v)", out, err)
-	}
-	if (err != nil) != (len(old) > 0) {
-		m.t.Errorf("with %d old nodes, the command ended with %v", len(old), err)
+// want sends a request on a new connection, so that Go's client cannot hide a loss by repeating it.
+func (c *clients) want(m *member, method, target, content, part string) {
+	req, _ := http.NewRequest(method, "http://"+m.edge+target, strings.NewReader(content))
+	if content != "" {
+		req.Header.Set("Content-Type", "application/json")
 	}
 
-	want := map[string]purge.State{"europe-1": purge.Confirmed, "asia-1": purge.Confirmed, "useast-1": purge.Confirmed}
-	for _, o := range old {
-		want[o.name] = purge.Unsupported
+	resp, err := client.Do(req)
+	if err != nil {
+		c.t.Errorf("%s loses a request: %v", m.name, err)
+		return
 	}
-	got := map[string]purge.State{}
-	for _, n := range receipt.Nodes {
-		got[n.Node] = n.State
+	defer resp.Body.Close()
+
+	body, err := io.ReadAll(resp.Body)
+	if err != nil || resp.StatusCode != http.StatusOK || !strings.Contains(string(body), part) {
+		c.t.Errorf("%s answers %s %s with %s %.300q (%v), want 200 with %.80q", m.name, method, target, resp.Status,
+			body, err, part)
 	}
-	if !maps.Equal(got, want) {
-		m.t.Fatalf("the receipt is %s, want %v", out, want)
+}
+
+// await waits until each node has got 50 further rounds of requests.
+func (c *clients) await(when string) {
+	c.t.Helper()
+
+	goal := map[*member]int64{}
+	for m, rounds := range c.rounds {
+		goal[m] = rounds.Load() + 50
 	}
 
-	m.wantTitle(receipt.ID, title)
-	return receipt.ID
-}
-
-// A memberStatus is the status of a node of either version.
-type memberStatus struct {
-	status.Report
-	Applied string `json:"applied_revision"`
-}
-
-func (m *member) status() (s memberStatus) {
-	m.t.Helper()
-	text := m.get(m.admin + "/status.json")
-	if err := json.Unmarshal([]byte(text), &s); err != nil {
-		m.t.Fatal(err)
-	}
-	return s
-}
-
-// wantTitle waits until the node has a revision in force, and europe has the given title.
-func (m *member) wantTitle(revision, title string) {
-	m.t.Helper()
-	mirrortest.Within(m.t, time.Minute, m.name+" has the title "+title, func() error {
-		s := m.status()
-		titled := slices.ContainsFunc(s.Regions, func(r status.Region) bool { return r.Title == title })
-		if s.Applied != revision || !titled {
-			return fmt.Errorf("it has the revision %q, want %q; its regions are %+v", s.Applied, revision, s.Regions)
-		}
-		return nil
-	})
-}
-
-// wantPurgeConfirmed waits until all nodes confirm a purge from this one.
-func (m *member) wantPurgeConfirmed(v version) {
-	m.t.Helper()
-	mirrortest.Within(m.t, time.Minute, "all nodes confirm a purge from "+m.name, func() error {
-		out, err := m.command(v, "purge", "--all")
-		if err == nil && !strings.Contains(out, "3 of 3") {
-			return fmt.Errorf("the receipt lacks a node:\n%s", out)
-		}
-		return err
-	})
-}
-
-// wantMembers waits until every node takes all nodes for alive and serving.
-func wantMembers(t *testing.T, all []*member) {
-	t.Helper()
-	mirrortest.Within(t, 2*time.Minute, "all nodes are members", func() error {
-		for _, m := range all {
-			nodes := m.status().Nodes
-			away := slices.ContainsFunc(nodes, func(n status.Node) bool {
-				return n.Membership != "alive" || n.State != "serving"
-			})
-			if away || len(nodes) != len(all) {
-				return fmt.Errorf("%s sees %+v", m.name, nodes)
+	mirrortest.Within(c.t, 2*time.Minute, "requests "+when, func() error {
+		for m, rounds := range c.rounds {
+			if rounds.Load() < goal[m] {
+				return fmt.Errorf("%s has answered too few", m.name)
 			}
 		}
 		return nil

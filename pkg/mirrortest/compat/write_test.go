@@ -22,7 +22,6 @@ func TestWriteRelease(t *testing.T) {
 		name, first string
 		write       func(*testing.T, version)
 	}{
-		{"names", firstRelease, writeNames},
 		{"commands", firstRelease, writeCommands},
 		{"settings", firstRelease, writeSettings},
 		{"sample", firstRelease, storeSample},
