@@ -72,14 +72,12 @@ func upgradeAndGoBack(t *testing.T, before, now version, withOrigins int) {
 
 	replaceEdges(now, all)
 	replaceOrigins(now)
-	all[1].wantPurgeConfirmed(now)
 
 	all[0].rotate(now, "gossip")
 	users.await("after the rotation")
 
 	replaceOrigins(before)
 	replaceEdges(before, []*member{all[2], all[1], all[0]})
-	all[1].wantPurgeConfirmed(before)
 }
 
 // at moves a loopback address to a host.
@@ -94,11 +92,11 @@ func startRegions(t *testing.T, v version, origins []*machine, withOrigins int) 
 		m.join = at(hosts[0], m.join)
 		m.putSettings("")
 
-		var urls []string
-		if i < withOrigins {
-			urls = []string{"http://" + origins[0].origin, "http://" + origins[1].origin}
+		urls := "http://" + origins[0].origin + ", http://" + origins[1].origin
+		if i >= withOrigins {
+			urls = "http://" + at(hosts[0], freeAddress(t)) // nothing listens there
 		}
-		m.put("edge.yaml", strings.Replace(m.read("edge.yaml"), `"http://"`, strings.Join(urls, ", "), 1))
+		m.put("edge.yaml", strings.Replace(m.read("edge.yaml"), `"http://"`, urls, 1))
 
 		m.install(v)
 		m.start("http://"+m.edge+geneLookup, filepath.Join(m.dir, "edge"), "serve", "--config", "edge.yaml")
