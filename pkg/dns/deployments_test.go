@@ -9,7 +9,6 @@ import (
 
 	"github.com/miekg/dns"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/region"
 )
@@ -429,28 +428,4 @@ func TestHostnamesGetFewProbes(t *testing.T) {
 			d.t.Errorf("%d probes", got)
 		}
 	})
-}
-
-// A node of an older version probes entrances, but checks no hostnames.
-func TestOlderNodeIsNoChecker(t *testing.T) {
-	const olderFacts = `{"addresses": [%q], "witness": true}`
-
-	for older, address := range map[string]string{"asia-1": asia4, "africa-1": africa4} {
-		runDeployment(t, older, func(d *deployment) {
-			d.startThree()
-			d.Node(older).StopBackground()
-			for _, e := range d.Nodes() {
-				e.HearStatement(edge.Statement{Topic: "node", Subject: older, Writer: older,
-					Value: fmt.Appendf(nil, olderFacts, address)})
-			}
-
-			d.lack(europe4, "asia.test")
-			time.Sleep(80 * time.Second)
-			d.drain("region asia")
-
-			if got := d.ask("europe-1", "asia.test", dns.TypeA, japan); got.addresses[0] != africa4 {
-				d.t.Errorf("the name leads to %v", got.addresses)
-			}
-		})
-	}
 }

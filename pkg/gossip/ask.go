@@ -128,7 +128,7 @@ func (g *Gossip) Ask(ctx context.Context, node, topic string) ([]byte, error) {
 }
 
 // Exchange is like [Gossip.Ask], but sends a request and returns the result of Config.Respond. Each has at most 4 MiB,
-// and the request must not be empty. For a node whose version has no Exchange, the error is ErrNoAnswer.
+// and the request must not be empty. If Respond returns nil, the error is ErrNoAnswer.
 func (g *Gossip) Exchange(ctx context.Context, node, topic string, request []byte) ([]byte, error) {
 	if len(request) == 0 || len(request) > maxExchange {
 		return nil, fmt.Errorf("gossip: a request of %d bytes: send 1 to %d", len(request), maxExchange)

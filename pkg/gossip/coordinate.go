@@ -99,7 +99,7 @@ func (c *coordinates) own() []byte {
 func (c *coordinates) pinged(name string, rtt time.Duration, payload []byte) {
 	other, err := decodeCoordinate(payload)
 	if err != nil {
-		return // older nodes send no coordinate
+		return
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -177,7 +177,6 @@ func (g *Gossip) initTables() {
 func (g *Gossip) meta() []byte {
 	m := meta{
 		Region: g.conf.Region, Advertise: g.conf.Advertise, Revision: g.conf.Revision(), Digest: g.conf.Digest(),
-		ReadsReplicas: true, ReadsKinds: true,
 		Leaving: g.leaving.Load(), Returning: g.returning.Load(),
 	}
 	if !validDigest(m.Digest) {

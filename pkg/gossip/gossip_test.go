@@ -18,7 +18,7 @@ func TestThreeNodes(t *testing.T) {
 			for _, q := range []*peer{a, b, c} {
 				n := p.untilState(q.conf.Node, Alive)
 				want := Node{Name: q.conf.Node, Region: q.conf.Region, Advertise: q.conf.Advertise, Revision: "r1",
-					State: Alive, Addr: q.Addr(), Since: n.Since, RTT: n.RTT, Self: p == q, ReadsReplicas: true, ReadsKinds: true}
+					State: Alive, Addr: q.Addr(), Since: n.Since, RTT: n.RTT, Self: p == q}
 				if n != want || n.Since.IsZero() {
 					t.Errorf("%s sees %+v, want %+v", p.conf.Node, n, want)
 				}

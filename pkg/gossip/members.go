@@ -49,12 +49,8 @@ type Node struct {
 	Estimated bool           // RTT comes from coordinates, not pings
 	Since     time.Time      // when this node saw State begin
 	Self      bool
-	// Returning is set if the node has left but expects to return, as after a reboot. Older versions never say so.
+	// Returning is set if the node has left but expects to return, as after a reboot.
 	Returning bool
-	// ReadsReplicas is set if the node's version accepts replicas in a region's file.
-	ReadsReplicas bool
-	// ReadsKinds is set if the node's version accepts the kind of a dataset in network.yaml.
-	ReadsKinds bool
 }
 
 // members is the table of nodes, maintained by memberlist's callbacks. The callbacks run under memberlist's lock, so
@@ -113,8 +109,7 @@ func (m *members) put(n *memberlist.Node) {
 	if addr := addrOf(n); node.Addr != addr {
 		node.Addr, node.RTT = addr, 0
 	}
-	node.Returning, node.ReadsReplicas = metadata.Returning, metadata.ReadsReplicas
-	node.ReadsKinds = metadata.ReadsKinds
+	node.Returning = metadata.Returning
 	state := Alive
 	if metadata.Leaving {
 		state = Left

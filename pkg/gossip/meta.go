@@ -33,8 +33,7 @@ const (
 const (
 	flagLeaving   = 1 << 0
 	flagReturning = 1 << 1 // only together with flagLeaving
-	flagReplicas  = 1 << 2
-	flagKinds     = 1 << 3
+	// 0.10.0 sets and reads the next two bits, so a new flag begins at 1 << 4.
 )
 
 // meta is a node's metadata. Its encoding is a version byte followed by fields: a tag byte, a uvarint length and the
@@ -46,9 +45,6 @@ type meta struct {
 	Leaving   bool
 	Returning bool   // the departure is temporary
 	Digest    string // 12 hex digits or empty
-
-	ReadsReplicas bool
-	ReadsKinds    bool
 }
 
 var errVersion = errors.New("gossip: unknown metadata version")
@@ -66,12 +62,6 @@ func (m meta) encode() []byte {
 	}
 	if m.Leaving && m.Returning {
 		flags |= flagReturning
-	}
-	if m.ReadsKinds {
-		flags |= flagKinds
-	}
-	if m.ReadsReplicas {
-		flags |= flagReplicas
 	}
 	if flags != 0 {
 		b = appendField(b, tagFlags, string([]byte{flags}))
@@ -142,8 +132,6 @@ func decodeMeta(b []byte) (meta, error) {
 		case tagFlags:
 			m.Leaving = value != "" && value[0]&flagLeaving != 0
 			m.Returning = m.Leaving && value[0]&flagReturning != 0
-			m.ReadsReplicas = value != "" && value[0]&flagReplicas != 0
-			m.ReadsKinds = value != "" && value[0]&flagKinds != 0
 		}
 	}
 

@@ -11,7 +11,7 @@ import (
 
 func TestOnlyAConfirmationCompletesAReceipt(t *testing.T) {
 	for state, missing := range map[purge.State][]string{
-		purge.Confirmed: nil, purge.Unconfirmed: {"b"}, purge.Unsupported: {"b"},
+		purge.Confirmed: nil, purge.Unconfirmed: {"b"},
 	} {
 		r := purge.Receipt{Nodes: []purge.NodeResult{{Node: "a", State: purge.Confirmed}, {Node: "b", State: state}}}
 		if r.Complete() != (missing == nil) || !slices.Equal(r.Missing(), missing) {

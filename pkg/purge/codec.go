@@ -40,7 +40,7 @@ type form struct {
 }
 
 var (
-	// Every version reads gzipped, so saved logs have this form.
+	// Saved logs are gzipped, and messages are packed. decode reads both.
 	gzipped = form{"", appendCompressed, func(r *record) []byte { return r.compressed() }}
 	packed  = form{packedMagic, appendPacked, func(r *record) []byte { return r.packed() }}
 )

@@ -6,10 +6,6 @@ import (
 )
 
 // In a record, an item of a further dataset has the form " DATASET ITEM". No other item starts with a space.
-//
-// A field of the record would not do. A version without datasets drops unknown fields when it passes a record on or
-// saves it, and would apply the items to the default dataset. It keeps these items, and they match none
-// of its responses.
 const datasetMark = " "
 
 const (

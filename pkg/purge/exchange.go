@@ -66,7 +66,6 @@ func (n *Network) exchange(ctx context.Context, l *link, out message) (message, 
 
 	out.From = n.config.Self
 	out.Stamp = own.stamp
-	out.pack = s.unpacks
 
 	switch {
 	case out.Limit == noRecords:
@@ -85,9 +84,8 @@ func (n *Network) exchange(ctx context.Context, l *link, out message) (message, 
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	l.unpacks = false // an older release may have replaced the process
 	if !l.heard.After(began) {
-		l.failed, l.unsupported = true, errors.Is(err, errUnsupported)
+		l.failed = true
 	}
 	if !l.listed && processHasEnded(err) {
 		l.heard = time.Time{}
@@ -116,8 +114,6 @@ func (n *Network) receive(in message, own *Position) {
 
 	l.heard = time.Now()
 	l.failed = false
-	l.unsupported = false
-	l.unpacks = in.Unpacks
 	if theirs != nil {
 		l.version = theirs
 	}
@@ -132,7 +128,7 @@ func (n *Network) receive(in message, own *Position) {
 func (n *Network) reply(ctx context.Context, in message) message {
 	n.receive(in, n.log.Position())
 	own := n.log.Position()
-	out := message{From: n.config.Self, Stamp: own.stamp, pack: in.Unpacks}
+	out := message{From: n.config.Self, Stamp: own.stamp}
 	if in.Delta != nil {
 		out.Delta = n.log.since(in.Delta.Version, in.Limit)
 	} else if in.Stamp != own.stamp {

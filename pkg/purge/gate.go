@@ -128,7 +128,7 @@ func (n *Network) catchUpWithAll(lastTick time.Time) {
 func (n *Network) Observe(p Peer, reachable bool) {
 	n.mu.Lock()
 	l := n.linkLocked(p)
-	returned := reachable && !l.reachable && !l.unsupported && n.lostLocked(l)
+	returned := reachable && !l.reachable && n.lostLocked(l)
 	l.reachable = reachable
 	n.mu.Unlock()
 	if returned {

@@ -75,7 +75,7 @@ func TestReceipt(t *testing.T) {
 		run(t, a, w.add("h", "old", "a")) // gossip has not yet reported h
 		r := a.Purge(t.Context(), tags("x"))
 		for i, want := range []string{"confirmed", "confirmed", "unconfirmed the signature", "unconfirmed the signature",
-			"unsupported", "unconfirmed node b responded", "unconfirmed no response", "confirmed"} {
+			"unconfirmed something other", "unconfirmed node b responded", "unconfirmed no response", "confirmed"} {
 			if got := string(r.Nodes[i].State) + " " + r.Nodes[i].Detail; !strings.HasPrefix(got, want) {
 				t.Errorf("node %s: got %q, want %q", r.Nodes[i].Node, got, want)
 			}

@@ -12,7 +12,7 @@ import (
 //
 // A byte n below 32 stands for listSeparator and the first n bytes of the previous item. JSON has no such bytes.
 const (
-	packedMagic   = "P1" // with the form's version; a node that cannot unpack refuses the message
+	packedMagic   = "P1" // with the form's version
 	listSeparator = `","`
 	maxShared     = 31
 )

@@ -2,9 +2,7 @@ package purge
 
 import (
 	"bytes"
-	"compress/gzip"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -55,23 +53,4 @@ func FuzzPackedMessage(f *testing.F) {
 			t.Errorf("%q changed on the way", text)
 		}
 	})
-}
-
-// A node that cannot unpack must fail to read the message, or it would confirm a purge that it has not applied.
-func TestOnlyThoseWhoAskGetThePackedForm(t *testing.T) {
-	n := New(Config{})
-	n.Purge(t.Context(), Request{Tags: []string{"a", strings.Repeat("b", largeRecord)}})
-
-	for _, unpacks := range []bool{false, true} {
-		in := message{From: Peer{Node: "other"}, Delta: &delta{}, Limit: allRecords, Unpacks: unpacks}
-		body := seal(nil, map[string][]string{}, n.reply(t.Context(), in), "reply")
-
-		r, err := gzip.NewReader(bytes.NewReader(body))
-		if err == nil {
-			_, err = io.ReadAll(r)
-		}
-		if (err != nil) != unpacks {
-			t.Errorf("unpacks: %t; gzip: %v", unpacks, err)
-		}
-	}
 }

@@ -209,7 +209,8 @@ func (n *Network) pushUntilConfirmed(ctx context.Context, l *link, wanted versio
 			return nil
 		}
 
-		if lastErr != nil && !s.mayRetry(ctx, lastErr) {
+		// No further message can succeed once the wait for the receipt is over, or the node's process has ended.
+		if lastErr != nil && (ctx.Err() != nil || processHasEnded(lastErr)) {
 			return lastErr
 		}
 		if round == maxRounds {
@@ -229,22 +230,6 @@ func (n *Network) pushUntilConfirmed(ctx context.Context, l *link, wanted versio
 // confirmation from the same epoch counts.
 func (s linkState) hasConfirmed(wanted version) bool {
 	return s.confirmed.Epoch == wanted.Epoch && s.confirmed.covers(wanted)
-}
-
-// mayRetry reports whether another message to the node may succeed, after one has failed with err.
-func (s linkState) mayRetry(ctx context.Context, err error) bool {
-	// The wait for the receipt is over.
-	if ctx.Err() != nil {
-		return false
-	}
-
-	// The node's process has ended.
-	if processHasEnded(err) {
-		return false
-	}
-
-	// A node whose software cannot purge would give the same reply again.
-	return !s.unsupported
 }
 
 // pushOnce sends one push, and records which purges the node confirms in its reply. A nil error does not mean that
@@ -281,8 +266,6 @@ func resultOf(p Peer, began time.Time, warning string, err error) NodeResult {
 		Milliseconds: float64(time.Since(began).Microseconds()) / 1000}
 
 	switch {
-	case errors.Is(err, errUnsupported):
-		r.State, r.Detail = Unsupported, err.Error()
 	case errors.Is(err, context.DeadlineExceeded):
 		r.State, r.Detail = Unconfirmed, "no response in time"
 	case err != nil:

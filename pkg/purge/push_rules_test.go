@@ -20,7 +20,7 @@ type pushRig struct {
 	*Network
 	b        Peer
 	unlisted bool
-	respond  func(context.Context, message) (*message, error) // a nil message is the reply of a version without purges
+	respond  func(context.Context, message) (*message, error) // a nil message is the reply of a foreign server
 	messages atomic.Int32
 }
 
@@ -104,7 +104,7 @@ func TestHowOftenAndHowLongANodeIsPushed(t *testing.T) {
 		"it cannot commit":   {respond: repliesWith(message{Failure: "full"}), messages: maxRounds, detail: "full"},
 		"it breaks off":      {respond: failsWith(io.EOF), messages: maxRounds, detail: io.EOF.Error()},
 		"its process ended":  {respond: failsWith(syscall.ECONNREFUSED), messages: 1, detail: "refused"},
-		"it cannot purge":    {respond: failsWith(nil), messages: 1, state: Unsupported},
+		"it is no node":      {respond: failsWith(nil), messages: maxRounds, detail: "advertise"},
 		"it hangs":           {respond: hangs, heardAgo: time.Hour, messages: 1, took: ReceiptTimeout},
 		"it has just failed": {respond: hangs, failed: true, messages: 1, took: ReceiptTimeout},
 		"it has long failed": {respond: hangs, failed: true, heardAgo: time.Hour, messages: 1, took: time.Second},

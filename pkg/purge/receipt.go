@@ -14,8 +14,6 @@ const (
 	// Unconfirmed means that the node did not confirm in time. It applies the purge when it is connected again.
 	// A single node also has this state if a restart may undo the purge, and the issuer if it may not know all nodes.
 	Unconfirmed State = "unconfirmed"
-	// Unsupported means that the node runs a release that cannot purge.
-	Unsupported State = "unsupported"
 )
 
 // Receipt reports which nodes have applied a purge.

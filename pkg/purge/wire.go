@@ -18,7 +18,6 @@ import (
 )
 
 const (
-	// Versions without purging ignore the query on this path. They would forward a new path to the origin.
 	messagePath  = "/-/healthz"
 	messageQuery = "purge"
 	// signatureField holds the length and hash of the body, and their signature. An unsigned body is never read.
@@ -27,8 +26,8 @@ const (
 )
 
 var (
-	errUnsupported = errors.New("the node runs a version that cannot purge; upgrade it")
-	errSignature   = errors.New("the signature of the purge message is invalid; use the same gossip key file on all nodes")
+	errForeign   = errors.New("something other than a node responded; correct that node's advertise URL")
+	errSignature = errors.New("the signature of the purge message is invalid; use the same gossip key file on all nodes")
 )
 
 // message is a request or a reply between nodes.
@@ -43,10 +42,7 @@ type message struct {
 	Confirm bool   `json:"confirm,omitempty"`
 	Warning string `json:"warning,omitempty"`
 	Failure string `json:"failure,omitempty"`
-	// Unpacks means that the sender reads the packed form.
-	Unpacks bool `json:"unpacks,omitempty"`
 
-	pack bool // the receiver reads the packed form
 	// omitLargeRelayed leaves out the large purges of other issuers.
 	omitLargeRelayed bool
 }
@@ -120,7 +116,7 @@ func (n *Network) send(ctx context.Context, to Peer, out message) (in message, e
 	case resp.StatusCode != http.StatusOK:
 		return in, fmt.Errorf("the node responded with status %d", resp.StatusCode)
 	case resp.Header.Get(signatureField) == "":
-		return in, errUnsupported
+		return in, errForeign
 	}
 
 	if in, err = open(keys, resp.Header, resp.Body, "reply "+out.Nonce); err == nil && in.From.Node != to.Node {
@@ -133,13 +129,7 @@ func summary(body []byte) string { return fmt.Sprintf("%d %x", len(body), sha256
 
 // seal returns the body for m and sets its headers. The signature is valid only for the given role.
 func seal(keys signature.Keys, h http.Header, m message, role string) []byte {
-	f := gzipped
-	if m.pack {
-		f = packed
-	}
-
-	m.Unpacks = true
-	body := encodeDelta(m, m.Delta, false, f)
+	body := encodeDelta(m, m.Delta, false, packed)
 
 	value := summary(body)
 	if len(keys) > 0 {

@@ -54,19 +54,6 @@ func (d *doc) datasets(n *yaml.Node) (list []Dataset) {
 	return list
 }
 
-// HasKindKey reports whether a valid network.yaml gives a dataset the key kind. Versions before 0.7.0 reject that.
-func HasKindKey(text []byte) bool {
-	var network struct{ Datasets map[string]map[string]any }
-	_ = yaml.Unmarshal(text, &network) // the parser reports an invalid file
-
-	for _, fields := range network.Datasets {
-		if _, has := fields["kind"]; has {
-			return true
-		}
-	}
-	return false
-}
-
 // adviseDatasetName returns the advice for an invalid name.
 func adviseDatasetName(wrong string) string {
 	near := strings.NewReplacer("_", "-", ".", "-", " ", "-").Replace(strings.ToLower(wrong))

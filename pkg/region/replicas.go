@@ -10,13 +10,13 @@ import (
 )
 
 // WithoutReplicas returns r as an announcement or an invitation may describe it. A member must not choose the origins
-// of another node, and versions before 0.4.0 reject the key.
+// of another node.
 func (r Region) WithoutReplicas() Region {
 	r.Replicas = nil
 	return r
 }
 
-// HasReplicasKey reports whether a region file has the key replicas. Versions before 0.4.0 reject even an empty one.
+// HasReplicasKey reports whether a region file has the key replicas, even with an empty list.
 func HasReplicasKey(file []byte) bool {
 	p, _ := parseRegion("", "", file)
 	_, has := p.at["replicas"]

@@ -3,6 +3,8 @@ package respond
 import (
 	"bytes"
 	"crypto/rand"
+	"encoding/binary"
+	"hash/crc32"
 	"net/http/httptest"
 	"testing"
 
@@ -46,18 +48,31 @@ func TestCodings_RFC9110_12_5_3(t *testing.T) {
 	}
 }
 
+// storedAsZstd returns the body of a record that an earlier version has stored. A record ends with its body's coding,
+// length and bytes, and a checksum.
+func storedAsZstd(t *testing.T, frame []byte, length int) store.Body {
+	const codingZstd = 1
+
+	empty := store.Marshal(&store.Response{})
+	record := append(empty[:len(empty)-2-crc32.Size], codingZstd)
+	record = append(binary.AppendUvarint(record, uint64(length)), frame...)
+	record = binary.BigEndian.AppendUint32(record, crc32.Checksum(record, crc32.MakeTable(crc32.Castagnoli)))
+
+	r, err := store.Unmarshal(record)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r.Body
+}
+
 // A client gets the stored bytes if it accepts their coding, and the right content in any case.
 func TestStoredFormIsSent(t *testing.T) {
 	for _, content := range [][]byte{large, bytes.Repeat(large, 1+longBody/len(large))} {
 		s := stored(content)
-		older, err := store.Unmarshal(store.Marshal(&store.Response{Body: s.Body}))
-		if err != nil {
-			t.Fatal(err)
-		}
-
 		current := keptBody(t, s)
 		member, _ := current.Gzip()
-		frame, _ := older.Body.Zstd()
+		frame, _ := s.Body.Zstd()
+		older := storedAsZstd(t, frame, len(content))
 
 		for _, c := range []struct {
 			body           store.Body
@@ -67,9 +82,9 @@ func TestStoredFormIsSent(t *testing.T) {
 			{current, "gzip, deflate, br, zstd", "gzip", member},
 			{current, "zstd", "zstd", nil},
 			{current, "br", "", content},
-			{older.Body, "gzip, deflate, br, zstd", "zstd", frame},
-			{older.Body, "gzip", "gzip", nil},
-			{older.Body, "", "", content},
+			{older, "gzip, deflate, br, zstd", "zstd", frame},
+			{older, "gzip", "gzip", nil},
+			{older, "", "", content},
 		} {
 			s.Body = c.body
 			w := httptest.NewRecorder()

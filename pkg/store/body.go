@@ -193,20 +193,6 @@ func (b Body) withoutZstd() Body {
 	return NewBody(content)
 }
 
-// inVersion2 returns the body in a form that a record of version 2 can hold.
-func (b Body) inVersion2() Body {
-	if !b.Compressible() {
-		return b
-	}
-	if frame, ok := b.Zstd(); ok {
-		return Body{frame: frame, size: b.size, coding: bodyZstd}
-	}
-	if content, err := b.Identity(); err == nil {
-		return Body{plain: content, size: b.size}
-	}
-	return b // the reader detects the damage
-}
-
 // Packed returns the body in its stored form, given the response header h. If that form is compressed, the result drops
 // the uncompressed content. Storing the result needs no further compression.
 func (b Body) Packed(h http.Header) Body {

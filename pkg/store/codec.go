@@ -24,8 +24,7 @@ import (
 // change to this format requires a new version. Records of other versions are misses. An offline mirror
 // cannot fetch them again, so the disk tier must go on reading every released version.
 //
-// Version 3 adds gzip. A record without gzip has version 2, so that nodes which know only that version can read it.
-// Such a node takes version 3 for a miss and overwrites it with version 2, which then serves both.
+// Version 3 adds gzip. A record without gzip has version 2.
 const (
 	recordMagic   = "MNR"
 	recordVersion = 2

@@ -80,7 +80,7 @@ func TestRecordFormatIsStable(t *testing.T) {
 	}
 }
 
-// Only a record with gzip has version 3. Older nodes must be able to read short bodies, blobs and marshalled records.
+// Only a record with gzip has version 3.
 func TestRecordVersions(t *testing.T) {
 	long := bytes.Repeat([]byte("gene "), CompressFrom/5)
 	response := func(content []byte) *Response { return &Response{Key: "k", Body: NewBody(content)} }
@@ -90,10 +90,8 @@ func TestRecordVersions(t *testing.T) {
 		version         byte
 		coding          string
 	}{
-		"long":       {encode(response(long), time.Time{}), long, 3, "gzip"},
-		"short":      {encode(response(long[1:]), time.Time{}), long[1:], 2, ""},
-		"blob":       {encode(blobRecord("b", long), time.Time{}), long, 2, "zstd"},
-		"marshalled": {Marshal(&Response{Body: NewBody(long).Packed(nil)}), long, 2, "zstd"},
+		"long":  {encode(response(long), time.Time{}), long, 3, "gzip"},
+		"short": {encode(response(long[1:]), time.Time{}), long[1:], 2, ""},
 	} {
 		r, _, err := decode(c.record)
 		if err != nil || c.record[3] != c.version || r.Body.Coding() != c.coding || !r.Body.Equal(NewBody(c.content)) {
@@ -102,10 +100,17 @@ func TestRecordVersions(t *testing.T) {
 	}
 }
 
-// Memory recodes an older node's zstd. A record that is written again for the lower tiers keeps it.
+// zstdRecord returns a record as earlier versions have stored it.
+func zstdRecord(content []byte) []byte {
+	body := Body{frame: compressZstd(content), size: NewBody(content).size, coding: bodyZstd}
+	return encode(&Response{Key: "k", Body: body}, time.Time{})
+}
+
+// Memory recodes stored zstd. A record that is written again for the lower tiers keeps it.
 func TestZstdRecord(t *testing.T) {
-	content := NewBody(bytes.Repeat([]byte("gene "), 1000))
-	older, _ := Unmarshal(Marshal(&Response{Key: "k", Body: content}))
+	text := bytes.Repeat([]byte("gene "), 1000)
+	content := NewBody(text)
+	older, _ := Unmarshal(zstdRecord(text))
 	if version := encode(older, time.Time{})[3]; version != 2 {
 		t.Errorf("it is written again as version %d", version)
 	}
@@ -140,7 +145,7 @@ func TestExpiration(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	f.Add(encode(&Response{Key: "k", Status: 200, Header: http.Header{"A": {"b", "c"}},
 		Body: NewBody(bytes.Repeat([]byte("xyz"), 500)), Tags: []string{"t"}}, time.Unix(9, 9)))
-	f.Add(Marshal(&Response{Key: "k", Body: NewBody(bytes.Repeat([]byte("xyz"), 500))}))
+	f.Add(zstdRecord(bytes.Repeat([]byte("xyz"), 500)))
 	f.Add(encode(&Response{Key: "k", Status: 200, Header: http.Header{"Etag": {"b"}, "Vary": {"Accept", "X"}},
 		Body: NewBody([]byte("plain"))}, time.Unix(9, 9)))
 	f.Add(encode(&Response{Key: "v", Vary: []string{"Accept"}}, time.Time{}))

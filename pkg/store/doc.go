@@ -29,5 +29,5 @@
 //
 // A body is stored as gzip, because nearly every client accepts those bytes as they are. It is compressed once, on
 // first use. Long bodies are compressed in the background if the tier's Run is running. The lower tiers may hold zstd
-// from older nodes. It stays there, so that those nodes can read it, and the memory tier recodes its own copy.
+// that earlier versions wrote. It stays there, and the memory tier recodes its own copy.
 package store

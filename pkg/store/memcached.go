@@ -209,9 +209,8 @@ func (m *Memcached) PutBlob(ctx context.Context, name string, data []byte) {
 	m.Put(ctx, blobRecord(name, data), 365*24*time.Hour)
 }
 
-// blobRecord returns a record of version 2. An older node would take any other for a damaged blob.
 func blobRecord(name string, data []byte) *Response {
-	return &Response{Key: blobKey(name), Body: NewBody(data).inVersion2()}
+	return &Response{Key: blobKey(name), Body: NewBody(data)}
 }
 
 // blobKey returns the key of a blob. No request key begins with a zero byte.

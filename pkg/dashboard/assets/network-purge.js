@@ -4,7 +4,7 @@ import {change} from './network-admin.js';
 
 const dialog = $('purge');
 const part = (name) => $(`purge-${name}`);
-const signs = {confirmed: 'serving', unconfirmed: 'unreachable', unsupported: 'suspect'}; // classes of .state
+const signs = {confirmed: 'serving', unconfirmed: 'unreachable'}; // classes of .state
 
 part('open').disabled = false;
 part('open').addEventListener('click', () => {

@@ -196,9 +196,8 @@ export function readForm(species) {
   const raw = $('format').value.endsWith('-raw') ? 1 : null;
   const list = readList();
   const {problem, likely} = list;
-  const items = splitsItems(table) ? list.ids : likely;
   const isLongTable = list.column > 0 && likely.length > endpoint(`table_${table}_post`)?.body?.max_items;
-  const ids = isLongTable ? [...new Set(items)] : items;
+  const ids = isLongTable ? [...new Set(list.ids)] : list.ids;
   const spec = endpoint(ids.length > 0 ? `table_${table}_post` : `table_${table}`);
 
   $('convert').hidden = !list.waits || list.isPartial;
@@ -231,9 +230,6 @@ export function readForm(species) {
   const hasOwnColumns = chosenColumns !== null;
   return {table, format, ids, likely, problem, spec, filters, columns, unloaded, hasOwnColumns, call, list, keeps};
 }
-
-// An origin older than 0.5.0 looks items up only whole.
-const splitsItems = (table) => endpoint(`table_${table}_post`)?.params.some((param) => param.name === 'input_column');
 
 // readList reads the pasted text, and shows how. The result is that of readIDs, with the likely IDs of all items.
 function readList() {

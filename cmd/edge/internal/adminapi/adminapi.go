@@ -23,7 +23,7 @@ type Status struct {
 // Reload is the response of a successful POST /reload. Its lists hold paths of settings, such as cache.memory.
 type Reload struct {
 	OK           bool     `json:"ok"`
-	Applied      []string `json:"applied"` // nil if the node's version does not reload settings
+	Applied      []string `json:"applied"`
 	NeedsRestart []string `json:"needs_restart,omitempty"`
 	Warnings     []string `json:"warnings,omitempty"`
 

@@ -133,7 +133,7 @@ func (cl *client) changeBlock(c *cobra.Command, method string, request adminapi.
 
 	var receipt adminapi.BlockReceipt
 	if err := cl.change(c, method, "/blocks", request, &receipt); err != nil {
-		return explainNoBlocks(err)
+		return err
 	}
 
 	err := cl.print(c.OutOrStdout(), receipt, func(t *tabwriter.Writer) {
@@ -162,7 +162,7 @@ func (cl *client) changeBlock(c *cobra.Command, method string, request adminapi.
 func (cl *client) listBlocks(c *cobra.Command) error {
 	var list []drain.Block
 	if err := cl.change(c, http.MethodPost, "/blocks/list", nil, &list); err != nil {
-		return explainNoBlocks(err)
+		return err
 	}
 
 	return cl.print(c.OutOrStdout(), list, func(t *tabwriter.Writer) {
@@ -180,11 +180,4 @@ func blockTable(t *tabwriter.Writer, list []drain.Block) {
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\n", b.Subject(), blockEffect(b),
 			b.Until.UTC().Format(time.RFC3339), b.By, b.Why)
 	}
-}
-
-func explainNoBlocks(err error) error {
-	if isNotFound(err) {
-		return errors.New("this node's version cannot block; select a node of 0.6.0 or later with --admin")
-	}
-	return err
 }

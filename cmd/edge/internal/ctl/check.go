@@ -123,7 +123,7 @@ func (cl *client) failoverAdvice(cfg settings.Config, saved *region.Map) string 
 		return cfg.FailoverAdvice(saved, nil)
 	}
 
-	// The node runs without gossip, or its version does not tell which nodes answer DNS.
+	// The node runs without gossip.
 	if live.NameServers == nil {
 		return cfg.FailoverAdvice(running, live.Addresses)
 	}

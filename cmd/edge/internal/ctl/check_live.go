@@ -135,11 +135,8 @@ func (cl *client) runChecks(ctx context.Context, where string, cfg livecheck.Con
 	ownFile := file.File != "" && file.Node == cfg.Node.Node
 	cfg.OwnRoots = file.Roots
 
-	if cfg.Node.Setup == nil && ownFile {
-		cfg.Node.Setup = new(file.Setup())
-	}
 	if cfg.Node.Setup == nil {
-		return nodeFailure("the node's version does not report its settings", "Name its edge.yaml with --config.")
+		return nodeFailure("the response lacks a node's settings", "Name a node's admin listener with --admin.")
 	}
 
 	machine, _ := os.Hostname()

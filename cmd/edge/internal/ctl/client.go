@@ -126,12 +126,6 @@ func (e responseError) Error() string {
 	return fmt.Sprintf("%s returned %d %s: %s", e.from, e.status, http.StatusText(e.status), e.message)
 }
 
-// isNotFound reports whether a node answered 404, as it does for a route that its version lacks.
-func isNotFound(err error) bool {
-	response, _ := errors.AsType[responseError](err)
-	return response.status == http.StatusNotFound
-}
-
 // A client talks to the admin listener that a command's flags select.
 type client struct {
 	admin, output string

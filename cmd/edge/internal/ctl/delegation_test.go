@@ -105,7 +105,6 @@ func TestJoinPrintsTheRecordsOfItsHostname(t *testing.T) {
 		{"a further node", "europe", "", "", named},
 		{"below the canonical hostname", "africa", "--country ZA --url https://africa.rest.test", "", named},
 		{"only another node answers DNS", "africa", africa, "edge check", invite.Offer{AnswersDNS: true}},
-		{"an inviter of 0.8.0", "africa", africa, "edge check", invite.Offer{NotCopied: []string{"listen.dns"}}},
 		{"no node answers DNS", "africa", africa, "", invite.Offer{}},
 	} {
 		service := startInviting(t, dnsInviter{inviter{make(chan invite.Application, 1)}, test.offer})
@@ -120,7 +119,7 @@ func TestJoinPrintsTheRecordsOfItsHostname(t *testing.T) {
 			t.Errorf("%s: got %q, want %q, in\n%s", test.name, got, test.want, out)
 		}
 
-		hasDNS := test.offer.AnswersDNS || test.offer.NotCopied != nil
+		hasDNS := test.offer.AnswersDNS
 		if got := strings.Contains(out, "addresses: ["); got != hasDNS {
 			t.Errorf("%s: the setting addresses is named: %t, want %t, in\n%s", test.name, got, hasDNS, out)
 		}

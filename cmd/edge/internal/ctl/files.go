@@ -111,10 +111,6 @@ func (cl *client) listFiles(c *cobra.Command, request adminapi.FilesRequest) (fi
 
 // explainNoFiles rewords a node's refusal in the terms of the command line.
 func explainNoFiles(err error) error {
-	if isNotFound(err) {
-		return errors.New("the node's version has no edge files; upgrade it, and it will also list the files that it has")
-	}
-
 	response, _ := errors.AsType[responseError](err)
 	if response.status != http.StatusUnprocessableEntity {
 		return err

@@ -58,7 +58,7 @@ func inviteReplica(cl *client) (*invitedReplica, error) {
 		return nil, err
 	}
 	if node.Setup == nil {
-		return nil, errors.New("--replica: the node's version does not report its listener; upgrade it")
+		return nil, errors.New("the response lacks a node's settings; name a node's admin listener with --admin")
 	}
 
 	base := "http://" + livecheck.LocalAddress(node.Setup.HTTP)

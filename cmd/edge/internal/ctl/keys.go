@@ -149,7 +149,7 @@ func keyTable(report status.Report, holders []adminapi.KeyHolder, sameNode strin
 	return rows, append(advice, rotationAdvice(owners, used, len(rows), allReported)...)
 }
 
-// absentNodes returns the members that are stopped or unreachable. Older versions report only the dead ones.
+// absentNodes returns the members that are stopped or unreachable.
 func absentNodes(nodes []status.Node) (names []string) {
 	for _, n := range nodes {
 		if n.Absent || n.Membership == "dead" {

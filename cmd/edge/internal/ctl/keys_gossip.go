@@ -37,7 +37,7 @@ func rotateGossipCommand() *cobra.Command {
 		Long: `Make a new gossip key, and switch all nodes to it while they serve. Each node keeps
 it in its state folder, where it wins over gossip.key_file until that file changes.
 
-If a member is absent, too old or unable to save the key, the old key stays
+If a member is absent or unable to save the key, the old key stays
 accepted and the exit status is 1. The same command finishes the rotation later,
 through any node. It does so after an interruption too.
 
@@ -81,8 +81,6 @@ func rotateGossip(cl *client) (p gossipkeys.Progress, err error) {
 		switch {
 		case err != nil && i > 0:
 			return p, fmt.Errorf("%w\nThe rotation is unfinished; the same command finishes it, through any node", err)
-		case isNotFound(err):
-			return p, errors.New("the node runs a version that cannot rotate keys; upgrade all nodes first")
 		case err != nil:
 			return p, err
 		case i == 0:

@@ -27,7 +27,6 @@ func TestOutputOfAGossipRotation(t *testing.T) {
 		{step(gossipkeys.Add, purge.Unconfirmed)},
 		{use, step(gossipkeys.Retire, purge.Unconfirmed)},
 		{add}, // the node fails afterwards
-		{},    // its version has no rotations
 	} {
 		var calls atomic.Int32
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -108,10 +108,6 @@ changes. A stopped node uses them when it starts.`,
 				"with --config or --state, or replace operator.pub on a node that has no such folder"), err)
 		}
 
-		o, err := fetchOverview(cl)
-		if err == nil && !o.Rotates {
-			return errors.New("the node's version cannot keep a key; upgrade it, or append the key to its operator.pub")
-		}
 		if err := revision.Choose(cfg.State, keys); err != nil {
 			return fmt.Errorf("state: %w\nRun the command on the node's machine, as root or as the node's user", err)
 		}

@@ -114,9 +114,6 @@ func (r *operatorRotation) prepare() (err error) {
 	if err != nil {
 		return err
 	}
-	if !r.overview.Rotates {
-		return errors.New("the node's version cannot rotate the operator's key; upgrade all nodes first")
-	}
 
 	r.oldFile, err = r.keyFile()
 	if err != nil {
@@ -278,6 +275,6 @@ func (r *operatorRotation) reportRotation(result operatorRotated, consequence st
 	if result.Unlisted != "" {
 		return unfinished(unlistedError(result.Receipt, "may still accept the old key"))
 	}
-	return unfinished(fmt.Errorf("%s did not confirm, so %s; start, upgrade or mend each, "+
+	return unfinished(fmt.Errorf("%s did not confirm, so %s; start or mend each, "+
 		"or remove it with edge members forget", strings.Join(result.Missing(), ", "), consequence))
 }

@@ -15,7 +15,6 @@ import (
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/cli"
-	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
 
@@ -106,45 +105,13 @@ func (cl *client) previewPromotion(request admin.PromoteRequest) (origin int, lo
 
 	var preview adminapi.PromotionPreview
 	err = cl.fetch(cl.command, "/promote/preview?"+query.Encode(), &preview)
-	if isNotFound(err) {
-		return cl.previewFromStatus(request)
-	}
 	if err != nil || len(preview.Vanishing) == 0 {
 		return 0, "", err
 	}
 
-	return preview.Origin, vanishing(len(preview.Vanishing)) + ": " + someSpecies(preview.Vanishing), nil
-}
-
-// previewFromStatus is previewPromotion for a node of an earlier version, which only counts the species.
-func (cl *client) previewFromStatus(request admin.PromoteRequest) (origin int, loss string, err error) {
-	var report status.Report
-	if err := cl.status(cl.command, &report); err != nil {
-		return 0, "", err
-	}
-
-	var origins []status.Origin
-	if request.Dataset == "" || request.Dataset == string(region.DefaultDataset) {
-		origins = report.Origins
-	} else {
-		for _, d := range report.Datasets {
-			if string(d.Name) == request.Dataset {
-				origins = d.Origins
-			}
-		}
-	}
-
-	selected := slices.DeleteFunc(origins, func(o status.Origin) bool {
-		return !o.Role.Differs() || (request.Origin != 0 && o.Order != request.Origin)
-	})
-	if len(selected) != 1 || selected[0].LackingSpecies == 0 { // the node itself refuses an unclear request
-		return 0, "", nil
-	}
-	return selected[0].Order, vanishing(selected[0].LackingSpecies) + "; the node's version cannot name them", nil
-}
-
-func vanishing(species int) string {
-	return fmt.Sprintf("%d species, which would vanish from the network", species)
+	loss = fmt.Sprintf("%d species, which would vanish from the network: %s",
+		len(preview.Vanishing), someSpecies(preview.Vanishing))
+	return preview.Origin, loss, nil
 }
 
 // someSpecies lists the first names. The most requested species come first, so that a long list does not hide them.

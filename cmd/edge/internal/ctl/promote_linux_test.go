@@ -24,7 +24,6 @@ func TestPromoteAsksIfSpeciesWouldVanish(t *testing.T) {
 	const (
 		lacking  = `{"origin": 2, "vanishing": ["danio_rerio"]}`
 		complete = `{"origin": 2}`
-		released = "" // the node has no preview
 	)
 	long := `{"origin": 2, "vanishing": [` + strings.Repeat(`"a", `, 30) + `"homo_sapiens"]}`
 
@@ -38,8 +37,6 @@ func TestPromoteAsksIfSpeciesWouldVanish(t *testing.T) {
 		{lacking, "", "", "danio_rerio.\nOrigin 2 leads", true},
 		{complete, "n", "", "Origin 2 leads", true},
 		{long, "", "", ": homo_sapiens" + strings.Repeat(", a", 19) + " and 11 more.", true},
-		{released, "n", "", "lacks 3 species", false},
-		{released, "", "", "lacks 3 species", true},
 	} {
 		var promoted atomic.Bool
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -47,10 +44,6 @@ func TestPromoteAsksIfSpeciesWouldVanish(t *testing.T) {
 			case r.Method == http.MethodPost:
 				promoted.Store(true)
 				io.WriteString(w, `{"origin": 2}`)
-			case r.URL.Path == "/status.json":
-				io.WriteString(w, `{"origins": [{"order": 1}, {"order": 2, "role": "other data", "lacking_species": 3}]}`)
-			case test.preview == released:
-				http.NotFound(w, r)
 			default:
 				io.WriteString(w, test.preview)
 			}

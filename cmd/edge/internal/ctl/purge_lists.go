@@ -145,10 +145,7 @@ var itemField = regexp.MustCompile(`(urls|tags|prefixes)\[(\d+)\]`)
 
 // locate replaces a JSON field in err, such as tags[2], with the flag or line that the user wrote. err may be nil.
 func (f *purgeFlags) locate(err error) error {
-	switch text := fmt.Sprint(err); {
-	case strings.Contains(text, `unknown field "dataset"`):
-		return errors.New("the node runs a version without datasets; name an upgraded node with --admin")
-	case f.dataset != "" && strings.Contains(text, "dataset: "):
+	if text := fmt.Sprint(err); f.dataset != "" && strings.Contains(text, "dataset: ") {
 		return errors.New(strings.Replace(text, "dataset: ", "--dataset: ", 1))
 	}
 

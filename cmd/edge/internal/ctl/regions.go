@@ -31,7 +31,7 @@ func regionsCommand() *cobra.Command {
 		}
 		var countries []status.CountryRoute
 		if err := cl.fetch(c, "/route?countries=all", &countries); err != nil {
-			countries = nil // older nodes do not support this query
+			countries = nil // the regions are worth showing without them
 		}
 		v := struct {
 			Revision      string           `json:"revision"`

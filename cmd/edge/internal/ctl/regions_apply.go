@@ -146,8 +146,7 @@ invitations that it has issued for the region.`,
 
 		r.afterwards = fmt.Sprintf("Delete %s from the folder that you apply. Run edge members leave on the region's nodes.",
 			revision.FileName(name))
-		r.afterwards += "\nEach node that confirms revokes its open invitations for the region. " +
-			"On a node of an earlier version, use edge invite list and edge invite revoke."
+		r.afterwards += "\nEach node that confirms revokes its open invitations for the region."
 		return r.revise(base, revision.Draft{Files: files, Remove: []region.Name{name}, Message: "remove " + args[0]})
 	}
 	return c

@@ -34,9 +34,6 @@ func fetchRecords(cl *client, path string, v any) error {
 
 func fetchOverview(cl *client) (o revision.Overview, err error) {
 	err = fetchRecords(cl, "/revisions", &o)
-	if isNotFound(err) {
-		return o, fmt.Errorf("%w\nThe node's version knows no revisions; upgrade it, or use another node", err)
-	}
 	return o, err
 }
 
@@ -139,8 +136,7 @@ The command never deletes a file.`,
 			return err
 		}
 
-		cfg, _ := cl.config() // a node of an earlier version does not name its folder
-		if sameFolder(args[0], o.Dir) || sameFolder(args[0], cfg.Regions) {
+		if sameFolder(args[0], o.Dir) {
 			fmt.Fprintf(c.ErrOrStderr(), liveFolderNote, args[0])
 		}
 		return nil

@@ -93,11 +93,11 @@ func checkKinds(before, after *region.Map) error {
 	return nil
 }
 
-// datasetNotes describes the changes of datasets that clients or older nodes would notice.
+// datasetNotes describes the changes of datasets that clients would notice.
 func datasetNotes(before, after *region.Map) (notes []string) {
 	if len(before.Datasets()) == 0 && len(after.Datasets()) > 0 {
 		notes = append(notes, "These are the first datasets, so paths below /datasets/ no longer reach the default "+
-			"origins. A node whose version lacks datasets keeps its present files until it is upgraded.")
+			"origins.")
 	}
 
 	for _, d := range before.Datasets() {

@@ -19,7 +19,6 @@ import (
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/purge"
-	"mirrornet/pkg/status"
 )
 
 // reviseTimeout covers the transfer of a revision and the node's wait for confirmations.
@@ -100,10 +99,6 @@ type revised struct {
 
 // revise shows a change and applies it.
 func (r *reviser) revise(base *revision.Base, draft revision.Draft) error {
-	if err := base.CheckReadable(draft.Files, r.oldNodes()); err != nil {
-		return err
-	}
-
 	p, err := r.newPlan(base, draft)
 	if err != nil {
 		return err
@@ -146,18 +141,6 @@ func (r *reviser) revise(base *revision.Base, draft revision.Draft) error {
 		return err
 	}
 	return r.report(receipt, p)
-}
-
-// oldNodes returns the members that may reject a key. An old node lists only those that are older than itself.
-func (r *reviser) oldNodes() []revision.OldNode {
-	if r.overview.ReadsKinds {
-		return r.overview.WithoutKinds
-	}
-
-	var asked status.Report
-	_ = r.fetch(r.command, "/status.json", &asked) // the refusal holds without the name
-	self := revision.OldNode{Name: cmp.Or(asked.Node, "at the admin address"), ReadsReplicas: r.overview.ReadsReplicas}
-	return append(r.overview.OldNodes, self)
 }
 
 // firstLine lets a whole commit message serve as the reason.

@@ -28,12 +28,9 @@ If edge.yaml is invalid, the node keeps all its settings and the command fails.`
 			return err
 		}
 		return cl.print(c.OutOrStdout(), r, func(t *tabwriter.Writer) {
-			switch {
-			case r.Applied == nil:
-				fmt.Fprintln(t, "reloaded; this node's version reads edge.yaml only at start-up")
-			case len(r.Applied) == 0:
+			if len(r.Applied) == 0 {
 				fmt.Fprintln(t, "reloaded; no setting to apply")
-			default:
+			} else {
 				fmt.Fprintln(t, "reloaded; applied:", strings.Join(r.Applied, ", "))
 			}
 			if len(r.NeedsRestart) > 0 {

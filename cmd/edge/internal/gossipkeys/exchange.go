@@ -9,7 +9,6 @@ import (
 	"time"
 	"unicode"
 
-	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/purge"
 )
 
@@ -97,8 +96,7 @@ func (n *Network) ask(ctx context.Context, p purge.Peer, out request) outcome {
 	var err error
 	for {
 		o.reply, err = n.exchange(ctx, p.Node, out)
-		final := (err == nil && !o.Busy) || errors.Is(err, gossip.ErrNoAnswer)
-		if final || !pause(ctx, retryPause) {
+		if (err == nil && !o.Busy) || !pause(ctx, retryPause) {
 			break
 		}
 	}
@@ -106,8 +104,6 @@ func (n *Network) ask(ctx context.Context, p purge.Peer, out request) outcome {
 
 	absence := n.absenceOf(p.Node) // the member may have been declared dead meanwhile
 	switch {
-	case errors.Is(err, gossip.ErrNoAnswer):
-		o.State, o.Detail = purge.Unsupported, "the node runs a version that cannot rotate keys; upgrade it"
 	case err != nil && absence != "":
 		o.Detail = absence
 	case errors.Is(err, context.DeadlineExceeded):

@@ -169,9 +169,9 @@ func TestWhoHoldsARotationUp(t *testing.T) {
 		arrange func(*cluster)
 		state   purge.State
 	}{
-		"a version before 0.4.0": {func(c *cluster) {
+		"a member that gives no answer": {func(c *cluster) {
 			c.fault = func(node string) error { return map[string]error{"n3": gossip.ErrNoAnswer}[node] }
-		}, purge.Unsupported},
+		}, purge.Unconfirmed},
 		"a handover that does not end": {func(c *cluster) {
 			c.nodes["n3"].Busy = func() error { return fmt.Errorf("restarting\x1b[2J") }
 		}, Refused},

@@ -59,7 +59,7 @@ type Offer struct {
 	Settings     map[string]string `json:"settings"`                // to take over, by flag name
 	NotCopied    []string          `json:"not_copied,omitempty"`    // settings that the newcomer may need too
 
-	// HasOriginKey means that the Welcome has that key. NotCopied still names its setting, for older newcomers.
+	// HasOriginKey means that the Welcome has that key. NotCopied names its setting all the same.
 	HasOriginKey bool `json:"has_origin_key,omitempty"`
 
 	AnswersDNS bool     `json:"answers_dns,omitempty"` // a node of the network is a name server

@@ -161,7 +161,7 @@ func (c *checker) judgeVisit(s site, v visit) Result {
 
 	case s.dataset != "" && v.Header.Get(datasetField) != string(s.dataset):
 		return failed("%s is node %s, which does not serve dataset %s at this name", v.address, v.from.Node, s.dataset).
-			advise("Upgrade that node and give it the current network.yaml, or remove its address from the record of %s. "+
+			advise("Give that node the current network.yaml, or remove its address from the record of %s. "+
 				"A proxy in front of it must keep the Host header.", s.url.Hostname())
 
 	case !s.canonical && v.from.Region != c.Node.Region && !c.mayStandIn(v.address):

@@ -162,22 +162,15 @@ func (n *node) blockReceipt(ctx context.Context, b drain.Block) *adminapi.BlockR
 func (n *node) awaitBlock(ctx context.Context, peer, subject string, want []byte) error {
 	for {
 		got, err := n.cluster.gossip.Exchange(ctx, peer, drain.BlockTopic, []byte(subject))
-		isOld := errors.Is(err, gossip.ErrNoAnswer)
-
 		switch {
-		case bytes.Equal(got, want), isOld && string(want) == noBlock:
+		case bytes.Equal(got, want):
 			return nil
-		case isOld:
-			return errors.New("its version cannot block; upgrade it to 0.6.0 or later")
 		case errors.Is(err, gossip.ErrNotMember):
 			return errors.New("it is absent, and learns of the change when it returns")
 		}
 
 		select {
 		case <-ctx.Done():
-			if drain.StatementSubject(subject) != subject {
-				return errors.New("it has not confirmed in time; if it runs 0.6.0, block at most 100 bytes of the agent")
-			}
 			return errors.New("it has not confirmed in time, and learns of the change when gossip reaches it")
 		case <-time.After(blockPollInterval):
 		}

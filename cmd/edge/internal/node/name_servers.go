@@ -13,8 +13,6 @@ import (
 type dnsFacts struct {
 	Addresses  []netip.Addr `json:"addresses"`
 	AnswersDNS bool         `json:"dns"`
-	// ChecksHostnames is set by each version that reports AnswersDNS.
-	ChecksHostnames bool `json:"hostnames"`
 }
 
 // nameServers returns [adminapi.Map.NameServers]. regions has the region of each node.
@@ -32,8 +30,7 @@ func nameServers(statements []gossip.Statement, regions map[string]region.Name) 
 			continue
 		}
 
-		// An older version does not tell. The manual gives every node a name server, so such a node counts as one.
-		if facts.ChecksHostnames && !facts.AnswersDNS {
+		if !facts.AnswersDNS {
 			facts.Addresses = nil
 		}
 		byRegion[name] = append(byRegion[name], facts.Addresses...)

@@ -36,7 +36,6 @@ func openRevisions(c settings.Config, logger *slog.Logger, folder *region.Watche
 		Trust: revision.Trust{Network: c.Label, Keys: keys}, KeyError: err,
 		State: c.State, Folder: folder, Dir: c.Regions,
 		Frozen: restarts.drainsFrozen, OnChange: onChange, Logger: logger,
-		OldNodes: func() []revision.OldNode { return cluster().oldNodes() },
 	}
 	if c.Gossip.IsValid() {
 		config.Network = revisionNetwork{cluster}
@@ -80,11 +79,7 @@ func (n revisionNetwork) Digests() map[string]string { return n.cluster().revisi
 
 func (n revisionNetwork) Exchange(ctx context.Context, node string, request []byte) ([]byte, error) {
 	reply, err := n.cluster().gossip.Exchange(ctx, node, topicRevisions, request)
-
-	switch {
-	case errors.Is(err, gossip.ErrNoAnswer):
-		return nil, revision.ErrUnsupported
-	case errors.Is(err, gossip.ErrNotMember):
+	if errors.Is(err, gossip.ErrNotMember) {
 		return nil, errors.New("the node is stopped or cut off; it catches up when it returns")
 	}
 	return reply, err

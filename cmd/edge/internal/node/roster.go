@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"mirrornet/cmd/edge/internal/adminapi"
-	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/cmd/edge/internal/roster"
 	"mirrornet/pkg/purge"
 )
@@ -65,16 +64,6 @@ func (cl *cluster) knownPeers() (peers []purge.Peer) {
 		peers = append(peers, purge.Peer{Node: m.Name, Region: m.Region, URL: m.URL, Absence: m.Absence()})
 	}
 	return peers
-}
-
-// oldNodes returns the members that may reject a key of the region files.
-func (cl *cluster) oldNodes() (list []revision.OldNode) {
-	for _, m := range cl.remembered() {
-		if !m.ReadsKinds {
-			list = append(list, revision.OldNode{Name: m.Name, Absent: m.Absent, ReadsReplicas: m.ReadsReplicas})
-		}
-	}
-	return list
 }
 
 // forgetNode handles DELETE /members/NAME. joining names the invited nodes that have not started yet.

@@ -60,8 +60,6 @@ func (n *node) askForCosts(ctx context.Context, peer string) (costs edge.Costs, 
 
 	text, err := n.cluster.gossip.Exchange(ctx, peer, topicCosts, []byte(costsFormat))
 	switch {
-	case errors.Is(err, gossip.ErrNoAnswer):
-		return costs, errors.New("its version has no edge top; upgrade it")
 	case errors.Is(err, gossip.ErrNotMember):
 		return costs, errors.New("it is absent")
 	case errors.Is(err, context.DeadlineExceeded):

@@ -27,9 +27,6 @@ const (
 	replyBudget = 1 << 20
 )
 
-// ErrUnsupported is the error of [Network.Exchange] for a node whose version knows no revisions.
-var ErrUnsupported = errors.New("unable to apply: its version knows no revisions; upgrade it, or copy the files to it")
-
 // Network connects a Store to the other nodes.
 type Network interface {
 	// Peers lists all other nodes, including unreachable ones.
@@ -52,7 +49,6 @@ type request struct {
 }
 
 type reply struct {
-	Rotates  bool        `json:"rotates,omitempty"` // the node's version knows handovers
 	Handover *Signed     `json:"handover,omitempty"`
 	Records  []Signed    `json:"records,omitempty"`
 	State    purge.State `json:"state,omitempty"`
@@ -82,7 +78,6 @@ func (st *Store) Respond(node string, body []byte) []byte {
 	default:
 		out.Handover, out.Records = st.view.Load().handover.signed, st.missingFrom(in.Have)
 	}
-	out.Rotates = true
 
 	text, _ := json.Marshal(out) // has only strings and bytes
 	return text

@@ -1,7 +1,6 @@
 package revision
 
 import (
-	"context"
 	"crypto/ed25519"
 	"encoding/json"
 	"fmt"
@@ -138,13 +137,6 @@ func TestRetiredKeySignsNothingNew(t *testing.T) {
 	})
 }
 
-// released is a network whose nodes respond as a version that knows revisions, but no handovers.
-type released struct{ Network }
-
-func (released) Exchange(context.Context, string, []byte) ([]byte, error) {
-	return []byte(`{"state":"superseded"}`), nil
-}
-
 func TestReceiptNamesWhatHoldsARotationBack(t *testing.T) {
 	inNetwork(t, 6, func(t *testing.T, w *network) {
 		a := w.nodes[0]
@@ -175,10 +167,6 @@ func TestReceiptNamesWhatHoldsARotationBack(t *testing.T) {
 			want(t, receipt.Nodes[i].Detail, strings.Contains(receipt.Nodes[i].Detail, detail), true)
 		}
 		a.wantKeys(w.key, next)
-
-		a.unlisted = "this node has not joined"
-		a.Store.config.Network = released{a}
-		want(t, "states", states(a.introduce(w.key, next)), "[unconfirmed"+strings.Repeat(" unsupported", 5)+"]")
 	})
 }
 

@@ -20,14 +20,7 @@ type Overview struct {
 	Announced Files `json:"announced,omitempty"`
 	// Inhabited lists the regions of the known nodes.
 	Inhabited []region.Name `json:"inhabited"`
-	// ReadsReplicas is false if the node itself is older than 0.4.0. Otherwise OldNodes lists the members that may.
-	ReadsReplicas bool      `json:"reads_replicas"`
-	OldNodes      []OldNode `json:"old_nodes,omitempty"`
-	// ReadsKinds and WithoutKinds say the same of 0.7.0. Older commands take each of OldNodes to reject replicas.
-	ReadsKinds   bool      `json:"reads_kinds"`
-	WithoutKinds []OldNode `json:"without_kinds,omitempty"`
 
-	Rotates  bool    `json:"rotates,omitempty"` // the node's version knows handovers
 	Handover *Signed `json:"handover,omitempty"`
 	// Kept lists the node's records whose key signs no more. Unvouched is set if the handover lacks one of them.
 	Kept      Kept `json:"kept,omitempty"`
@@ -38,9 +31,7 @@ type Overview struct {
 func (st *Store) Overview(withAnnounced *region.Map) Overview {
 	v := st.view.Load()
 	o := Overview{Trust: v.trust, History: v.history.entries(), Announced: Files{},
-		Rotates: true, Handover: v.handover.signed, Kept: keptOf(v.history, v.trust.Keys)}
-	o.ReadsKinds, o.WithoutKinds = true, st.config.OldNodes()
-	o.ReadsReplicas, o.OldNodes = true, withoutReplicas(o.WithoutKinds)
+		Handover: v.handover.signed, Kept: keptOf(v.history, v.trust.Keys)}
 	o.Dir, _ = filepath.Abs(st.config.Dir) // without it, a command only omits a note
 	o.Unvouched = slices.ContainsFunc(v.history.records(), func(record Record) bool { return !v.vouchesFor(record) })
 

@@ -66,13 +66,7 @@ func (st *Store) push(ctx context.Context, peer purge.Peer, out request) reply {
 	}
 
 	in, err := st.exchange(ctx, peer.Node, out)
-	tooOld := errors.Is(err, ErrUnsupported) || (err == nil && !in.Rotates)
-
 	switch {
-	case tooOld && out.Confirm.isHandover():
-		return reply{State: purge.Unsupported, Detail: "its version cannot rotate the operator's key; upgrade it"}
-	case errors.Is(err, ErrUnsupported):
-		return reply{State: purge.Unsupported, Detail: err.Error()}
 	case errors.Is(err, context.DeadlineExceeded):
 		return reply{State: purge.Unconfirmed, Detail: "no response in time"}
 	case err != nil:

@@ -27,7 +27,6 @@ func TestReceiptOfANodeThatIsNotReached(t *testing.T) {
 	}{
 		{"stopped\x1bsince noon", nil, "unconfirmed: stopped since noon"},
 		{"", errors.New("no\nroute"), "unconfirmed: no; route"},
-		{"", ErrUnsupported, "unsupported: " + ErrUnsupported.Error()},
 	} {
 		inNetwork(t, 1, func(t *testing.T, w *network) {
 			config := w.nodes[0].config

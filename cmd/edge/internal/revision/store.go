@@ -16,7 +16,7 @@ import (
 	"mirrornet/pkg/region"
 )
 
-// Config configures [Open]. All fields but KeyError, State, Network and OldNodes are required.
+// Config configures [Open]. All fields but KeyError, State and Network are required.
 type Config struct {
 	Self  purge.Peer
 	Trust Trust // with the keys of the key file
@@ -29,8 +29,6 @@ type Config struct {
 	Dir    string
 
 	Network Network // nil for a node without gossip
-	// OldNodes lists the members that may reject a key of the region files.
-	OldNodes func() []OldNode
 	// Frozen returns an error while the node cannot accept records.
 	Frozen func() error
 	// OnChange is called after the records or the Map may have changed. Calls do not overlap.
@@ -56,10 +54,6 @@ type Store struct {
 
 // Open loads the saved keys and records. It logs the records that are invalid, and the node fetches them again.
 func Open(c Config) *Store {
-	if c.OldNodes == nil {
-		c.OldNodes = func() []OldNode { return nil }
-	}
-
 	r := &Store{config: c, folder: folderIn(c.State), notice: make(chan struct{}, 1), saved: map[ID]bool{}}
 	r.baseline.Store(new(r.folder.baseline()))
 
@@ -288,9 +282,6 @@ func (st *Store) acceptRevisions(list []Signed) (ID, error) {
 		previous = record
 	}
 
-	if err := checkReadable(v.history.Current(), previous.Revision.Files, st.config.OldNodes()); err != nil {
-		return "", err
-	}
 	return previous.ID, st.addUnsaved(list)
 }
 

@@ -6,8 +6,8 @@
 // Each node has one record, and the higher generation wins. A removal keeps the generation and wins the tie. A node
 // raises its own generation when it starts and when it finds itself removed, so a node that returns is a member again.
 //
-// Older versions keep no roster, so the others write their records. They change a record only after the node has
-// responded to them. Gossip's state "alive" is not enough: a node that was frozen would bring back a forgotten one.
+// The others write a record for each node that gossip shows them. They change it only after the node has responded
+// to them. Gossip's state "alive" is not enough: a node that was frozen would bring back a forgotten one.
 //
 // Gossip carries only a digest of each roster, and a node fetches those that it has not seen. Records as statements
 // would expire after 30 days, and one node could write only 256 of them.
@@ -59,9 +59,6 @@ type Member struct {
 	Absent       bool           // gossip does not list it as alive or suspect
 	Stopped      bool           // it announced its absence
 	Since        time.Time      // when its absence was noticed
-
-	ReadsReplicas bool // see [gossip.Node]; for an absent member, as far as this node knows
-	ReadsKinds    bool // the same
 }
 
 // Roster is this node's list of members. It is safe for concurrent use.
@@ -111,11 +108,10 @@ func (r *Roster) observe() map[string]gossip.Node {
 			continue
 		}
 
-		n, present := living[name]
+		_, present := living[name]
 		switch {
 		case present:
 			r.records.noteAbsence(known, time.Time{}, false)
-			r.records.noteVersion(known, n)
 		case known.Since.IsZero():
 			r.records.noteAbsence(known, now, false)
 		}
@@ -181,15 +177,13 @@ func (r *Roster) members() []Member {
 	var members []Member
 	for _, n := range living {
 		if !n.Self {
-			members = append(members, Member{Name: n.Name, Region: string(n.Region), Addr: n.Addr, URL: n.Advertise,
-				ReadsReplicas: n.ReadsReplicas, ReadsKinds: n.ReadsKinds})
+			members = append(members, Member{Name: n.Name, Region: string(n.Region), Addr: n.Addr, URL: n.Advertise})
 		}
 	}
 	for name, known := range r.records.byName {
 		if _, present := living[name]; !present && !known.removed() {
 			members = append(members, Member{Name: name, Region: known.Region, Addr: known.Addr, URL: known.URL,
-				Absent: true, Stopped: known.Stopped, Since: known.Since, ReadsReplicas: known.ReadsReplicas,
-				ReadsKinds: known.ReadsKinds})
+				Absent: true, Stopped: known.Stopped, Since: known.Since})
 		}
 	}
 

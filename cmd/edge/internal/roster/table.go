@@ -36,9 +36,6 @@ type record struct {
 	// These are one node's observations. They take no part in the order of records or in the digest.
 	Since   time.Time `json:"absent_since,omitzero"`
 	Stopped bool      `json:"stopped,omitempty"`
-	// ReadsReplicas is what gossip last said. Versions before 0.4.0 drop it, so a record from them denies it.
-	ReadsReplicas bool `json:"reads_replicas,omitempty"`
-	ReadsKinds    bool `json:"reads_kinds,omitempty"` // the same, for versions before 0.7.0
 
 	stored time.Time // when this process got the record
 }
@@ -51,8 +48,7 @@ type contact struct {
 }
 
 func recordOf(n gossip.Node) record {
-	return record{Name: n.Name, contact: contact{Region: string(n.Region), Addr: n.Addr, URL: n.Advertise},
-		ReadsReplicas: n.ReadsReplicas, ReadsKinds: n.ReadsKinds}
+	return record{Name: n.Name, contact: contact{Region: string(n.Region), Addr: n.Addr, URL: n.Advertise}}
 }
 
 func (r *record) removed() bool { return r.Removed != 0 }
@@ -141,14 +137,6 @@ func (t *table) dropOldestRemoval() {
 func (t *table) noteAbsence(r *record, since time.Time, stopped bool) {
 	if !r.Since.Equal(since) || r.Stopped != stopped {
 		r.Since, r.Stopped = since, stopped
-		t.unsaved = true
-	}
-}
-
-// noteVersion records what a live node's version can do.
-func (t *table) noteVersion(r *record, n gossip.Node) {
-	if r.ReadsReplicas != n.ReadsReplicas || r.ReadsKinds != n.ReadsKinds {
-		r.ReadsReplicas, r.ReadsKinds = n.ReadsReplicas, n.ReadsKinds
 		t.unsaved = true
 	}
 }

@@ -257,16 +257,3 @@ func TestNotesOfAPublication(t *testing.T) {
 		}
 	}
 }
-
-// Replicas older than 0.4.0 refuse an earlier time.
-func TestPublicationIsLaterThanThePreviousOne(t *testing.T) {
-	p, future := newPublisher(t), time.Now().AddDate(1, 0, 0)
-	p.signAt(future)
-	p.publishAs(9)
-
-	after, err := readSignature(t.Context(), diskSource(p.dir))
-	must(t, err)
-	if !after.time.After(future) || after.serial != 9 {
-		t.Errorf("serial %d is signed at %v", after.serial, after.time)
-	}
-}

@@ -239,20 +239,16 @@ func signManifest(ctx context.Context, w *folder.Writer, key minisign.PrivateKey
 		return w.Publish(text, signed)
 	}
 
-	at, serial := time.Now(), w.Manifest().Serial
 	previous, err := readSignature(ctx, diskSource(c.Dir))
 	if err != nil && c.Serial == 0 {
 		c.Note("this is the folder's first publication; if it replaces another folder, publish again with a " +
 			"--serial above that of the replicas, also with a new key")
 	}
-	if err == nil && !at.After(previous.time) { // replicas older than 0.4.0 refuse an earlier time
-		at = previous.time.Add(time.Nanosecond)
-	}
 	if err == nil && previous.parsed.KeyID != key.ID() {
 		c.Note("the previous publication had the key %s; give each replica the new public key",
 			published.KeyID(previous.parsed.KeyID))
 	}
-	return w.Publish(text, sign(key, text, serial, at))
+	return w.Publish(text, sign(key, text, w.Manifest().Serial, time.Now()))
 }
 
 // pathIn returns the absolute path for a path relative to a folder.

@@ -28,12 +28,11 @@ const (
 )
 
 // signature is a minisign signature of a manifest. The fields after parsed are from its trusted comment. The minisign
-// tool writes only the time and the file.
+// tool writes only the file.
 type signature struct {
 	text   []byte
 	parsed minisign.Signature
 
-	time    time.Time
 	file    string // the path of the manifest
 	maxSize int64  // of the manifest
 	format  int64
@@ -57,10 +56,7 @@ func parseSignature(text []byte) (*signature, error) {
 		return nil, fmt.Errorf("%s is no minisign signature", folder.SignatureName)
 	}
 
-	var seconds, nanoseconds int64
-	numbers := map[string]*int64{
-		"timestamp": &seconds, "nanoseconds": &nanoseconds, "size": &s.maxSize, "format": &s.format, "serial": &s.serial,
-	}
+	numbers := map[string]*int64{"size": &s.maxSize, "format": &s.format, "serial": &s.serial}
 
 	for field := range strings.SplitSeq(s.parsed.TrustedComment, "\t") {
 		name, value, _ := strings.Cut(field, ":")
@@ -78,7 +74,6 @@ func parseSignature(text []byte) (*signature, error) {
 		*numbers[name] = int64(number)
 	}
 
-	s.time = time.Unix(seconds, nanoseconds)
 	s.maxSize = min(s.maxSize, folder.MaxManifest)
 	return s, nil
 }

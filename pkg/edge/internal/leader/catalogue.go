@@ -34,7 +34,7 @@ type Config struct {
 	Origins, Reachable func() []fetch.Source
 	// InReplicas reports whether an origin is regional, as the package's doc defines it. It may be nil.
 	InReplicas func(origin string) bool
-	// Unheard returns the other nodes that send no reports of real data, such as versions before 0.6.0. It may be nil.
+	// Unheard returns the other nodes that send no reports of real data, as before they know their origins. It may be nil.
 	Unheard func() []fetch.Source
 	// Peers returns the other nodes. Only a node that starts without a saved catalogue polls them.
 	Peers func() []fetch.Source

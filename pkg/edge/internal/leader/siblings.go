@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/fetch"
 )
 
-// Headers of a request for another node's catalogue, and of its response. Nodes before 0.3.0 ignore them.
+// Headers of a request for another node's catalogue, and of its response.
 const (
 	// SwitchField names a sibling that has switched to other data. The receiver follows it before it responds.
 	SwitchField = "Mirror-Switch"

@@ -12,8 +12,7 @@ import (
 // The owner of a key changes when nodes join or leave, and the stored response stays where it is. So a node whose
 // origins have failed asks each sibling for its copy. This file has both sides of that request.
 //
-// The sibling answers as if its own origins had failed too. A node of mirrornet 0.8.0 or earlier does not know
-// [fetch.StoreOnlyField]. For a file, it tries the site first, and then gives the same answer.
+// The sibling answers as if its own origins had failed too.
 
 // storesStep returns the step for the siblings' stores. ok is false if none of them can help.
 func (m *miss) storesStep(responseIs sharing) (st step, ok bool) {

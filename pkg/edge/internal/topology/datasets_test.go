@@ -377,7 +377,7 @@ func TestDatasetAnnouncements(t *testing.T) {
 		expect("after the removal of another dataset", europe.grch37, true)
 
 		asia.Share(topology.NodeTopic, "asia-1", []byte(`{"addresses":null}`))
-		expect("after a downgrade", europe.grch37, false)
+		expect("after a restart without it", europe.grch37, false)
 	})
 }
 

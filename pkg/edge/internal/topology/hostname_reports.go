@@ -55,7 +55,7 @@ type hostnameReport struct {
 }
 
 // readHostnameReports returns the reports of all nodes, by entrance.key.
-func (tr *Tracker) readHostnameReports(snap *Snapshot) map[string][]hostnameReport {
+func (tr *Tracker) readHostnameReports() map[string][]hostnameReport {
 	var statements []Statement
 	for _, s := range tr.findings() {
 		if strings.HasPrefix(s.Subject, reportPrefix) {
@@ -69,12 +69,6 @@ func (tr *Tracker) readHostnameReports(snap *Snapshot) map[string][]hostnameRepo
 			continue
 		}
 		key, checker, _ := strings.Cut(strings.TrimPrefix(statements[i].Subject, reportPrefix), " ")
-
-		// After a downgrade, a node's reports linger, and it would not correct them.
-		if facts, isKnown := snap.facts[checker]; isKnown && !facts.ChecksHostnames {
-			continue
-		}
-
 		key += " " // as entrance.key ends
 		byEntrance[key] = append(byEntrance[key], hostnameReport{checker, list, statements[i]})
 	}

@@ -101,8 +101,7 @@ func (snap *Snapshot) checkerOf(e entrance, ranked []Member, findings map[string
 	// waits for its first certificate. A closed address gets no clients, and needs no checker.
 	for _, wanted := range []findingState{works, unproven, resumed} {
 		for _, n := range ranked {
-			isAble := n.Self || snap.facts[n.Node].ChecksHostnames // an older version is not
-			if isAble && findings[key+n.Node].state == wanted {
+			if findings[key+n.Node].state == wanted {
 				return n.Node
 			}
 		}

@@ -94,7 +94,6 @@ func TestReportThatCounts(t *testing.T) {
 	checkSituations(t, startChecker, read, []situation[string]{
 		{"the checker's", together(older, own, newer), "own"},
 		{"the newest without a checker", together(noChecker, own, newer, older), "newer"},
-		{"none of a downgraded node", together(noChecker, listing("africa-1"), hasReported("africa-1", "stale", 0)), ""},
 		{"none without a name server", together(own, func(s *scene) { s.settings.AnswersDNS = false }), ""},
 	})
 }

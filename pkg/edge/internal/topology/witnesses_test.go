@@ -86,14 +86,12 @@ func TestWhoseFindingsCloseAnEntrance(t *testing.T) {
 	}
 	isClosed := func(s *scene) bool { return s.snapshot().Status["europe"].Closed }
 	closedBy := func(node string) func(*scene) { return reporting(node, fails, europe1V4) }
-	downgrade := func(s *scene) { s.say("useast-1", NodeTopic, nodeFacts{}) }
 
 	checkSituations(t, start, isClosed, []situation[bool]{
 		{"this node", closedBy("asia-1"), true},
 		{"a node of a third region", closedBy("useast-1"), true},
 		{"that node is dead", together(closedBy("useast-1"), membership("useast-1", "dead")), false},
 		{"it is unreachable", together(closedBy("useast-1"), probing(unreachable, "node useast-1")), false},
-		{"it runs an older version", together(closedBy("useast-1"), downgrade), false},
 		{"a sibling of the node behind it", closedBy("europe-2"), false},
 		{"one witness gets in", together(closedBy("asia-1"), reporting("useast-1", works, europe1V4)), false},
 		{"the other does", together(closedBy("useast-1"), reporting("asia-1", works, europe1V4)), false},

@@ -82,7 +82,6 @@ func (p Pull) open(ctx context.Context, req request, keys signature.Keys) (*http
 			return nil, err
 		}
 		r.Host, r.Header = p.Host, http.Header{requestField: {req.sign(keys)}, "User-Agent": {"mirrornet"}}
-		r.Header.Set(recordsField, "3")
 		resp, err := p.Transport.RoundTrip(r)
 		if err != nil || resp.StatusCode == http.StatusOK {
 			return resp, err

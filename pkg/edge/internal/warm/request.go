@@ -11,10 +11,9 @@ import (
 const Path = "/-/warm"
 
 const (
-	requestField = "Mirror-Warm"         // the signed request
-	timeField    = "Mirror-Warm-Time"    // the donor's Unix time, in the response to a request with another time
-	saltField    = "Mirror-Warm-Salt"    // the donor's part of the salt
-	recordsField = "Mirror-Warm-Records" // "3" if the receiver reads that version of records
+	requestField = "Mirror-Warm"      // the signed request
+	timeField    = "Mirror-Warm-Time" // the donor's Unix time, in the response to a request with another time
+	saltField    = "Mirror-Warm-Salt" // the donor's part of the salt
 	requestForm  = "v=1; t=%d; ns=%d; rate=%d; bytes=%d; nonce=%s"
 	replayWindow = 60 // seconds
 )

@@ -78,10 +78,6 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	paced := pacedWriter{ctx, w, []*rate.Limiter{s.limiter, rate.NewLimiter(rate.Limit(q.Bandwidth), burst(q.Bandwidth))}}
 	out := sender{Limits: q.Limits, frames: frames, export: s.Export(), out: bufio.NewWriterSize(paced, chunkBytes),
 		end: time.Now().Add(q.Time * 9 / 10)} // the last frames must arrive before the receiver's timeout
-	out.marshal = store.Marshal
-	if r.Header.Get(recordsField) == "3" {
-		out.marshal = store.MarshalStored
-	}
 
 	_ = control.Flush()
 	out.run(ctx, s.Usage.Ranking())
@@ -92,13 +88,12 @@ func burst(bandwidth int64) int { return int(min(max(chunkBytes, bandwidth/50), 
 
 // sender writes one stream. After a failed write, out discards the rest and the request's context ends.
 type sender struct {
-	Limits  // Bytes counts down
-	frames  *framer
-	marshal func(*store.Response) []byte
-	export  Export
-	out     *bufio.Writer
-	end     time.Time
-	sent    []string
+	Limits // Bytes counts down
+	frames *framer
+	export Export
+	out    *bufio.Writer
+	end    time.Time
+	sent   []string
 }
 
 // run sends the fresh entries, then the stale ones, then the withdrawals.
@@ -117,7 +112,7 @@ func (s *sender) run(ctx context.Context, queue []Use) {
 	s.out.Flush()
 	for _, key := range s.sent {
 		if s.export.Invalidated(key) {
-			s.out.Write(s.frames.seal(Entry{Response: &store.Response{Key: key}, Withdrawn: true}.encode(s.marshal)))
+			s.out.Write(s.frames.seal(Entry{Response: &store.Response{Key: key}, Withdrawn: true}.encode()))
 		}
 	}
 	s.out.Write(s.frames.seal(nil))
@@ -126,7 +121,7 @@ func (s *sender) run(ctx context.Context, queue []Use) {
 
 // send skips an entry that is too large for the remaining time or memory.
 func (s *sender) send(e Entry) {
-	content := e.encode(s.marshal)
+	content := e.encode()
 	size := int64(len(content) + entryOverhead)
 	if size > min(s.Bytes, maxFrame) || float64(size) > time.Until(s.end).Seconds()*float64(s.Bandwidth) {
 		s.Bytes -= entryOverhead // limits the search for an entry that fits

@@ -81,11 +81,11 @@ func (f *framer) open(r io.Reader) ([]byte, error) {
 	return content, nil
 }
 
-func (e Entry) encode(marshal func(*store.Response) []byte) []byte {
+func (e Entry) encode() []byte {
 	if e.Withdrawn {
 		e.Uses |= withdrawn
 	}
-	return append(binary.BigEndian.AppendUint32(nil, e.Uses), marshal(e.Response)...)
+	return append(binary.BigEndian.AppendUint32(nil, e.Uses), store.Marshal(e.Response)...)
 }
 
 func parseEntry(content []byte) (Entry, error) {

@@ -98,30 +98,21 @@ func TestStream(t *testing.T) {
 	}
 }
 
-// An older receiver does not say which records it reads.
-func TestOlderReceiverGetsNoGzip(t *testing.T) {
+func TestBodyArrivesAsStored(t *testing.T) {
 	defer pools.Empty()
 
 	synctest.Test(t, func(t *testing.T) {
 		s := newDonor(1 << 30)
 		s.Usage.Add("long", 1)
 
-		current := inTransit(t, s, nil)
-		older := func(w http.ResponseWriter, r *http.Request) {
-			r.Header.Del(recordsField)
-			current(w, r)
+		var got Entry
+		p := newPull(t, inTransit(t, s, nil), func(e Entry) { got = e })
+		if err := p.Run(t.Context()); err != nil {
+			t.Fatal(err)
 		}
 
-		for want, donor := range map[string]http.HandlerFunc{"gzip": current, "zstd": older} {
-			var got Entry
-			p := newPull(t, donor, func(e Entry) { got = e })
-			if err := p.Run(t.Context()); err != nil {
-				t.Fatal(err)
-			}
-
-			if got.Body.Coding() != want || !got.Body.Equal(longBody) {
-				t.Errorf("%d bytes as %q, want %s", got.Body.Len(), got.Body.Coding(), want)
-			}
+		if got.Body.Coding() != "gzip" || !got.Body.Equal(longBody) {
+			t.Errorf("%d bytes as %q, want gzip", got.Body.Len(), got.Body.Coding())
 		}
 	})
 }
@@ -147,7 +138,7 @@ func TestUsageFollowsPopularKeys(t *testing.T) {
 // FuzzStream feeds each parser both raw and authenticated input.
 func FuzzStream(f *testing.F) {
 	seed := Entry{Response: &store.Response{Key: "k", Status: 200, Header: http.Header{"A": {"b"}}}, Uses: 3}
-	f.Add(seed.encode(store.Marshal))
+	f.Add(seed.encode())
 	f.Add([]byte("v=1; t=1; ns=2; rate=3; bytes=4; nonce=N"))
 	keys, _ := deriveKeys("token", nil)
 	framer := func() *framer { f, _ := newFramer(keys[0], "salt"); return f }
@@ -164,7 +155,7 @@ func FuzzStream(f *testing.F) {
 			t.Fatalf("opened %q, %v", content, err)
 		}
 		if e, err := parseEntry(content); err == nil {
-			if again, err := parseEntry(e.encode(store.Marshal)); err != nil || again.Key != e.Key || again.Uses != e.Uses {
+			if again, err := parseEntry(e.encode()); err != nil || again.Key != e.Key || again.Uses != e.Uses {
 				t.Fatalf("%+v became %+v, %v", e, again, err)
 			}
 		}

@@ -17,7 +17,7 @@ import (
 // PurgesField tells another edge which purges a response takes into account. Its value is a [purge.Position.History].
 const PurgesField = "Mirror-Purges"
 
-// stampPrefix marks the last tag of a stored response as its stamp. A mirrornet without purging ignores it.
+// stampPrefix marks the last tag of a stored response as its stamp.
 const stampPrefix = " "
 
 // StampOf returns the stamp of a stored response.

@@ -66,8 +66,8 @@ func toASCII(r rune) rune {
 // separator reports whether the byte at a position separates two IDs.
 type separator func(item string, at int) bool
 
-// punctuation is in the order of strength, so "CYCB1;2, FLC" is cut at its comma first.
-var punctuation = []separator{
+// separators are in the order of strength, so "CYCB1;2, FLC" is cut at its comma first.
+var separators = []separator{
 	func(item string, at int) bool { return item[at] == '\t' || item[at] == '\n' || item[at] == '\r' },
 	func(item string, at int) bool {
 		endsWord := at+1 == len(item) || item[at+1] == ' '
@@ -75,9 +75,8 @@ var punctuation = []separator{
 	},
 	plain(';'),
 	plain(','),
+	plain(' '),
 }
-
-var separators = append(slices.Clip(punctuation), plain(' '))
 
 func plain(mark byte) separator {
 	return func(item string, at int) bool { return item[at] == mark && !joinsNumber(item, at) }
@@ -117,20 +116,6 @@ func split(item string, isSeparator separator) (parts []string) {
 		start = at + 1
 	}
 	return parts
-}
-
-// Split cuts an item at all its punctuation. It is for a server that looks items up only whole.
-func Split(item string) []string {
-	parts := partsAt(item, punctuation)
-	if parts == nil {
-		return []string{item}
-	}
-
-	var all []string
-	for _, part := range parts {
-		all = append(all, Split(part)...)
-	}
-	return all
 }
 
 // Count returns the most IDs that an item can hold.

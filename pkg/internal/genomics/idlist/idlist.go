@@ -27,7 +27,7 @@ import (
 	"mirrornet/pkg/textfile"
 )
 
-// ColumnParam is the query parameter that chooses a table's column. An endpoint that declares it also splits items.
+// ColumnParam is the query parameter that chooses a table's column.
 const ColumnParam = "input_column"
 
 // allCells is the value of [ColumnParam] that makes a text a list.
@@ -47,7 +47,7 @@ func refuse(format string, args ...any) error { return refusal(fmt.Sprintf(forma
 
 // ErrColumnOfJSON refuses [ColumnParam] for a body that has no columns.
 var ErrColumnOfJSON error = refusal(ColumnParam + " chooses a column of a text file, but the body arrived as JSON. " +
-	"Omit it. If you did send text, an edge older than 0.5.0 has rewritten it: send only the column of the IDs")
+	"Omit it")
 
 // formField matches the start of a body that is really a form. curl gives every body that type.
 var formField = regexp.MustCompile(`^[\w\[\]%]+=[^\r\n]*$`)
@@ -85,8 +85,7 @@ func AsJSON(req apispec.Request, contentType string, body []byte) (Batch, error)
 			"or in a spreadsheet's own format. %s", 1+bytes.Count(text[:at], []byte("\n")), text[at], sendFile)
 	}
 
-	_, splits := req.Endpoint.Param(ColumnParam)
-	r := reading{limit: req.Endpoint.Body.MaxItems, endpointSplits: splits, ids: []string{}}
+	r := reading{limit: req.Endpoint.Body.MaxItems, ids: []string{}}
 	if err := r.read(string(text), column); err != nil {
 		return Batch{}, err
 	}
@@ -107,8 +106,7 @@ func isBinary(r rune) bool { return r < ' ' && !strings.ContainsRune("\t\n\v\f\r
 
 // reading collects the items of a text.
 type reading struct {
-	limit          int
-	endpointSplits bool
+	limit int
 
 	ids      []string
 	column   int    // from 1; 0 for a list
@@ -250,12 +248,7 @@ func (r *reading) add(cell string, line int, separators string) error {
 		return nil
 	}
 
-	if r.endpointSplits || r.column > 0 {
-		r.ids = append(r.ids, item)
-	} else {
-		r.ids = append(r.ids, iditem.Split(item)...)
-	}
-
+	r.ids = append(r.ids, item)
 	if len(r.ids) > r.limit {
 		return refuse("The list has more than %d IDs. Split it", r.limit)
 	}

@@ -126,37 +126,11 @@ func TestRefusals(t *testing.T) {
 		{"text/csv", "3", "gene,lfc\nA,1.5\n", "no column '3'"},
 		{"text/csv", "symbol", "gene,lfc\nA,1.5\n", "begin: 1 (gene: A), 2 (lfc: 1.5)"},
 		{"text/csv", "2", "A\nB\n", "a list without such a column"},
-		{apispec.JSON, "2", `{"ids": ["1"]}`, "older than 0.5.0"},
+		{apispec.JSON, "2", `{"ids": ["1"]}`, "arrived as JSON"},
 	} {
 		_, err := AsJSON(request(c.column), c.contentType, []byte(c.body))
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%.40q, column %q: got %v, want %q", c.body, c.column, err, c.want)
-		}
-	}
-}
-
-// An origin of 0.4.0 looks items up only whole, so an edge splits a list's lines for it.
-func TestEndpointThatSplitsNothing(t *testing.T) {
-	req := request("")
-	req.Endpoint.Params = nil
-
-	for body, want := range map[string]string{
-		"A, B,C\n":                 "A|B|C",
-		"FLC, CDKA;1,\nARG5,6":     "FLC|CDKA;1|ARG5,6",
-		"gene,lfc\n\"a, b\",1.5\n": "gene|a, b",
-		"A,B,C,D,E,F,G":            "The list has more than 6 IDs. Split it",
-		"heat shock\ncold shock\n": "heat shock|cold shock",
-	} {
-		batch, err := AsJSON(req, formType, []byte(body))
-
-		var got string
-		if err != nil {
-			got = err.Error()
-		} else {
-			got = strings.Join(idsIn(t, batch), "|")
-		}
-		if got != want {
-			t.Errorf("%q: got %q, want %q", body, got, want)
 		}
 	}
 }

@@ -19,8 +19,7 @@ func TestAddresses(t *testing.T) {
 			c.Addresses = []netip.Addr{netip.MustParseAddr("198.51.100.1"), netip.MustParseAddr("2001:db8::1")}
 			c.Keys = func() []string { return []string{"0011aabb"} }
 		})
-		const facts = `{"addresses":["198.51.100.1","2001:db8::1"],"keys":["0011aabb"],"sites":167105965,` +
-			`"witness":true,"hostnames":true}`
+		const facts = `{"addresses":["198.51.100.1","2001:db8::1"],"keys":["0011aabb"],"sites":167105965}`
 		if got := e.Says(topology.NodeTopic); got != facts {
 			t.Errorf("said %s", got)
 		}

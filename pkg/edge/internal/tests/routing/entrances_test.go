@@ -343,17 +343,6 @@ func TestEntranceWitnesses(t *testing.T) {
 		d.keepsClients()
 	})
 
-	runDeployment(t, "a witness is rolled back", func(d deployment) {
-		d.start()
-		d.front.Kill()
-		d.closes("refused")
-
-		d.Node("asia-1").Hear("europe-1", topology.NodeTopic, `{}`)
-		if regionStatus(d.Node("asia-1"), "asia").Closed {
-			d.t.Error("a finding counts that nobody keeps current")
-		}
-	})
-
 	runDeployment(t, "a firewall shuts out the witnesses", func(d deployment) {
 		d.start("europe-2")
 		d.front.Isolate()
