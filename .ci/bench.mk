@@ -1,7 +1,7 @@
 ## Measure; BENCH=-h explains a benchmark and its flags
 
 # Each of these is a program in the folder of its name below pkg/bench.
-BENCHMARKS = $(addprefix bench-,file genome idle isolation mirror pull release vep warm)
+BENCHMARKS = $(addprefix bench-,genome idle mirror release vep)
 
 .PHONY: bench-distance bench bench-origin bench-batch bench-purge bench-gene-page bench-run $(BENCHMARKS)
 
@@ -28,11 +28,7 @@ bench-release: ## the origin on generated data of a release's size; needs about 
 bench-vep: ## consequences of variants, beside bcftools csq and SnpEff
 bench-genome: ## loading GFF3 and GTF, beside gffread
 bench-mirror: ## 200 jobs through a mirror, beside asking its server directly
-bench-pull: ## origin pull, beside curl, zstd and sha256sum
-bench-file: ## a stored file of 1 GiB, beside nginx
-bench-warm: ## a node's first minute, with and without a warm start
 bench-idle: ## a node's bytes, CPU and memory without clients, at 3, 10 and 30 nodes; 6 minutes
-bench-isolation: ## an ordinary client beside slow ones and a flood of misses
 
 $(BENCHMARKS): bench-%: build
 	@go build -o bin/$@ ./pkg/bench/$*

@@ -324,12 +324,8 @@ bench/release/...: bench/internal/dumps bench/internal/genemodel effect genome g
 	genomedb/folder golang.org/x/sync golang.org/x/sys golang.org/x/time bench/internal/harness
 	internal/testkit/testproc
 bench/mirror: bench/internal/generated mirrortest/standin bench/internal/harness internal/testkit/testproc
-bench/pull: bench/internal/generated genomedb/folder bench/internal/harness internal/testkit/testproc
-bench/file: bench/internal/harness internal/testkit/testproc
 bench/idle: bench/internal/harness internal/testkit/testproc
-bench/warm: bench/internal/harness internal/testkit/testproc
 bench/proxy: bench/internal/generated bench/internal/harness internal/testkit/testproc
-bench/isolation: bench/selfsigned github.com/quic-go/quic-go bench/internal/harness internal/testkit/testproc
 bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 	bench/internal/harness internal/testkit/testproc
 conformance: bench/selfsigned internal/testkit/testproc
