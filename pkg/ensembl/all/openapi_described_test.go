@@ -17,7 +17,7 @@ import (
 type jsonObject = map[string]any
 
 var (
-	schemaKeywords = strings.Fields(`$ref type description deprecated properties patternProperties additionalProperties
+	schemaKeywords = strings.Fields(`$ref type description properties patternProperties additionalProperties
 		required items prefixItems minItems maxItems anyOf oneOf allOf enum const format pattern minimum maximum default
 		minProperties maxProperties examples`)
 	publicName = regexp.MustCompile(`^[A-Z][A-Za-z0-9]+$`)
@@ -75,8 +75,8 @@ func checkSchemaNames(t *testing.T, schemas map[string]jsonObject) {
 	t.Helper()
 	generated := map[string]string{}
 
-	for name, schema := range schemas {
-		if schema["deprecated"] == nil && !publicName.MatchString(name) {
+	for name := range schemas {
+		if !publicName.MatchString(name) {
 			t.Errorf("%s has no public name", name)
 		}
 

@@ -49,7 +49,7 @@ func (l *linker) link(schema any) obj {
 	return linked
 }
 
-// add publishes a named schema and its aliases.
+// add publishes a named schema.
 func (l *linker) add(name string) {
 	if _, added := l.named[name]; added {
 		return
@@ -58,10 +58,6 @@ func (l *linker) add(name string) {
 	written := l.written[name]
 	l.named[name] = nil // ends the recursion for recursive types
 	l.named[name] = l.link(overlay(l.derived[name], written.Schema))
-
-	for _, alias := range written.Aliases {
-		l.named[alias] = obj{"$ref": schemaPrefix + name, "deprecated": true, "description": "Use " + name + "."}
-	}
 }
 
 // responseHeaders describes the headers of a successful response.

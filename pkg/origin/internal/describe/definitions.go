@@ -37,9 +37,8 @@ type definitions struct {
 
 // definition is a named schema.
 type definition struct {
-	GoType  string   `yaml:"go"`      // empty if Schema is complete
-	Aliases []string `yaml:"aliases"` // names that released versions published
-	Schema  obj      `yaml:",inline"` // laid over the schema of GoType
+	GoType string `yaml:"go"`      // empty if Schema is complete
+	Schema obj    `yaml:",inline"` // laid over the schema of GoType
 }
 
 // input corrects a parameter or a body field for the document. The catalogue cannot say the same, because its

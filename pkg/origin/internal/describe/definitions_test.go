@@ -33,7 +33,6 @@ responses:
 schemas:
   Exon:
     go: describe.exon
-    aliases: [old.exon]
     description: An exon.
     properties:
       type: A property with the name of a keyword.
@@ -65,7 +64,6 @@ func TestDefinitionsNameAndDescribe(t *testing.T) {
 		{
 			"Error": {"type": "object"},
 			"Gene": {"type": "object"},
-			"old.exon": {"$ref": "@Exon", "deprecated": true, "description": "Use Exon."},
 			"Exon": {"type": "object", "description": "An exon.", "required": ["type", "version"], "properties": {
 				"type": {"type": "string", "description": "A property with the name of a keyword."},
 				"version": {"type": ["string", "null"], "description": "Replaced."},

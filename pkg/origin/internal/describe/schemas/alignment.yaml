@@ -1,7 +1,6 @@
 schemas:
   GenomicAlignmentBlock:
     go: alignment.alignmentBlock
-    aliases: [alignment.alignmentBlock]
     description: A block of a whole-genome alignment.
     properties:
       tree: Phylogenetic tree of the block's sequences, in Newick format.
@@ -9,7 +8,6 @@ schemas:
 
   AlignedSequence:
     go: alignment.alignedSequence
-    aliases: [alignment.alignedSequence]
     description: The sequence of one species or ancestor in an alignment block.
     properties:
       species: Production name of the species, or the name of an inferred ancestor.

@@ -1,7 +1,6 @@
 schemas:
   StableIdHistory:
     go: archive.record
-    aliases: [archive.record]
     description: The state of a current or retired stable ID.
     properties:
       id: Stable ID, without its version.
@@ -18,7 +17,6 @@ schemas:
 
   StableIdReplacement:
     go: archive.replacement
-    aliases: [archive.replacement]
     description: A possible successor of a retired stable ID.
     properties:
       stable_id: Stable ID of the successor.

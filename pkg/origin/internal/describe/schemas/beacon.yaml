@@ -11,7 +11,6 @@ shared:
 schemas:
   BeaconInfo:
     go: beacon.beaconInfo
-    aliases: [beacon.beaconInfo]
     description: The description of a GA4GH Beacon v2.
     properties:
       meta: Facts about this response.
@@ -19,7 +18,6 @@ schemas:
 
   BeaconInfoMeta:
     go: beacon.beaconInfoMeta
-    aliases: [beacon.beaconInfoMeta]
     description: Facts about the description of a beacon.
     properties:
       <<: *meta
@@ -29,7 +27,6 @@ schemas:
 
   BeaconService:
     go: beacon.beaconService
-    aliases: [beacon.beaconService]
     description: A beacon and its provider.
     properties:
       id: ID of the beacon, as a reversed domain name.
@@ -41,7 +38,6 @@ schemas:
 
   BeaconEntitySchema:
     go: beacon.beaconSchema
-    aliases: [beacon.beaconSchema]
     description: A kind of record in a beacon's response.
     properties:
       entityType: The kind, which is info or genomicVariant.
@@ -49,7 +45,6 @@ schemas:
 
   BeaconResponse:
     go: beacon.beaconResponse
-    aliases: [beacon.beaconResponse]
     description: The answer to a beacon query. Most invalid queries also get status 200, and an error.
     properties:
       meta: Facts about the request and this response.
@@ -59,7 +54,6 @@ schemas:
 
   BeaconQueryMeta:
     go: beacon.beaconQueryMeta
-    aliases: [beacon.beaconQueryMeta]
     description: Facts about a beacon query and its response.
     properties:
       <<: *meta
@@ -68,7 +62,6 @@ schemas:
 
   BeaconRequestSummary:
     go: beacon.beaconRequest
-    aliases: [beacon.beaconRequest]
     description: A query as the beacon understood it.
     properties:
       apiVersion: Version of the Beacon specification.
@@ -80,7 +73,6 @@ schemas:
 
   BeaconError:
     go: beacon.beaconError
-    aliases: [beacon.beaconError]
     description: The fault of a beacon query.
     properties:
       errorCode:
@@ -90,7 +82,6 @@ schemas:
 
   BeaconSummary:
     go: beacon.beaconSummary
-    aliases: [beacon.beaconSummary]
     description: Whether a beacon query found a variant.
     properties:
       exists: True if a variant matches. Null for an invalid query.
@@ -98,14 +89,12 @@ schemas:
 
   BeaconDatasetResults:
     go: beacon.beaconResultSets
-    aliases: [beacon.beaconResultSets]
     description: The results of a beacon query.
     properties:
       resultSets: One entry for each listed dataset. Null after an error, for NONE, or if no variant is near.
 
   BeaconDatasetResult:
     go: beacon.beaconResultSet
-    aliases: [beacon.beaconResultSet]
     description: The matches in one dataset.
     properties:
       id: Short name of the variant set or source. Null for a set without one.
@@ -118,7 +107,6 @@ schemas:
 
   BeaconCounts:
     go: beacon.beaconCounts
-    aliases: [beacon.beaconCounts]
     description: Counts for a dataset of a beacon.
     properties:
       callCount: Number of matching variants. Null if there is none.
@@ -126,7 +114,6 @@ schemas:
 
   BeaconVariant:
     go: beacon.beaconVariant
-    aliases: [beacon.beaconVariant]
     description: A known variant that matches a beacon query.
     properties:
       variantInternalId: Name of the variant, such as an rsID.
@@ -138,7 +125,6 @@ schemas:
 
   BeaconAlleles:
     go: beacon.beaconVariation
-    aliases: [beacon.beaconVariation]
     description: The alleles and location of a variant.
     properties:
       variantType: Class of the variant, such as SNP or deletion.
@@ -148,7 +134,6 @@ schemas:
 
   BeaconLocation:
     go: beacon.beaconLocation
-    aliases: [beacon.beaconLocation]
     description: An interval of a chromosome.
     properties:
       type: Always SequenceLocation.
@@ -157,7 +142,6 @@ schemas:
 
   BeaconInterval:
     go: beacon.beaconInterval
-    aliases: [beacon.beaconInterval]
     description: A 0-based, half-open interval.
     properties:
       type: Always SequenceInterval.
@@ -166,7 +150,6 @@ schemas:
 
   BeaconPosition:
     go: beacon.beaconNumber
-    aliases: [beacon.beaconNumber]
     description: A position on a chromosome.
     properties:
       type: Always Number.
@@ -174,7 +157,6 @@ schemas:
 
   BeaconMolecularAttributes:
     go: beacon.beaconMolecular
-    aliases: [beacon.beaconMolecular]
     description: The genes and consequences of a variant.
     properties:
       geneIds: Symbols of the overlapping genes. A gene without a symbol has its stable ID.
@@ -182,7 +164,6 @@ schemas:
 
   BeaconOntologyTerm:
     go: beacon.beaconTerm
-    aliases: [beacon.beaconTerm]
     description: A term of an ontology.
     properties:
       id: Accession of the term. It is - for a phenotype without one.
@@ -190,7 +171,6 @@ schemas:
 
   BeaconClinicalData:
     go: beacon.beaconClinical
-    aliases: [beacon.beaconClinical]
     description: The phenotypes and predicted pathogenicity of a variant.
     properties:
       clinicalInterpretations: The associated phenotypes.
@@ -198,7 +178,6 @@ schemas:
 
   BeaconCondition:
     go: beacon.beaconCondition
-    aliases: [beacon.beaconCondition]
     description: A phenotype that is associated with a variant.
     properties:
       conditionId: Name of the phenotype.
@@ -206,7 +185,6 @@ schemas:
 
   BeaconPathogenicity:
     go: beacon.beaconPrediction
-    aliases: [beacon.beaconPrediction]
     description: The CADD scores of a variant.
     properties:
       annotatedWith: The toolName and version of the predictor.
@@ -219,14 +197,12 @@ schemas:
 
   BeaconFrequencies:
     go: beacon.beaconPopulations
-    aliases: [beacon.beaconPopulations]
     description: The allele frequencies of a variant.
     properties:
       frequencies: One entry for each allele and population.
 
   BeaconFrequency:
     go: beacon.beaconFrequency
-    aliases: [beacon.beaconFrequency]
     description: The frequency of an allele in one population.
     properties:
       population: The gnomAD data set and ancestry group, in words.

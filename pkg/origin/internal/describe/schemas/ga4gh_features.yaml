@@ -1,7 +1,6 @@
 schemas:
   GA4GHFeatureSet:
     go: ga4gh.gaFeatureSet
-    aliases: [ga4gh.gaFeatureSet]
     description: The gene annotation of one release.
     properties:
       id: ID of the set, such as Ensembl.115.GRCh38.
@@ -18,7 +17,6 @@ schemas:
 
   GA4GHFeatureSetPage:
     go: ga4gh.gaFeatureSetPage
-    aliases: [ga4gh.gaFeatureSetPage]
     description: A page of feature sets.
     properties:
       featureSets: The only feature set.
@@ -26,7 +24,6 @@ schemas:
 
   GA4GHFeature:
     go: ga4gh.gaFeature
-    aliases: [ga4gh.gaFeature]
     description: A gene, transcript, exon, protein or coding part of an exon.
     properties:
       id: Stable ID. A coding part has its transcript's ID and its position.
@@ -68,7 +65,6 @@ schemas:
 
   GA4GHFeaturePage:
     go: ga4gh.gaFeaturePage
-    aliases: [ga4gh.gaFeaturePage]
     description: A page of features.
     properties:
       features: The features.
@@ -76,12 +72,10 @@ schemas:
 
   GA4GHFeatureNotFound:
     go: ga4gh.gaNoFeature
-    aliases: [ga4gh.gaNoFeature]
     description: The empty object that is returned for an unknown feature.
 
   GA4GHOntologyTerm:
     go: ga4gh.gaOntologyTerm
-    aliases: [ga4gh.gaOntologyTerm]
     description: A term of the Sequence Ontology.
     properties:
       id: Accession of the term. Null if it is unknown.
@@ -91,7 +85,6 @@ schemas:
 
   GA4GHReferenceSet:
     go: ga4gh.gaReferenceSet
-    aliases: [ga4gh.gaReferenceSet]
     description: A genome assembly.
     properties:
       id: ID of the reference set, such as GRCh38.
@@ -106,7 +99,6 @@ schemas:
 
   GA4GHReferenceSetPage:
     go: ga4gh.gaReferenceSetPage
-    aliases: [ga4gh.gaReferenceSetPage]
     description: A page of reference sets.
     properties:
       referenceSets: The reference sets.
@@ -114,7 +106,6 @@ schemas:
 
   GA4GHReference:
     go: ga4gh.gaReference
-    aliases: [ga4gh.gaReference]
     description: A sequence of an assembly.
     properties:
       id: ID of the sequence, which is its MD5 checksum.
@@ -130,7 +121,6 @@ schemas:
 
   GA4GHReferencePage:
     go: ga4gh.gaReferencePage
-    aliases: [ga4gh.gaReferencePage]
     description: A page of reference sequences.
     properties:
       references: The sequences.
@@ -138,7 +128,6 @@ schemas:
 
   GA4GHBases:
     go: ga4gh.gaBases
-    aliases: [ga4gh.gaBases]
     description: A page of the bases of a reference sequence.
     properties:
       offset: Position of the first base, 0-based.

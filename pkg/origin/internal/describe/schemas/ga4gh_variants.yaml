@@ -1,7 +1,6 @@
 schemas:
   GA4GHDataset:
     go: ga4gh.gaDataset
-    aliases: [ga4gh.gaDataset]
     description: Ensembl's annotation, or the genotypes of one project.
     properties:
       id: ID of the dataset.
@@ -10,7 +9,6 @@ schemas:
 
   GA4GHDatasetPage:
     go: ga4gh.gaDatasetPage
-    aliases: [ga4gh.gaDatasetPage]
     description: A page of datasets.
     properties:
       datasets: The datasets, sorted by ID.
@@ -18,7 +16,6 @@ schemas:
 
   GA4GHVariantSet:
     go: ga4gh.gaVariantSet
-    aliases: [ga4gh.gaVariantSet]
     description: A collection of VCF files, or the variants of Ensembl's database.
     properties:
       id: ID of the variant set.
@@ -32,7 +29,6 @@ schemas:
 
   GA4GHVariantSetPage:
     go: ga4gh.gaVariantSetPage
-    aliases: [ga4gh.gaVariantSetPage]
     description: A page of variant sets.
     properties:
       variantSets: The variant sets.
@@ -40,7 +36,6 @@ schemas:
 
   GA4GHCallSet:
     go: ga4gh.gaCallSet
-    aliases: [ga4gh.gaCallSet]
     description: The genotypes of one sample in a variant set.
     properties:
       id: ID of the call set, as variantSetId:sample.
@@ -53,7 +48,6 @@ schemas:
 
   GA4GHCallSetPage:
     go: ga4gh.gaCallSetPage
-    aliases: [ga4gh.gaCallSetPage]
     description: A page of call sets.
     properties:
       callSets: The call sets, in the order of the VCF's columns.
@@ -61,7 +55,6 @@ schemas:
 
   GA4GHVariant:
     go: ga4gh.gaVariant
-    aliases: [ga4gh.gaVariant]
     description: A VCF record with its genotype calls.
     properties:
       id: ID of the variant, as variantSetId:name.
@@ -84,7 +77,6 @@ schemas:
 
   GA4GHCall:
     go: ga4gh.gaCall
-    aliases: [ga4gh.gaCall]
     description: The genotype of one sample at a variant.
     properties:
       callSetId: ID of the call set.
@@ -96,7 +88,6 @@ schemas:
 
   GA4GHVariantPage:
     go: ga4gh.gaVariantPage
-    aliases: [ga4gh.gaVariantPage]
     description: A page of variants.
     properties:
       variants: The variants, sorted by position.
@@ -104,7 +95,6 @@ schemas:
 
   GA4GHVariantWithoutCalls:
     go: ga4gh.gaUncalledVariant
-    aliases: [ga4gh.gaUncalledVariant]
     description: A variant that is not in the files of the variant set.
     properties:
       id: The requested ID.
@@ -119,7 +109,6 @@ schemas:
 
   GA4GHAnnotationSet:
     go: ga4gh.gaAnnotationSet
-    aliases: [ga4gh.gaAnnotationSet]
     description: The predicted consequences of the known variants of one release.
     properties:
       id: ID of the set, such as Ensembl.115.GRCh38.
@@ -129,7 +118,6 @@ schemas:
 
   GA4GHAnnotationSetPage:
     go: ga4gh.gaAnnotationSetPage
-    aliases: [ga4gh.gaAnnotationSetPage]
     description: A page of variant annotation sets.
     properties:
       variantAnnotationSets: The only set, or none for an unknown variant set.
@@ -137,14 +125,12 @@ schemas:
 
   GA4GHAnnotationSetNotFound:
     go: ga4gh.gaAnnotationSets
-    aliases: [ga4gh.gaAnnotationSets]
     description: The response for an unknown annotation set.
     properties:
       variantAnnotationSets: Always empty.
 
   GA4GHAnalysis:
     go: ga4gh.gaAnalysis
-    aliases: [ga4gh.gaAnalysis]
     description: The analysis that predicted consequences.
     properties:
       id: Schema version of the variation database.
@@ -163,7 +149,6 @@ schemas:
 
   GA4GHVariantAnnotation:
     go: ga4gh.gaAnnotation
-    aliases: [ga4gh.gaAnnotation]
     description: The consequences of a known variant.
     properties:
       variantId: The release and the variant's name, separated by a colon.
@@ -186,7 +171,6 @@ schemas:
 
   GA4GHVariantAnnotationPage:
     go: ga4gh.gaAnnotationPage
-    aliases: [ga4gh.gaAnnotationPage]
     description: A page of variant annotations.
     properties:
       variantAnnotations: The annotations, sorted by position.
@@ -194,7 +178,6 @@ schemas:
 
   GA4GHTranscriptEffect:
     go: ga4gh.gaTranscriptEffect
-    aliases: [ga4gh.gaTranscriptEffect]
     description: The consequence of one allele for one transcript.
     properties:
       id: Internal ID. The alleles of a variant share it for one transcript.
@@ -209,7 +192,6 @@ schemas:
 
   GA4GHHGVSNames:
     go: ga4gh.gaHGVS
-    aliases: [ga4gh.gaHGVS]
     description: The HGVS names of an allele.
     properties:
       genomic: Name on the chromosome (g.).
@@ -218,7 +200,6 @@ schemas:
 
   GA4GHAlleleLocation:
     go: ga4gh.gaAlleleLocation
-    aliases: [ga4gh.gaAlleleLocation]
     description: A change in a transcript, coding sequence or protein.
     properties:
       start: First position, 0-based.
@@ -228,7 +209,6 @@ schemas:
 
   GA4GHPrediction:
     go: ga4gh.gaAnalysisResult
-    aliases: [ga4gh.gaAnalysisResult]
     description: The predicted effect of an amino acid substitution.
     properties:
       analysisId: The predictor and its version.

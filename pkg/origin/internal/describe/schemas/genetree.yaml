@@ -7,7 +7,6 @@ shared:
 schemas:
   GeneTree:
     go: genetree.geneTree
-    aliases: [genetree.geneTree]
     description: The phylogenetic tree of a gene family.
     properties:
       type: Always "gene tree".
@@ -17,7 +16,6 @@ schemas:
 
   GeneTreeNode:
     go: genetree.geneTreeNode
-    aliases: [genetree.geneTreeNode]
     description: A gene, or the common ancestor of several genes.
     properties:
       id: Stable ID of the gene. Only a leaf has it.
@@ -30,7 +28,6 @@ schemas:
 
   GeneTreeAccession:
     go: genetree.memberID
-    aliases: [genetree.memberID]
     description: The ID of a gene or sequence in a gene tree.
     properties:
       source: Always EnsEMBL.
@@ -38,7 +35,6 @@ schemas:
 
   GeneTreeSequence:
     go: genetree.memberSequence
-    aliases: [genetree.memberSequence]
     description: The protein or transcript at a leaf of a gene tree.
     properties:
       id: A list with the sequence's stable ID.
@@ -48,7 +44,6 @@ schemas:
 
   GeneTreeMolecularSequence:
     go: genetree.residues
-    aliases: [genetree.residues]
     description: The amino acids or bases of a sequence in a gene tree.
     properties:
       is_aligned: 1 if seq has the gaps of the multiple alignment, otherwise 0.
@@ -57,7 +52,6 @@ schemas:
 
   GeneTreeSupport:
     go: genetree.nodeConfidence
-    aliases: [genetree.nodeConfidence]
     description: Support for a node of a gene tree.
     properties:
       bootstrap: Bootstrap support in percent. Absent if it is 0 or unknown.
@@ -66,14 +60,12 @@ schemas:
 
   GeneTreeEvent:
     go: genetree.nodeEvent
-    aliases: [genetree.nodeEvent]
     description: The event at an inner node of a gene tree.
     properties:
       type: Kind of event, such as speciation, duplication, dubious or gene_split.
 
   GeneTreeTaxon:
     go: genetree.nodeTaxon
-    aliases: [genetree.nodeTaxon]
     description: The species or clade at a node of a gene tree.
     properties:
       <<: *taxon
@@ -81,7 +73,6 @@ schemas:
 
   GeneGainLossTree:
     go: genetree.cafeTree
-    aliases: [genetree.cafeTree]
     description: A species tree with the size of a gene family at each node, as estimated by CAFE.
     properties:
       type: Always "cafe tree".
@@ -91,7 +82,6 @@ schemas:
 
   GeneGainLossNode:
     go: genetree.cafeNode
-    aliases: [genetree.cafeNode]
     description: The size of a gene family in a species or an ancestor.
     properties:
       id: Internal ID of the node of the species tree.
@@ -108,7 +98,6 @@ schemas:
 
   GeneGainLossTaxon:
     go: genetree.cafeTaxon
-    aliases: [genetree.cafeTaxon]
     description: The species or clade at a node of a gene gain and loss tree.
     properties:
       <<: *taxon

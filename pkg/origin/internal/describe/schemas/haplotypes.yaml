@@ -1,7 +1,6 @@
 schemas:
   TranscriptHaplotypes:
     go: haplotypes.transcriptHaplotypes
-    aliases: [haplotypes.transcriptHaplotypes]
     description: The coding and protein sequences that a transcript has in samples with phased genotypes.
     properties:
       transcript_id: Stable ID of the transcript.
@@ -12,7 +11,6 @@ schemas:
 
   Haplotype:
     go: haplotypes.haplotype
-    aliases: [haplotypes.haplotype]
     description: One coding or protein sequence of a transcript, and how often it occurs.
     properties:
       name: Stable ID of the transcript or protein, a colon, and the differences from the reference or REF.
@@ -35,7 +33,6 @@ schemas:
 
   HaplotypeDifference:
     go: haplotypes.haplotypeDiff
-    aliases: [haplotypes.haplotypeDiff]
     description: A difference between a haplotype and the reference.
     properties:
       diff: Position and change, as in 123A>G or 45delTT. For more than three letters, braces hold their number.

@@ -7,14 +7,12 @@ shared:
 schemas:
   HomologyList:
     go: homology.homologyList
-    aliases: [homology.homologyList]
     description: Orthologues and paralogues with their alignments. This is the default format.
     properties:
       data: One entry for each gene that the ID or symbol names.
 
   HomologiesOfGene:
     go: homology.geneHomologies
-    aliases: [homology.geneHomologies]
     description: The homologies of one gene.
     properties:
       id: Stable ID of the requested gene.
@@ -22,7 +20,6 @@ schemas:
 
   Homology:
     go: homology.fullHomology
-    aliases: [homology.fullHomology]
     description: A pair of homologous genes and their alignment.
     properties:
       <<: *relation
@@ -32,7 +29,6 @@ schemas:
 
   AlignedHomologue:
     go: homology.alignedHomologue
-    aliases: [homology.alignedHomologue]
     description: One gene of a homologous pair.
     properties:
       id: Stable ID of the gene.
@@ -47,14 +43,12 @@ schemas:
 
   CondensedHomologyList:
     go: homology.condensedHomologyList
-    aliases: [homology.condensedHomologyList]
     description: Orthologues and paralogues without alignments, for format=condensed.
     properties:
       data: One entry for each gene that the ID or symbol names.
 
   HomologuesOfGene:
     go: homology.condensedGeneHomologies
-    aliases: [homology.condensedGeneHomologies]
     description: The homologues of one gene.
     properties:
       id: Stable ID of the requested gene.
@@ -62,7 +56,6 @@ schemas:
 
   Homologue:
     go: homology.condensedHomology
-    aliases: [homology.condensedHomology]
     description: A homologue and its relation to the requested gene.
     properties:
       <<: *relation

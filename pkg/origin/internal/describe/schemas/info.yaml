@@ -52,7 +52,6 @@ schemas:
 
   Species:
     go: info.held
-    aliases: [info.held]
     description: A served species or strain.
     properties:
       name: Production name, such as homo_sapiens.
@@ -78,7 +77,6 @@ schemas:
 
   ExternalDatabase:
     go: info.externalDB
-    aliases: [info.externalDB]
     description: A database to which cross references may lead.
     properties:
       name: Name that the parameter external_db accepts, such as HGNC.
@@ -88,7 +86,6 @@ schemas:
 
   Biotype:
     go: info.biotype
-    aliases: [info.biotype]
     description: A class of genes or transcripts.
     properties:
       name: Name of the biotype, such as protein_coding.
@@ -99,7 +96,6 @@ schemas:
 
   BiotypeOfSpecies:
     go: info.speciesBiotype
-    aliases: [info.speciesBiotype]
     description: A biotype that occurs in a species.
     properties:
       biotype: Name of the biotype, such as protein_coding.
@@ -118,7 +114,6 @@ schemas:
 
   ComparaDatabase:
     go: info.compara
-    aliases: [info.compara]
     description: A database of comparative genomics.
     properties:
       name: Name that the parameter compara accepts, such as vertebrates.
@@ -134,7 +129,6 @@ schemas:
 
   ComparaSpeciesSet:
     go: info.speciesSet
-    aliases: [info.speciesSet]
     description: Species that were compared with one method.
     properties:
       name: Name of the comparison.
@@ -144,7 +138,6 @@ schemas:
 
   ConsequenceType:
     go: info.consequence
-    aliases: [info.consequence]
     description: A consequence that a variant may have.
     properties:
       SO_term: Sequence Ontology term, such as missense_variant.
@@ -155,7 +148,6 @@ schemas:
 
   VariantSource:
     go: info.source
-    aliases: [info.source]
     description: A database or project from which variants or their annotations come.
     properties:
       name: Name of the source, such as dbSNP.
@@ -169,7 +161,6 @@ schemas:
 
   Population:
     go: info.peoples
-    aliases: [info.peoples]
     description: A group of individuals for which allele frequencies or genotypes are known.
     properties:
       name: Name that the parameter population_name accepts.
@@ -179,7 +170,6 @@ schemas:
 
   Individual:
     go: info.individual
-    aliases: [info.individual]
     description: A member of a population.
     properties:
       name: Name of the individual.

@@ -4,7 +4,6 @@ responses:
 schemas:
   Assembly:
     go: info.whole
-    aliases: [info.whole]
     description: The genome assembly of a species, and the dates of its gene annotation.
     properties:
       assembly_name: Full name of the assembly, such as GRCh38.p14.
@@ -25,7 +24,6 @@ schemas:
 
   TopLevelSequence:
     go: info.topLevel
-    aliases: [info.topLevel]
     description: A chromosome, or a scaffold that is not part of one.
     properties:
       name: Name of the sequence.
@@ -68,7 +66,6 @@ schemas:
 
   KaryotypeBand:
     go: info.band
-    aliases: [info.band]
     description: A cytogenetic band of a chromosome.
     properties:
       id: Name of the band, such as q34.
@@ -81,7 +78,6 @@ schemas:
 
   SequenceSynonym:
     go: info.synonym
-    aliases: [info.synonym]
     description: Another name of a chromosome or scaffold.
     properties:
       name: The name, such as chr7.
@@ -89,7 +85,6 @@ schemas:
 
   SourceFile:
     go: genomedb.SourceFile
-    aliases: [genomedb.SourceFile]
     description: A file from which a database was loaded.
     properties:
       role: What it supplied, such as annotation, fasta, proteins, xrefs, variants, or table for a file of a dump.
@@ -101,14 +96,12 @@ schemas:
 
   EnsemblGenomesRelease:
     go: info.genomesVersion
-    aliases: [info.genomesVersion]
     description: The release of Ensembl Genomes, which holds the species outside the vertebrates.
     properties:
       version: The release number. Null if it is unknown.
 
   Genome:
     go: metadata.Genome
-    aliases: [metadata.Genome]
     description: An annotated assembly of an organism.
     properties:
       name: Production name, such as homo_sapiens.
@@ -148,7 +141,6 @@ schemas:
 
   SequenceAccession:
     go: metadata.GenomeSequence
-    aliases: [metadata.GenomeSequence]
     description: A sequence of an assembly and its accession.
     properties:
       name: Name of the sequence.
@@ -156,7 +148,6 @@ schemas:
 
   ComparaAnalysis:
     go: metadata.ComparaAnalysis
-    aliases: [metadata.ComparaAnalysis]
     description: A set of gene trees, or an alignment of genomes.
     properties:
       method: The method, such as PROTEIN_TREES or LASTZ_NET.

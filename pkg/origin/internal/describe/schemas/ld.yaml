@@ -7,7 +7,6 @@ shared:
 schemas:
   LinkageDisequilibrium:
     go: ld.linkedPair
-    aliases: [ld.linkedPair]
     description: The linkage disequilibrium of two variants in a population.
     properties:
       <<: *measures
@@ -16,7 +15,6 @@ schemas:
 
   LinkedVariant:
     go: ld.linkedVariant
-    aliases: [ld.linkedVariant]
     description: A variant in linkage disequilibrium with the requested one. attribs=1 selects this form.
     properties:
       <<: *measures

@@ -1,7 +1,6 @@
 schemas:
   Feature:
     go: lookup.entry
-    aliases: [lookup.entry]
     description: A gene, transcript, exon or protein, or a UTR or MANE annotation of a transcript. Fields that do not
       apply are absent. With format=condensed, it has no location, name or biotype.
     properties:

@@ -20,7 +20,6 @@ schemas:
 
   AssemblyMapping:
     go: mapping.conversion
-    aliases: [mapping.conversion]
     description: A part of an interval in two assemblies.
     properties:
       original: The part in the assembly of the request.
@@ -28,7 +27,6 @@ schemas:
 
   AssemblyInterval:
     go: mapping.stretchOf
-    aliases: [mapping.stretchOf]
     description: An interval of an assembly.
     properties:
       assembly: Name of the assembly, such as GRCh38.
@@ -63,7 +61,6 @@ schemas:
 
   TranscriptMapping:
     go: mapping.pair
-    aliases: [mapping.pair]
     description: A segment in a transcript and in the genome. Both are empty objects if the requested positions lie
       beyond the coding sequence.
     properties:
@@ -72,7 +69,6 @@ schemas:
 
   MappedSegment:
     go: mapping.place
-    aliases: [mapping.place]
     description: An unbroken interval of the genome or of a transcript, or a gap.
     properties:
       assembly_name: Assembly of genomic coordinates, such as GRCh38.

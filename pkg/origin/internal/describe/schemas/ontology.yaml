@@ -7,7 +7,6 @@ responses:
 schemas:
   OntologyTerm:
     go: ontology.entry
-    aliases: [ontology.entry]
     description: A term of an ontology, such as the Gene Ontology or the Sequence Ontology.
     properties:
       accession: Accession of the term, such as SO:0000704.

@@ -6,7 +6,6 @@ responses:
 
 schemas:
   OverlapFeature:
-    aliases: [overlap.summary]
     type: object
     description: A feature that overlaps an interval. Its feature_type decides which of the optional fields it has.
       A misc feature also has a string for each of its attributes, such as clone_name.
@@ -180,7 +179,6 @@ schemas:
         description: Names of the sets in misc_set_code, in the same order.
 
   ProteinFeature:
-    aliases: [overlap.residueSummary]
     type: object
     description: A domain, exon, split codon or variant on a protein. Its feature_type decides which of the optional
       fields it has.

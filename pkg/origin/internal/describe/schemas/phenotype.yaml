@@ -1,7 +1,6 @@
 schemas:
   PhenotypeAnnotation:
     go: phenotype.association
-    aliases: [phenotype.association]
     description: An association of a disease or trait with a gene, variant or other feature. The field that names the
       feature tells its kind.
     properties:
@@ -20,7 +19,6 @@ schemas:
 
   PhenotypeEvidence:
     go: phenotype.attributes
-    aliases: [phenotype.attributes]
     description: What a source reports about an association. Numbers are strings.
     properties:
       associated_gene: Symbols of the reported genes, separated by commas.
@@ -38,7 +36,6 @@ schemas:
 
   FeaturePhenotypes:
     go: phenotype.object
-    aliases: [phenotype.object]
     description: A gene, variant or other feature with its phenotypes.
     properties:
       id: Stable ID or name of the feature.

@@ -1,7 +1,6 @@
 schemas:
   BindingMatrix:
     go: regulation.profile
-    aliases: [regulation.profile]
     description: The position weight matrix of a transcription factor's binding sites.
     properties:
       stable_id: Stable ID of the matrix, such as ENSPFM0001.
@@ -17,7 +16,6 @@ schemas:
 
   BindingMatrixColumn:
     go: regulation.element
-    aliases: [regulation.element]
     description: The values of the four bases at one position of a binding matrix, in the unit of the matrix.
     properties:
       A: Value of adenine.

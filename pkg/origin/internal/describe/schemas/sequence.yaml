@@ -13,7 +13,6 @@ responses:
 schemas:
   FeatureSequence:
     go: sequence.idValue
-    aliases: [sequence.idValue]
     description: The sequence of a gene, transcript, exon or protein.
     properties:
       query: The ID as it was requested.
@@ -27,7 +26,6 @@ schemas:
 
   IntervalSequence:
     go: sequence.regionValue
-    aliases: [sequence.regionValue]
     description: The sequence of an interval of the genome.
     properties:
       query: The interval as it was requested.

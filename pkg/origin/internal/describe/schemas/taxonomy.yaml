@@ -1,7 +1,6 @@
 schemas:
   Taxon:
     go: taxonomy.entry
-    aliases: [taxonomy.entry]
     description: A species or another node of the NCBI taxonomy.
     properties:
       id: NCBI taxon ID, as a string.

@@ -20,13 +20,11 @@ shared:
 schemas:
   KnownVariant:
     go: variation.summary
-    aliases: [variation.summary]
     description: A short or structural variant of the variation database.
     anyOf: [{$ref: Variant}, {$ref: StructuralVariant}]
 
   Variant:
     go: variation.variant
-    aliases: [variation.variant]
     description: A known short variant, such as a SNP or a small insertion or deletion.
     properties:
       <<: *variant
@@ -43,7 +41,6 @@ schemas:
 
   VariantLocation:
     go: variation.mapping
-    aliases: [variation.mapping]
     description: A location of a short variant, and its alleles there.
     properties:
       <<: *location
@@ -52,7 +49,6 @@ schemas:
 
   AlleleFrequency:
     go: variation.alleleFrequency
-    aliases: [variation.alleleFrequency]
     description: The frequency of an allele in a population.
     properties:
       population: Name of the population, such as 1000GENOMES:phase_3:EUR.
@@ -63,7 +59,6 @@ schemas:
 
   GenotypeFrequency:
     go: variation.genotypeFrequency
-    aliases: [variation.genotypeFrequency]
     description: The frequency of a genotype in a population.
     properties:
       population: Name of the population, such as 1000GENOMES:phase_3:EUR.
@@ -74,7 +69,6 @@ schemas:
 
   SampleGenotype:
     go: variation.genotype
-    aliases: [variation.genotype]
     description: The genotype of one sample.
     properties:
       sample: Name of the sample.
@@ -84,7 +78,6 @@ schemas:
 
   StructuralVariant:
     go: variation.structural
-    aliases: [variation.structural]
     description: A known structural variant, such as a copy number variant or an inversion.
     properties:
       <<: *variant
@@ -96,7 +89,6 @@ schemas:
 
   StructuralVariantLocation:
     go: variation.extent
-    aliases: [variation.extent]
     description: A location of a structural variant.
     properties:
       <<: *location
@@ -104,7 +96,6 @@ schemas:
 
   Study:
     go: variation.study
-    aliases: [variation.study]
     description: A study that reported structural variants.
     properties:
       name: Accession of the study, such as nstd102.
@@ -113,7 +104,6 @@ schemas:
 
   Phenotype:
     go: variation.Phenotype
-    aliases: [variation.Phenotype, lookup.phenotype]
     description: A disease or trait that is associated with a gene or variant.
     properties:
       trait: Name of the disease or trait.

@@ -82,7 +82,6 @@ shared:
 schemas:
   VariantAnnotation:
     go: result.Result
-    aliases: [vep.result]
     description: The predicted consequences of one variant. An input that could not be annotated has only input and its
       warnings. An NDJSON response has one such object a line, or an Error object with input for a line that failed.
     properties:
@@ -113,7 +112,6 @@ schemas:
 
   TranscriptConsequence:
     go: result.Transcript
-    aliases: [vep.transcriptResult]
     description: The effect of one allele on one transcript.
       Columns of dbNSFP and the operator's own score tables add further fields.
     additionalProperties: true
@@ -176,7 +174,6 @@ schemas:
 
   RegulatoryConsequence:
     go: result.Regulatory
-    aliases: [vep.regulatoryResult]
     description: The effect of one allele on one regulatory feature.
       Columns of dbNSFP and the operator's own score tables add further fields.
     additionalProperties: true
@@ -187,7 +184,6 @@ schemas:
 
   MotifConsequence:
     go: result.Motif
-    aliases: [vep.motifResult]
     description: The effect of one allele on one transcription factor binding motif.
       Columns of dbNSFP and the operator's own score tables add further fields.
     additionalProperties: true
@@ -203,7 +199,6 @@ schemas:
 
   IntergenicConsequence:
     go: result.Feature
-    aliases: [vep.featureResult]
     description: The consequence of one allele that has no transcript near it.
       Columns of dbNSFP and the operator's own score tables add further fields.
     additionalProperties: true
@@ -211,7 +206,6 @@ schemas:
 
   ProteinDomain:
     go: result.Domain
-    aliases: [vep.domain]
     description: A protein domain that contains an affected residue.
     properties:
       db: {type: [string, number], description: "Database of the domain, such as Pfam."}
@@ -219,7 +213,6 @@ schemas:
 
   ColocatedVariant:
     go: result.Colocated
-    aliases: [vep.colocated]
     description: A known variant at the position of the input.
     properties:
       id: Name of the variant, such as an rsID or a COSMIC ID.
@@ -262,7 +255,6 @@ schemas:
 
   RecodedAllele:
     go: vep.recoded
-    aliases: [vep.recoded]
     description: The names of one allele. The parameter fields selects the notations.
     properties:
       input: The variant as it was given.
@@ -278,7 +270,6 @@ schemas:
 
   ManeSelectNames:
     go: vep.onMANE
-    aliases: [vep.onMANE]
     description: HGVS names of an allele for a MANE Select transcript. A missing name is a dash.
     properties:
       hgvsg: Name on the genome.
@@ -287,7 +278,6 @@ schemas:
 
   VrsAllele:
     go: result.VRSAllele
-    aliases: [vep.vrsAllele]
     description: An allele in version 1 of the GA4GH Variation Representation Specification (VRS).
     properties:
       type: Always Allele.
@@ -296,7 +286,6 @@ schemas:
 
   VrsLocation:
     go: result.vrsLocation
-    aliases: [vep.vrsLocation]
     description: An interval of a named sequence in VRS.
     properties:
       type: Always SequenceLocation.
@@ -305,7 +294,6 @@ schemas:
 
   VrsInterval:
     go: result.vrsInterval
-    aliases: [vep.vrsInterval]
     description: An interval in VRS. Positions lie between bases, and 0 is before the first.
     properties:
       type: Always SimpleInterval.
@@ -316,7 +304,6 @@ schemas:
 
   VrsState:
     go: result.vrsState
-    aliases: [vep.vrsState]
     description: The bases of an allele in VRS.
     properties:
       type: Always SequenceState.

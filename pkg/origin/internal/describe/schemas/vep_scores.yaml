@@ -74,7 +74,6 @@ schemas:
 
   CoveredStructuralVariant:
     go: result.CustomAnnotation
-    aliases: [vep.customAnnotation]
     description: A known structural variant that the input covers.
     properties:
       name: {type: [string, number], description: ID of the known variant.}

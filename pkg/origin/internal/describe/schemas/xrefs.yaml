@@ -1,7 +1,6 @@
 schemas:
   CrossReference:
     go: xrefs.entry
-    aliases: [xrefs.entry]
     description: A record of another database that corresponds to a gene, transcript or protein. Only a match by
       sequence similarity has the fields of an alignment.
     properties:
@@ -29,7 +28,6 @@ schemas:
 
   SymbolMatch:
     go: xrefs.hit
-    aliases: [xrefs.hit]
     description: A gene, transcript or protein that has the requested symbol or external ID.
     properties:
       id: Stable ID.
