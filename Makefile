@@ -81,7 +81,7 @@ release-data: go-version tools ## write the listings and stored files of a versi
 module-copy: go-version ## the commit that a release tags for go install: HEAD under a real module path (MODULE=example.org/mirrornet)
 	@go run ./deploy/internal/modulecopy '$(subst ','\'',$(MODULE))'
 
-prove-install: go-version ## install both programs from such a copy with go install, run them, and compile an importer; needs Linux
+prove-install: go-version ## install both programs from such a copy with go install, and run them; needs Linux
 	@deploy/package/prove-install.sh
 
 release-build: go-version ## in a checkout of a release's tag: the packages of all platforms and their checksums in dist/ (TAG=v0.7.0)

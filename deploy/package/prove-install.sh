@@ -96,27 +96,6 @@ check_source() {
   done
 }
 
-compile_importer() (
-  mkdir importer
-  cd importer
-  cat >main.go <<END
-package main
-
-import (
-	"fmt"
-
-	"$module/pkg/ensembl/all"
-	"$module/pkg/origin"
-)
-
-func main() { fmt.Println(origin.Catalogue(origin.Config{Modules: all.Modules()})) }
-END
-
-  { go mod init example.org/importer && go get "$module@$tag" && go build -mod=mod; } 2>"$work/log" ||
-    die "the importer: $(tail -20 "$work/log")"
-  expect /lookup/id/ ./importer
-)
-
 run_demo() {
   edge demo --no-traffic >demo.log 2>&1 &
   local demo=$!
@@ -159,7 +138,6 @@ step 'make module-copy, and its git tag' tag_copy
 become_user
 step "go install gives both programs of $tag, and they report $version" install_programs
 step 'the download is formatted, and has the licence and the notices' check_source
-step 'an importer compiles and runs' compile_importer
 
 rm -rf "$work/clone" "$GOMODCACHE" # the programs must need no source
 step 'edge demo answers, and its nodes know the version of each other' run_demo

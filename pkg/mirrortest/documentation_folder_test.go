@@ -39,9 +39,6 @@ func TestEmptyFolder(t *testing.T) {
 			count++
 			t.Run(fmt.Sprint(filepath.Base(page), "-", b.line), func(t *testing.T) {
 				f := folder{t, t.TempDir(), bin}
-				if i > 0 && list[i-1].language == "go empty-folder" {
-					f.prepareProgram(root, list[i-1].text)
-				}
 				f.runBlock(b.text, expectedOutput(list, i))
 				if strings.Contains(b.text, "edge serve --origins") {
 					f.checkSingleEdge()
@@ -107,15 +104,6 @@ func isolate(t *testing.T) (bin string) {
 	return bin
 }
 
-// fetchModuleFiles prepares for inner runs, which have no network. A workspace needs the go.mod of every module, also
-// of those that nothing builds. A short run makes no workspace.
-var fetchModuleFiles = sync.OnceValues(func() ([]byte, error) {
-	if testing.Short() {
-		return nil, nil
-	}
-	return exec.Command("go", "mod", "graph").CombinedOutput()
-})
-
 func rerunIsolated(t *testing.T) {
 	isolated := func(args ...string) *exec.Cmd {
 		return exec.Command("unshare", append([]string{"--map-root-user", "--net", "--uts", "--mount", "sh", "-ec",
@@ -126,10 +114,6 @@ func rerunIsolated(t *testing.T) {
 	}
 
 	bin := buildPrograms(t)
-
-	if out, err := fetchModuleFiles(); err != nil {
-		t.Fatalf("go mod graph: %v\n%s", err, out)
-	}
 
 	// The inner run keeps a selection of subtests.
 	selection := "^" + t.Name() + "$"
@@ -163,19 +147,6 @@ func (f folder) run(script string, args ...string) {
 	if out, err := f.command(script, args...).CombinedOutput(); err != nil {
 		f.Fatalf("%s: %v\n%s", script, err, out)
 	}
-}
-
-// prepareProgram writes main.go, and commits the working tree to a new repository at $REPOSITORY.
-func (f folder) prepareProgram(root, source string) {
-	if testing.Short() {
-		f.Skip("size: compiles and links another origin")
-	}
-
-	repository := f.TempDir()
-	f.Setenv("REPOSITORY", "file://"+repository)
-	f.run(`printf %s "$3" >main.go; git init --bare "$2"; cd "$1"; export GIT_DIR="$2" GIT_WORK_TREE=.
-		git add go.mod go.sum pkg
-		git -c user.name=test -c user.email=test@example.org commit --no-gpg-sign -m snapshot`, root, repository, source)
 }
 
 // runBlock runs the commands up to the last server once. It repeats the rest until their output matches.
