@@ -312,7 +312,7 @@ func TestSecondRedirectGetsAnAliasByTheLanesClock(t *testing.T) {
 	}
 
 	s.redirect()
-	key, _ := lane.AppendAnyKey(nil, s.r)
+	key, _ := lane.AppendForwardedAnyKey(nil, s.r, false)
 	if s.al.table.Get(key, s.al.classOf(s.ex), 0, later) == nil {
 		t.Error("the second redirect has no valid alias")
 	}

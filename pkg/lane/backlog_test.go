@@ -65,6 +65,6 @@ func (s *server) watchLongBody(freed func()) {
 		r.TLS = new(tls.ConnectionState)
 	}
 
-	key, _ := AppendKey(nil, r)
+	key, _ := AppendForwardedKey(nil, r, nil, false)
 	runtime.AddCleanup(&s.table.Get(key, 0, 0, epoch).Body[0], func(f func()) { f() }, freed)
 }

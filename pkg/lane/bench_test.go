@@ -26,7 +26,7 @@ func BenchmarkRespond(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			key, ok := AppendKey(nil, r)
+			key, ok := AppendForwardedKey(nil, r, nil, false)
 			if !ok {
 				b.Fatal("the request is not eligible for the lane")
 			}

@@ -44,7 +44,7 @@ func TestWhichAliasesServeAnHTTP2Client(t *testing.T) {
 			head = get("/a", "Cookie: "+c.cookie)
 		}
 
-		key, _ := AppendSharedKey(nil, r, nil)
+		key, _ := AppendForwardedKey(nil, r, nil, false)
 		a := alias(string(key), 0)
 		a.Cookie = func(value []byte) bool { return string(value) != "own" }
 

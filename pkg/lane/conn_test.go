@@ -68,9 +68,9 @@ func TestVaryOnKeyedHeaders(t *testing.T) {
 		}
 		r := httptest.NewRequest("GET", "http://test/a", nil)
 		r.RequestURI = "/a"
-		none, _ := AppendKey(nil, r)
+		none, _ := AppendForwardedKey(nil, r, nil, false)
 		r.Header.Set(name, "x")
-		key, ok := AppendKey(nil, r)
+		key, ok := AppendForwardedKey(nil, r, nil, false)
 		if agrees := !ok || string(key) != string(none); name != "*" && name != "Connection" && agrees != want {
 			t.Errorf("%s: key %q with it, %q without", name, key, none)
 		}

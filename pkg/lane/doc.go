@@ -9,9 +9,9 @@
 //
 // # Aliases
 //
-// The handler puts an [Alias] into the [Table], consisting of a request key ([AppendKey]) and the response bytes. An
-// alias is valid for one class of clients and one generation, until it expires. The generation is a counter that
-// increases whenever an input of the handler's decisions changes.
+// The handler puts an [Alias] into the [Table], consisting of a request key ([AppendForwardedKey]) and the response
+// bytes. An alias is valid for one class of clients and one generation, until it expires. The generation is a counter
+// that increases whenever an input of the handler's decisions changes.
 //
 // Aliases serve HTTP/1.1 GET and HEAD requests in origin-form that have one Host and fit net/http's 4 kB read buffer.
 // Every header line must be "name: value" followed by CRLF. fieldOf sorts headers into five kinds:
@@ -20,7 +20,7 @@
 //     [Decides].
 //   - Excluded headers, or any Connection other than keep-alive, rule out an alias. They include credentials,
 //     cache directives and a sampled traceparent.
-//   - For Cookie and for unknown headers, only their presence is part of the key; see [AppendSharedKey].
+//   - For Cookie and for unknown headers, only their presence is part of the key.
 //   - For most headers of proxies, too, only their presence is part of the key; see [AppendForwardedKey]. A trusted
 //     proxy's X-Forwarded-For selects the client's class for each request.
 //

@@ -50,7 +50,7 @@ var lowerName = func() (table [256]byte) {
 	return table
 }()
 
-// fieldOf classifies a header name for both the parser and AppendKey. A header that can change the response to a hit
+// fieldOf classifies a header name for both the parser and appendKey. A header that can change the response to a hit
 // must be deciding or excluded. TestRequestPathReadsKnownHeaders checks this.
 func fieldOf[T string | []byte](name T) field {
 	var lower [64]byte

@@ -128,36 +128,20 @@ func TestParseDoesNotAllocate(t *testing.T) {
 	}
 }
 
-// A caller of AppendKey may record its complete 200 response without looking at these headers.
-func TestOnlySharedKeysAllowFurtherHeaders(t *testing.T) {
-	for _, name := range []string{"Range", "If-Range", "If-Modified-Since", "Cookie", "X-Id"} {
-		r := httptest.NewRequest("GET", "/a", nil)
-		r.Header.Set(name, "1")
-		_, exact := AppendKey(nil, r)
-		_, anyTarget := AppendAnyKey(nil, r)
-		_, shared := AppendSharedKey(nil, r, nil)
-		if exact || anyTarget != (name == "Cookie") || !shared {
-			t.Errorf("%s: AppendKey %t, AppendAnyKey %t, AppendSharedKey %t", name, exact, anyTarget, shared)
-		}
-	}
-}
-
-// A caller of the other key functions need not know that a response can depend on a proxy's headers.
-func TestOnlyForwardedKeysAllowProxyHeaders(t *testing.T) {
-	for _, name := range []string{"X-Forwarded-For", "X-Forwarded-Proto", "X-Forwarded-Scheme", "Forwarded", "Via",
-		"Cdn-Loop", "Tracestate"} {
+// A caller of AppendForwardedAnyKey may record its response without looking at ranges and dates.
+func TestHeadersThatKeysAllow(t *testing.T) {
+	for name, allowsAnyTarget := range map[string]bool{
+		"Range": false, "If-Range": false, "If-Modified-Since": false, "Cookie": true, "X-Id": true,
+		"X-Forwarded-For": true, "X-Forwarded-Proto": true, "X-Forwarded-Scheme": true, "Forwarded": true, "Via": true,
+		"Cdn-Loop": true, "Tracestate": true,
+	} {
 		r := httptest.NewRequest("GET", "/a", nil)
 		r.Header.Set(name, "1")
 
-		_, exact := AppendKey(nil, r)
-		_, anyTarget := AppendAnyKey(nil, r)
-		_, shared := AppendSharedKey(nil, r, nil)
-		if exact || anyTarget || shared {
-			t.Errorf("%s: AppendKey %t, AppendAnyKey %t, AppendSharedKey %t", name, exact, anyTarget, shared)
-		}
-
-		if _, ok := AppendForwardedKey(nil, r, nil, true); !ok {
-			t.Errorf("%s: no forwarded key", name)
+		_, oneTarget := AppendForwardedKey(nil, r, nil, true)
+		_, anyTarget := AppendForwardedAnyKey(nil, r, true)
+		if !oneTarget || anyTarget != allowsAnyTarget {
+			t.Errorf("%s: a key for one target %t, for any %t; want true and %t", name, oneTarget, anyTarget, allowsAnyTarget)
 		}
 	}
 }

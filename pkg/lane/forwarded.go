@@ -8,8 +8,15 @@ import (
 	"time"
 )
 
-// AppendForwardedKey is like [AppendSharedKey] but also allows the headers of proxies. trusted is the result of
-// Config.Trusts for r's peer. Requests with the same key agree on:
+// AppendForwardedKey appends the alias key of r: scheme, protocol, method, host, target and the exact values of the
+// deciding headers. The lane derives the same key from the raw request. r must be unmodified since net/http passed it
+// to the handler.
+//
+// Requests that differ only in the values of a cookie or of unknown headers share the key; see Alias.Cookie. vary lists
+// the headers that the response depends on. If requests with the key could differ in one of them, or if r is not
+// eligible, it returns b unchanged and false.
+//
+// trusted is the result of Config.Trusts for r's peer. Of the headers of proxies, requests with the same key agree on:
 //   - the values of X-Forwarded-Proto and CDN-Loop;
 //   - whether the peer is trusted, if they have X-Forwarded-Proto;
 //   - whether they have at least one of X-Forwarded-For and Via.
@@ -23,8 +30,8 @@ func AppendForwardedKey(b []byte, r *http.Request, vary []string, trusted bool) 
 	return appendKey(b, r, r.RequestURI, rule)
 }
 
-// AppendForwardedAnyKey is like [AppendAnyKey] but allows the same headers of proxies as [AppendForwardedKey]. It also
-// allows unknown headers, because most load balancers add some.
+// AppendForwardedAnyKey is like [AppendForwardedKey] but omits the target; see Alias.Alike. The two kinds of key cannot
+// collide, because a target begins with a slash. A request with Range, If-Range or If-Modified-Since gets no key.
 func AppendForwardedAnyKey(b []byte, r *http.Request, trusted bool) ([]byte, bool) {
 	if hasRangeOrDate(r.Header) {
 		return b, false
@@ -33,7 +40,7 @@ func AppendForwardedAnyKey(b []byte, r *http.Request, trusted bool) ([]byte, boo
 }
 
 func forwardedRule(trusted bool) keyRule {
-	return keyRule{allowed: skippedCookie | skippedUnknown | skippedForwarding, forwarded: true, trusted: trusted}
+	return keyRule{allowed: skippedCookie | skippedUnknown | skippedForwarding, trusted: trusted}
 }
 
 // sender is the client of one request. A proxy's connection carries the requests of many clients.

@@ -46,9 +46,8 @@ func skippedBy(f field) skipped {
 
 // keyRule says which requests get a key.
 type keyRule struct {
-	allowed   skipped
-	forwarded bool // X-Forwarded-Proto and CDN-Loop are allowed
-	trusted   bool // the peer is a trusted proxy
+	allowed skipped
+	trusted bool // the peer is a trusted proxy
 }
 
 // without removes the headers in vary from the allowed ones. It returns false if no key can tell their values apart.
@@ -62,49 +61,16 @@ func (k keyRule) without(vary []string) (keyRule, bool) {
 	return k, true
 }
 
-// Decides reports whether all requests with the same key from [AppendKey] agree on the named header. This includes
-// unknown headers, because a request with one has no such key. A response that varies on any other header, or on "*",
-// must not become an alias.
+// Decides reports whether [AppendForwardedKey] can give a key on which all requests agree in the named header. This
+// includes unknown headers, because it gives none to a request with one if the response varies on any. A response that
+// varies on any other header, or on "*", must not become an alias.
 func Decides(name string) bool {
 	f := fieldOf(name)
 	return f != harmless && f != connection && name != "*"
 }
 
-// AppendKey appends the alias key of r: scheme, protocol, method, host, target and the exact values of the deciding
-// headers. The lane derives the same key from the raw request. If r is not eligible, AppendKey returns b unchanged and
-// false. It does the same if r has a cookie, an unknown header, a proxy's header, Range, If-Range or
-// If-Modified-Since, so the caller need not handle those. r must be unmodified since net/http passed it to the
-// handler.
-func AppendKey(b []byte, r *http.Request) ([]byte, bool) {
-	if hasRangeOrDate(r.Header) {
-		return b, false
-	}
-	return appendKey(b, r, r.RequestURI, keyRule{})
-}
-
 func hasRangeOrDate(h http.Header) bool {
 	return h["Range"] != nil || h["If-Range"] != nil || h["If-Modified-Since"] != nil
-}
-
-// AppendSharedKey is like [AppendKey] but allows every eligible request without a proxy's headers. Requests that differ
-// only in the values of a cookie or of unknown headers share the key; see Alias.Cookie. vary lists the headers that the
-// response depends on. If requests with the key could differ in one of them, AppendSharedKey returns b unchanged and
-// false.
-func AppendSharedKey(b []byte, r *http.Request, vary []string) ([]byte, bool) {
-	rule, ok := keyRule{allowed: skippedCookie | skippedUnknown}.without(vary)
-	if !ok {
-		return b, false
-	}
-	return appendKey(b, r, r.RequestURI, rule)
-}
-
-// AppendAnyKey is like [AppendKey] but omits the target and allows a Cookie header; see Alias.Alike. The two kinds of
-// key cannot collide, because a target begins with a slash.
-func AppendAnyKey(b []byte, r *http.Request) ([]byte, bool) {
-	if hasRangeOrDate(r.Header) {
-		return b, false
-	}
-	return appendKey(b, r, "", keyRule{allowed: skippedCookie})
 }
 
 func appendKey(b []byte, r *http.Request, target string, rule keyRule) ([]byte, bool) {
@@ -129,8 +95,6 @@ func appendKey(b []byte, r *http.Request, target string, rule keyRule) ([]byte, 
 		case f == connection && keepAlive(values[0]):
 		case f == cookies && values[0] != "":
 			q.skipped |= skippedCookie
-		case (f == forwardedProto || f == cdnLoop) && !rule.forwarded:
-			return b, false
 		case f >= 0:
 			q.set(f, values[0])
 		default:

@@ -57,7 +57,7 @@ func TestRequestsWithoutASharedKey(t *testing.T) {
 		r := httptest.NewRequest(c.method, "/a", nil)
 		r.Header.Set("Connection", c.connection)
 
-		if _, ok := AppendSharedKey(nil, r, []string{c.vary}); ok != c.want {
+		if _, ok := AppendForwardedKey(nil, r, []string{c.vary}, false); ok != c.want {
 			t.Errorf("%+v: got %t", c, ok)
 		}
 	}

@@ -106,7 +106,7 @@ func (s *site) redirect(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, "stays with %q", c)
 		return
 	}
-	if key, ok := AppendAnyKey(nil, r); ok && s.table != nil && r.Method == http.MethodGet {
+	if key, ok := AppendForwardedAnyKey(nil, r, false); ok && s.table != nil && r.Method == http.MethodGet {
 		s.table.Put(&Alias{Key: key, Generation: s.generation.Load(), Status: http.StatusFound, At: epoch,
 			Until: epoch.Add(time.Minute),
 			Head: [3][]byte{
@@ -139,7 +139,7 @@ func steers(r *http.Request) bool {
 }
 
 func (s *site) leave(r *http.Request, status int, h http.Header, body []byte) {
-	key, ok := AppendSharedKey(nil, r, varyOf(r))
+	key, ok := AppendForwardedKey(nil, r, varyOf(r), false)
 	if !ok || steers(r) {
 		return
 	}
@@ -159,7 +159,7 @@ func (s *server) long(n int) string {
 	if s.secure {
 		r.TLS = new(tls.ConnectionState)
 	}
-	key, _ := AppendKey(nil, r)
+	key, _ := AppendForwardedKey(nil, r, nil, false)
 	s.table.Put(newAlias(key, s.generation.Load(), 200, h, body))
 	return string(body)
 }

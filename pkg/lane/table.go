@@ -12,7 +12,7 @@ import (
 
 // Alias maps a request key to a serialized response. It must not be modified once it is in a Table.
 type Alias struct {
-	Key        []byte // from AppendKey or AppendSharedKey
+	Key        []byte // from AppendForwardedKey
 	Class      uint32 // client class; see [Config]
 	Generation uint64 // read before the handler began its decision
 	// Version is the value of Current before the stored response was looked up. Current increases when that response is
@@ -32,7 +32,7 @@ type Alias struct {
 	At       time.Time
 	Until    time.Time // expiry of the alias
 	// Alike, if not nil, makes this a redirect alias. It serves every target and Cookie value (nil if absent) for which
-	// Alike returns true. Key must come from [AppendAnyKey] for a GET. The response head is Head[0] target Head[1]
+	// Alike returns true. Key must be [AppendForwardedAnyKey] of a GET. The response head is Head[0] target Head[1]
 	// body-length Head[2]. The response body is Body, the target and a newline.
 	Alike     func(target, cookie []byte) bool
 	Status    int

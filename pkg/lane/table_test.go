@@ -314,7 +314,7 @@ func TestNoAlloc(t *testing.T) {
 		s := serve(t, true, func(_ *http.Server, c *Config) { c.Now = nil })
 		r := &http.Request{Method: "GET", Host: "test", RequestURI: target, ProtoMajor: 1, ProtoMinor: 1,
 			Header: http.Header{"Accept": {"*/*"}}}
-		key, _ := AppendKey(nil, r)
+		key, _ := AppendForwardedKey(nil, r, nil, false)
 		body := bytes.Repeat([]byte("x"), len(target)<<10)
 		h := http.Header{"Age": {"7"}, "Cache-Status": {"ttl=93"}, "Content-Length": {fmt.Sprint(len(body))}}
 		a := newAlias(key, 0, 200, h, body)

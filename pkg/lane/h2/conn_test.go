@@ -36,7 +36,7 @@ func TestHitsShareOneWrite(t *testing.T) {
 
 func TestRedirectSeesAllCookies(t *testing.T) {
 	run(t, func(t *testing.T, s *server, c *client) {
-		key, _ := lane.AppendAnyKey(nil, secureRequest("GET", "/"))
+		key, _ := lane.AppendForwardedAnyKey(nil, secureRequest("GET", "/"), false)
 		s.lane.Table.Put(&lane.Alias{Key: key, Until: time.Now().Add(time.Hour), Body: []byte("see "),
 			Alike: func(_, cookie []byte) bool { return string(cookie) == "a=1; b=2" },
 			Head: [3][]byte{[]byte("HTTP/1.1 307 Temporary Redirect\r\nLocation: https://eu"),

@@ -77,7 +77,7 @@ func secureRequest(method, path string) *http.Request {
 }
 
 func (s *server) addAlias(method string, n int, body []byte) {
-	key, _ := lane.AppendKey(nil, secureRequest(method, fmt.Sprint("/hit/", n)))
+	key, _ := lane.AppendForwardedKey(nil, secureRequest(method, fmt.Sprint("/hit/", n)), nil, false)
 	s.lane.Table.Put(&lane.Alias{Key: key, Body: body, Status: http.StatusOK,
 		At: time.Now(), Until: time.Now().Add(time.Hour), Age: 3 * time.Second, TTL: time.Minute,
 		Head: [3][]byte{

@@ -81,7 +81,7 @@ func (s *wholeServer) newCertificate(t *testing.T) *tls.Config {
 }
 
 func helloTable() *lane.Table {
-	key, _ := lane.AppendKey(nil, secureRequest(http.MethodGet, "/hit"))
+	key, _ := lane.AppendForwardedKey(nil, secureRequest(http.MethodGet, "/hit"), nil, false)
 	head := [3][]byte{[]byte("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nAge: "), []byte("\r\nCache-Status: ttl="),
 		[]byte("\r\n\r\n")}
 

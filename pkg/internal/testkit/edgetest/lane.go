@@ -126,13 +126,12 @@ func CountedRequests(e *rig.Edge, action string) (all, byLane int) {
 	return all, byLane
 }
 
-// AliasOf repeats a request, and returns the alias under its key, or nil.
-func AliasOf(e *rig.Edge, r *http.Request, appendKey func([]byte, *http.Request) ([]byte, bool)) *lane.Alias {
+// AliasOf repeats a request, and returns the alias under key, or nil.
+func AliasOf(e *rig.Edge, r *http.Request, key []byte) *lane.Alias {
 	for range 3 {
 		e.Send(r)
 	}
 
-	key, _ := appendKey(nil, r)
 	class, generation, _ := e.Lane().Class(netip.MustParseAddrPort(r.RemoteAddr))
 	return e.Aliases.Get(key, class, generation, e.Now())
 }

@@ -77,8 +77,10 @@ func TestLaneAccessLogDoesNotAllocate(t *testing.T) {
 	logs.Access.Configure(observe.AccessConfig{Enabled: true})
 
 	log := e.Lane().Log
-	a, head := edgetest.AliasOf(e, e.NewRequest("GET", "/thing/x", nil), lane.AppendKey),
-		[]byte("GET /thing/x HTTP/1.1\r\nHost: h\r\nUser-Agent: é\r\n\r\n")
+	r := e.NewRequest("GET", "/thing/x", nil)
+	key, _ := lane.AppendForwardedKey(nil, r, nil, false)
+	a := edgetest.AliasOf(e, r, key)
+	head := []byte("GET /thing/x HTTP/1.1\r\nHost: h\r\nUser-Agent: é\r\n\r\n")
 	for _, f := range []observe.Format{observe.JSON, observe.Combined} {
 		logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: f})
 		peer := netip.MustParseAddrPort("127.0.0.1:1")

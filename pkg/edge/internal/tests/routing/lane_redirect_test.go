@@ -146,6 +146,7 @@ func lastLogLine(t *testing.T, log *logtest.Buffer) (line map[string]any) {
 
 // redirectAlias repeats a page load and returns the alias that the edge records for the lane.
 func redirectAlias(e *rig.Edge, target string) *lane.Alias {
-	return edgetest.AliasOf(e, e.NewRequest("GET", target, nil, "Host", "rest.test", "Accept", "text/html"),
-		lane.AppendAnyKey)
+	r := e.NewRequest("GET", target, nil, "Host", "rest.test", "Accept", "text/html")
+	key, _ := lane.AppendForwardedAnyKey(nil, r, false)
+	return edgetest.AliasOf(e, r, key)
 }
