@@ -59,7 +59,7 @@ func TestOnlyAdviceRecommends(t *testing.T) {
 
 func TestEachAdviceHasCase(t *testing.T) {
 	// These read or reword a command. TestAdviceForRun and TestCommandWithDownload check them.
-	covered := []string{"NeedOf", "IsDownloadable", "ForRun", "WithDownload", "ForUser", "RemedyWith",
+	covered := []string{"IsDownloadable", "WithDownload", "ForUser", "RemedyWith",
 		"No", "Of", "Field", "ParseRefusal", "ForVisitor"}
 	for _, c := range adviceCases {
 		covered = append(covered, strings.Fields(c.covers)...)

@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
 )
 
@@ -76,7 +75,7 @@ var homologyRows = map[string]string{
 // writeHomologies writes the files of human and mouse into a release's folder.
 func writeHomologies(t *testing.T, release string) {
 	for species, row := range homologyRows {
-		paths := load.HomologyPaths(species, 115)
+		paths := homologyPaths(species, 115)
 
 		for i, text := range []string{homologyHeader + "\n" + row, homologyHeader + "\n"} {
 			path := filepath.Join(release, strings.TrimSuffix(paths[i], ".gz"))
@@ -90,7 +89,7 @@ func writeHomologies(t *testing.T, release string) {
 func writePlantHomologies(t *testing.T, release string) {
 	const text = homologyHeader + "\ng1 t1 homo_sapiens 30 ortholog_one2one Zm1 P5 zea_mays 30\n"
 
-	path := filepath.Join(release, strings.TrimSuffix(load.HomologyPaths("homo_sapiens", 115)[0], ".gz"))
+	path := filepath.Join(release, strings.TrimSuffix(homologyPaths("homo_sapiens", 115)[0], ".gz"))
 	must(t, os.MkdirAll(filepath.Dir(path), 0o755))
 	must(t, os.WriteFile(path, []byte(strings.ReplaceAll(text, " ", "\t")), 0o644))
 }

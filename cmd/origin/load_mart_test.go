@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -9,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/mirrortest"
 )
 
@@ -49,11 +49,11 @@ func writeTestRelease(t *testing.T, release string) {
 	add("mysql/ensembl_ontology_115/term.txt", `900000|900|\N|GO:0003677|DNA binding|"Binds DNA." [test]|0|0`)
 
 	for _, species := range []string{"homo_sapiens", "gallus_gallus"} {
-		for _, path := range load.HomologyPaths(species, 115) {
+		for _, path := range homologyPaths(species, 115) {
 			add(path, strings.ReplaceAll(homologyHeader, " ", "|"))
 		}
 	}
-	add(load.HomologyPaths("gallus_gallus", 115)[0],
+	add(homologyPaths("gallus_gallus", 115)[0],
 		"ENSGALG00010013238|P1|gallus_gallus|70|ortholog_one2one|ENSG00000054598|P2|homo_sapiens|60")
 }
 
@@ -88,4 +88,11 @@ func TestLoadForMart(t *testing.T) {
 			t.Errorf("%s lacks the row %q: %.600s", attributes, want, body)
 		}
 	}
+}
+
+// homologyPaths returns a species' two default files of homologies, below a release's folder on the site.
+func homologyPaths(species string, release int) []string {
+	const path = "tsv/ensembl-compara/homologies/%s/Compara.%d.%s_default.homologies.tsv.gz"
+
+	return []string{fmt.Sprintf(path, species, release, "protein"), fmt.Sprintf(path, species, release, "ncrna")}
 }

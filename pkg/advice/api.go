@@ -134,10 +134,7 @@ func (d Data) dumpSource() command {
 	return command{"--from", site, "--release", strconv.Itoa(release)}
 }
 
-// AddVariants tells how to load the known variants of a species.
-func (d Data) AddVariants(species string) string { return d.NoVariants(species).Remedy }
-
-// NoVariants returns the lack whose remedy is [Data.AddVariants].
+// NoVariants tells how to load the known variants of a species.
 func (d Data) NoVariants(species string) Lack {
 	lack := d.NoDumps(species, "variation")
 	isLoaded := species == d.Species

@@ -12,11 +12,8 @@ const martKinds = "core,ontology,homologies"
 // dropsAdded is part of the advice to load a genome over the present one.
 const dropsAdded = ", which drops any added variants and cross-references"
 
-// AddExternalIDs tells how to give the species IDs of other databases, and GO accessions. The names of GO terms come
+// NoExternalIDs tells how to give the species IDs of other databases, and GO accessions. The names of GO terms come
 // from AddDumps("multi", "ontology").
-func (d Data) AddExternalIDs() string { return d.NoExternalIDs().Remedy }
-
-// NoExternalIDs returns the lack whose remedy is [Data.AddExternalIDs].
 func (d Data) NoExternalIDs() Lack {
 	isDownload := d.Download.Accession != "" // it has taken all that its site had
 	if d.OnServer || d.Sample || isDownload {
@@ -26,10 +23,7 @@ func (d Data) NoExternalIDs() Lack {
 	return No("xrefs", d.Species, d.addFile("cross-references", "--xrefs", "TABLE"))
 }
 
-// AddEvidenceCodes tells how to give evidence codes to the species' GO accessions.
-func (d Data) AddEvidenceCodes() string { return d.NoEvidenceCodes().Remedy }
-
-// NoEvidenceCodes returns the lack whose remedy is [Data.AddEvidenceCodes].
+// NoEvidenceCodes tells how to give evidence codes to the species' GO accessions.
 func (d Data) NoEvidenceCodes() Lack {
 	switch {
 	case d.hasOwnFiles():
@@ -40,10 +34,7 @@ func (d Data) NoEvidenceCodes() Lack {
 	return d.NoCoreTables()
 }
 
-// AddCoreTables tells how to give the species what no annotation file has, such as protein domains and bands.
-func (d Data) AddCoreTables() string { return d.NoCoreTables().Remedy }
-
-// NoCoreTables returns the lack whose remedy is [Data.AddCoreTables].
+// NoCoreTables tells how to give the species what no annotation file has, such as protein domains and bands.
 func (d Data) NoCoreTables() Lack {
 	if d.OnServer || d.Sample {
 		return d.NoDumps(d.Species, "core")
@@ -79,10 +70,7 @@ func (d Data) NoDescriptions() Lack {
 	return d.reloadWith("this version") // versions up to 0.7.0 did not download them
 }
 
-// AddDNA tells how to give the species its sequences.
-func (d Data) AddDNA() string { return d.NoDNA().Remedy }
-
-// NoDNA returns the lack whose remedy is [Data.AddDNA].
+// NoDNA tells how to give the species its sequences.
 func (d Data) NoDNA() Lack {
 	if !d.hasOwnFiles() {
 		return d.NoCoreTables()
@@ -92,11 +80,8 @@ func (d Data) NoDNA() Lack {
 	return d.reloadWith("its sequences", "--fasta", placeholder("FASTA"))
 }
 
-// AddHomologies tells how to load the orthologues between the species and another, which has its production name. For
+// NoHomologies tells how to load the orthologues between the species and another, which has its production name. For
 // paralogues, other is the species itself.
-func (d Data) AddHomologies(other string) string { return d.NoHomologies(other).Remedy }
-
-// NoHomologies returns the lack whose remedy is [Data.AddHomologies].
 func (d Data) NoHomologies(other string) Lack {
 	species := slices.Compact([]string{d.Species, other})
 	lack := Lack{Kind: "homologies", Need: Need{Species: species}}
@@ -117,13 +102,8 @@ func (d Data) NoHomologies(other string) Lack {
 	return lack
 }
 
-// AddHomologiesApart is like AddHomologies for files that would replace loaded ones of another site. It recommends a
+// NoHomologiesApart is like NoHomologies for files that would replace loaded ones of another site. It recommends a
 // second folder. division is the site of the new files, as in [Data].
-func (d Data) AddHomologiesApart(other, division string) string {
-	return d.NoHomologiesApart(other, division).Remedy
-}
-
-// NoHomologiesApart returns the lack whose remedy is [Data.AddHomologiesApart].
 func (d Data) NoHomologiesApart(other, division string) Lack {
 	if d.OnServer || d.Sample || d.Unpublished || d.hasOwnFiles() {
 		return d.NoHomologies(other)

@@ -1,7 +1,6 @@
 package advice
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -11,8 +10,6 @@ var operatorPhrases = []string{"Its operator ", "its operator ", "The operator "
 
 // Sentence returns the first sentence of a message that goes on with advice for the operator. That sentence is for
 // whoever sent the request. For any other message it returns "", because all of it is for that reader.
-//
-// Deprecated: Use [ParseRefusal] to recognise a refusal, and [ForVisitor] to shorten it.
 func Sentence(message string) string {
 	first, rest := cutSentence(message)
 	occurs := func(phrase string) bool { return strings.Contains(rest, phrase) }
@@ -48,65 +45,3 @@ func cutSentence(message string) (first, rest string) {
 	}
 	return message, ""
 }
-
-// loadOfDumps matches the end of a message that recommends [Data.loadDumps].
-var loadOfDumps = regexp.MustCompile(explain(dataFolder) + `[^:]*: (origin data remove [^&]+&& )?` +
-	`origin load --from \S+ (?:--release \d+ )?--species (\w+(?:,\w+)*) --kinds (\w+(?:,\w+)*) ` +
-	`(?:--skip-tracks )?--db ` + dataFolder + `\s*$`)
-
-// NeedOf reads the command that ends a message. It returns false unless that loads dumps into the served folder.
-//
-// Deprecated: Use [ParseRefusal], which does not depend on the wording.
-func NeedOf(message string) (Need, bool) {
-	match := loadOfDumps.FindStringSubmatch(message)
-	if match == nil {
-		return Need{}, false
-	}
-
-	need := Need{Kinds: strings.Split(match[3], ","), Replaces: match[1] != "" || strings.Contains(message, dropsAdded)}
-	if species := match[2]; species == strings.ToLower(species) { // a placeholder has capitals
-		need.Species = strings.Split(species, ",")
-	}
-	return need, true
-}
-
-// ForRun words a message of the API for the user of origin run. The remedy is empty if the message has no advice. db is
-// the data folder, and upstream is a server that could supply what is missing. Both may be empty.
-//
-// Deprecated: Use [ParseRefusal], [Refusal.RemedyWith] and [ForUser].
-func ForRun(message, db, upstream string) (cause, remedy string) {
-	if Sentence(message) == "" {
-		return message, ""
-	}
-	cause, remedy = cutCause(message)
-
-	lack := Lack{TakesVCF: strings.Contains(remedy, " --variants"), Unloadable: strings.Contains(remedy, cannotAdd)}
-	lack.Need, _ = NeedOf(remedy)
-	if species := speciesFlag.FindStringSubmatch(remedy); species != nil {
-		lack.Species = species[1:]
-	}
-	return cause, ForUser(Refusal{Missing: []Lack{lack}, Remedy: remedy}.RemedyWith(upstream), db)
-}
-
-// cutCause returns the sentence that tells best what is missing, and the advice after it.
-func cutCause(message string) (cause, remedy string) {
-	cause, rest := cutSentence(message)
-
-	var kept []string
-	for rest != "" {
-		var sentence string
-		sentence, rest = cutSentence(rest)
-
-		switch {
-		case rest != "" && strings.HasPrefix(sentence, "This server has no "):
-			cause, kept = sentence, nil
-		case strings.HasPrefix(sentence, "It lacks "), strings.HasPrefix(sentence, "This server has a dataset "):
-			// The command names the species, and the plan has named the loaded ones.
-		default:
-			kept = append(kept, sentence)
-		}
-	}
-	return cause, strings.Join(kept, " ")
-}
-
-var speciesFlag = regexp.MustCompile(` --species (\w+) `)

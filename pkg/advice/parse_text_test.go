@@ -18,7 +18,7 @@ func TestSentence(t *testing.T) {
 
 	own := Data{Annotated: true, Species: "homo_sapiens"}
 	remedies := []string{
-		own.AddVariants("homo_sapiens"), own.AddExternalIDs(), own.AddRefSeq(), own.AddCoreTables(),
+		own.NoVariants("homo_sapiens").Remedy, own.NoExternalIDs().Remedy, own.AddRefSeq(), own.NoCoreTables().Remedy,
 		own.AddDumps("homo_sapiens", "funcgen"), Data{OnServer: true}.AddDumps("multi", "compara"),
 		Data{Sample: true}.AddDumps("multi", "compara"), AddToMirror("a. b"), Prefetch(),
 		"A further fact. " + own.AddScores(),

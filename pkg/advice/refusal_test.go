@@ -10,8 +10,8 @@ import (
 
 var unprintable = regexp.MustCompile(`[^ -~]`)
 
-// Released programs read the words, and today's read the value. Both must learn the same.
-func TestValueAgreesWithWords(t *testing.T) {
+// The field gives its reader the need, the cause and the remedy of the sender.
+func TestFieldCarriesTheRefusal(t *testing.T) {
 	const cause, upstream = "This server has no such data.", "https://rest.example.org"
 
 	for _, d := range []Data{
@@ -31,13 +31,12 @@ func TestValueAgreesWithWords(t *testing.T) {
 			sent := Refusal{Missing: []Lack{lack}, Lead: "ID 'a. b' not found.", Cause: cause, Remedy: lack.Remedy}
 			got := ParseRefusal(sent.Field())
 
-			need, _ := NeedOf(sent.String())
-			value := got.Missing[0].Need
+			need, value := lack.Need, got.Missing[0].Need
 			if !reflect.DeepEqual(need.Kinds, value.Kinds) || need.IsDownloadable() != value.IsDownloadable() {
-				t.Errorf("%s: the value has %v, and the words %v", sent, value, need)
+				t.Errorf("%s: got the need %v, want %v", sent, value, need)
 			}
 
-			_, want := ForRun(sent.String(), "db", upstream)
+			want := ForUser(sent.RemedyWith(upstream), "db")
 			if remedy := ForUser(got.RemedyWith(upstream), "db"); remedy != want || got.Cause != cause {
 				t.Errorf("%s: got %q and %q, want %q", sent, got.Cause, remedy, want)
 			}
@@ -57,7 +56,7 @@ func FuzzRefusalField(f *testing.F) {
 			r.RemedyWith("url")
 		}
 
-		r := Refusal{Cause: text, Remedy: Data{}.AddCoreTables()}
+		r := Refusal{Cause: text, Remedy: Data{}.NoCoreTables().Remedy}
 		for i := range int(further) + 1 {
 			r.Missing = append(r.Missing, Data{Species: "yeti"}.NoHomologies(fmt.Sprint("elf", i)))
 		}

@@ -32,14 +32,6 @@ type Located struct {
 	Misfit string
 }
 
-// Locate returns the variant that a g. or m. name describes. Like [Prepared.Locate] and [Prepared.LocateProtein], it
-// checks the bases that the name states, and returns errors of type [*hgvs.Error]. A deletion, duplication or inversion
-// of more than a million bases is a structural variant.
-func Locate(n hgvs.Name, genome Bases) (Variant, error) {
-	found, err := Resolve(n, genome)
-	return found.Variant, err
-}
-
 // Resolve is like [Locate], but also reports what is doubtful.
 func Resolve(n hgvs.Name, genome Bases) (Located, error) {
 	// Only an insertion has a flank before the first base, as in g.0_1insA.

@@ -74,15 +74,15 @@ type Endpoint struct {
 	// then tries that target at start-up.
 	ExampleProbe func(target string) string
 
-	// Deprecated: Use [Uses.Check]. Unserved omits the endpoint from the catalogue of an origin without an upstream.
-	Unserved bool
-	// Deprecated: Use [Uses.Essential]. Needs is the kind of database without which the catalogue omits the endpoint.
+	// [NewModule] derives the remaining fields from Uses.
+
+	// Needs is the kind of database without which the catalogue omits the endpoint.
 	Needs string
-	// Deprecated: Use [Uses.Check]. If CheckTables returns an [*Error], the catalogue omits the endpoint.
+	// If CheckTables returns an [*Error], the catalogue omits the endpoint.
 	CheckTables func(context.Context, *genomedb.Registry) error
-	// Deprecated: Use [Uses.Check] and [Uses.ServerFiles]. If Available returns false, the catalogue omits the endpoint.
+	// If Available returns false, the catalogue omits the endpoint.
 	Available func(Call) bool
-	// Deprecated: Use [Uses.From]. Reads returns the databases of a request, and nil stands for [AllSpecies].
+	// Reads returns the databases of a request, and nil stands for [AllSpecies].
 	Reads func(Call) Reads
 
 	alwaysNamed []Data // the data that each request names, if the catalogue lists the endpoint without it

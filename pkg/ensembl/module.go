@@ -11,9 +11,9 @@ import (
 	"mirrornet/pkg/internal/collection/lists"
 )
 
-// NewModule returns a module whose endpoints declare their needs in [Endpoint.Uses], and derives their deprecated
-// fields. It calls each Uses once without parameters or data. That result decides Essential, Check, ServerFiles, and
-// whether From is AllSpecies.
+// NewModule returns a module whose endpoints declare their needs in [Endpoint.Uses], and derives the fields that
+// follow from it. It calls each Uses once without parameters or data. That result decides Essential, Check,
+// ServerFiles, and whether From is AllSpecies.
 func NewModule(name string, endpoints []Endpoint) Module {
 	m := Module{Name: name, Endpoints: slices.Clone(endpoints)}
 	for i, e := range endpoints {

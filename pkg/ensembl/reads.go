@@ -13,23 +13,3 @@ type Reads struct {
 	// LackingOptions lists the request's options that the endpoint declares, but has no data for in this species.
 	LackingOptions []string
 }
-
-// Always returns r.
-//
-// Deprecated: Use [Uses.Always].
-func (r Reads) Always(Call) Reads { return r }
-
-// ReadsCore is [Endpoint.Reads] for an endpoint that reads only the dump of a core database.
-//
-// Deprecated: Use [Dumps] in [Uses.From].
-func ReadsCore(Call) Reads { return Reads{} }
-
-// ReadsGenes is [Endpoint.Reads] for an endpoint that reads only gene models and bases.
-//
-// Deprecated: Use [Files] in [Uses.From].
-func ReadsGenes(Call) Reads { return Reads{FromFiles: true} }
-
-// ReadsVariation is [Endpoint.Reads] for an endpoint that reads the dumps of a core and a variation database.
-//
-// Deprecated: Use [Requiring].
-func ReadsVariation(Call) Reads { return Reads{Species: []string{"variation"}} }

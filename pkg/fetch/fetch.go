@@ -145,8 +145,6 @@ type Attempt struct {
 	Err      error // nil if the source responded
 	Status   int
 	Duration time.Duration // until the response header
-	// Deprecated: KeptOpen tells that the source keeps its connection open, which says nothing about its health.
-	KeptOpen bool
 }
 
 // Answer is the response of one source. The caller closes Response.Body.

@@ -79,15 +79,3 @@ func (r *Registry) RefuseWithoutVariants(species string) *Refusal {
 }
 
 const speciesLacks = "This server has no %s database of species '%s'."
-
-// RefuseWithout is [Registry.RefuseWithout] for a server without data.
-//
-// Deprecated: The method gives advice that fits the loaded data.
-func RefuseWithout(kind string) *Refusal { return new(Registry).RefuseWithout(kind) }
-
-// RefuseSpeciesWithout is [Registry.RefuseSpeciesWithout] for a server without data.
-//
-// Deprecated: The method gives advice that fits the loaded data.
-func RefuseSpeciesWithout(species, kind string) *Refusal {
-	return new(Registry).RefuseSpeciesWithout(species, kind)
-}

@@ -7,7 +7,7 @@ import (
 )
 
 func TestRefuseWithout(t *testing.T) {
-	r := RefuseWithout("ontology")
+	r := new(Registry).RefuseWithout("ontology")
 	if r.Status != http.StatusBadRequest || !strings.Contains(r.Message, "no ontology database") ||
 		!strings.Contains(r.Message, "--kinds ontology") {
 		t.Errorf("%d %s", r.Status, r.Message)
@@ -15,7 +15,7 @@ func TestRefuseWithout(t *testing.T) {
 }
 
 func TestRefuseSpeciesWithout(t *testing.T) {
-	r := RefuseSpeciesWithout("mus_musculus", "funcgen")
+	r := new(Registry).RefuseSpeciesWithout("mus_musculus", "funcgen")
 	if r.Status != http.StatusBadRequest || !strings.Contains(r.Message, "--species mus_musculus --kinds core,funcgen") {
 		t.Errorf("%d %s", r.Status, r.Message)
 	}

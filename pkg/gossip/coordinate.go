@@ -169,24 +169,6 @@ func (c *coordinates) between(a, b string) time.Duration {
 	return 0
 }
 
-// Distance returns the round-trip time between two nodes. If one is this node and has pinged the other, the time is
-// measured. Otherwise it is estimated from coordinates. The result is 0 if the time is unknown or a equals b.
-func (g *Gossip) Distance(a, b string) time.Duration {
-	if a == b {
-		return 0
-	}
-	if b == g.conf.Node {
-		a, b = b, a
-	}
-	if a == g.conf.Node {
-		if rtt := g.members.roundTrip(b); rtt > 0 {
-			return rtt
-		}
-		a = ""
-	}
-	return g.coordinates.between(a, b)
-}
-
 // shareCoordinate broadcasts this node's coordinate if an update is due.
 func (g *Gossip) shareCoordinate() {
 	if b := g.coordinates.due(); b != nil {

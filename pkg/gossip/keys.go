@@ -7,24 +7,7 @@ import (
 	"slices"
 
 	"github.com/hashicorp/memberlist"
-
-	"mirrornet/pkg/keyfile"
 )
-
-// Keys returns the fingerprints of the current keys, starting with the encryption key. It returns nil for plaintext
-// gossip.
-func (g *Gossip) Keys() []string {
-	if g.ring == nil {
-		return nil
-	}
-	g.ringMu.Lock()
-	defer g.ringMu.Unlock()
-	var all []string
-	for _, k := range g.ring.GetKeys() {
-		all = append(all, keyfile.Fingerprint(k))
-	}
-	return all
-}
 
 // checkKeys validates keys and returns a copy.
 func checkKeys(keys [][]byte) ([][]byte, error) {

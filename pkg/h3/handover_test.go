@@ -233,7 +233,7 @@ func TestHandoverFromVersionWithoutLinks(t *testing.T) {
 
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- Serve(ctx, struct{ net.PacketConn }{f.socket}, f.config) }()
+	go func() { ended <- NewServer(struct{ net.PacketConn }{f.socket}, f.config, nil).Run(ctx) }()
 	finishOld := f.begin("old")
 
 	stop()

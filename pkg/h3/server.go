@@ -39,7 +39,7 @@ const (
 	maxUnverified = 200
 )
 
-// Config configures [Serve] and [NewServer]. All fields are required.
+// Config configures [NewServer]. All fields are required.
 type Config struct {
 	Handler http.Handler
 	TLS     *tls.Config
@@ -56,13 +56,7 @@ type server struct {
 	active atomic.Int64 // requests in flight
 }
 
-// Serve serves on socket until ctx is done, and then waits for requests in flight. If it has to abort some, it returns
-// context.DeadlineExceeded. The caller closes the socket.
-func Serve(ctx context.Context, socket net.PacketConn, c Config) error {
-	return NewServer(socket, c, nil).Run(ctx)
-}
-
-// A Server is like [Serve], but it can keep its connections while a new process takes over the socket.
+// A Server serves HTTP/3 on a socket. It can keep its connections while a new process takes over the socket.
 type Server struct {
 	requests   server
 	socket     net.PacketConn
@@ -102,7 +96,8 @@ func (s *Server) HandOver(grace time.Duration) { s.handovers <- grace }
 // Abort ends the wait for requests in flight.
 func (s *Server) Abort() { s.abort() }
 
-// Run is like [Serve]. It also stops after [Server.HandOver].
+// Run serves until ctx is done or after [Server.HandOver], and then waits for requests in flight. If it has to abort
+// some, it returns context.DeadlineExceeded. The caller closes the socket.
 func (s *Server) Run(ctx context.Context) error {
 	c := &s.requests.Config
 	transport := &quic.Transport{

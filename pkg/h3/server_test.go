@@ -72,7 +72,7 @@ func fixtureOn(t *testing.T, listen func() net.PacketConn) *fixture {
 func (f *fixture) serve() (stop func(), ended chan error) {
 	ctx, stop := context.WithCancel(f.Context())
 	ended, socket := make(chan error, 1), f.socket
-	go func() { ended <- Serve(ctx, socket, f.config) }()
+	go func() { ended <- NewServer(socket, f.config, nil).Run(ctx) }()
 	return stop, ended
 }
 

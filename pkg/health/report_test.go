@@ -109,7 +109,7 @@ func TestFailedRequestsSpeedUpDetection(t *testing.T) {
 }
 
 func TestClientRequestsToConnectOnlyTarget(t *testing.T) {
-	origin := Target{ID: "o", Kind: Origin, URL: "http://o:8000", ConnectOnly: true, AlwaysTry: true}
+	origin := Target{ID: "o", Kind: Origin, URL: "http://o:8000", ConnectOnly: true}
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		n.Host("o").Listen(8000)
 		network := newNetwork()
@@ -121,9 +121,6 @@ func TestClientRequestsToConnectOnlyTarget(t *testing.T) {
 		go func() { done <- h.Run(ctx) }()
 		f := &fixture{t: t, Health: h}
 		f.until("o", Serving, time.Second)
-		if !h.View().Status["o"].Target.AlwaysTry {
-			t.Error("AlwaysTry was lost")
-		}
 		for range 100 { // the API drops the connection for one URL and serves all others
 			h.ReportFailure("o", errors.New("EOF"))
 			f.pass(100 * time.Millisecond)

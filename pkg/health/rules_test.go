@@ -114,7 +114,7 @@ func TestEachPartOfAResponseCountsAsAChange(t *testing.T) {
 func TestChangedProbeResetsTheHistory(t *testing.T) {
 	var known target
 	for spec, want := range map[Target]bool{{URL: "a"}: false, {Host: "a"}: false, {ConnectOnly: true}: false,
-		{Every: 1}: false, {AlwaysTry: true, Patience: 1}: true} {
+		{Every: 1}: false, {Patience: 1}: true} {
 		if known.sameProbe(spec) != want {
 			t.Errorf("%+v: want %v", spec, want)
 		}

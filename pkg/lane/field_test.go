@@ -141,7 +141,7 @@ func TestHeadersThatKeysAllow(t *testing.T) {
 		_, oneTarget := AppendForwardedKey(nil, r, nil, true)
 		_, anyTarget := AppendForwardedAnyKey(nil, r, true)
 		if !oneTarget || anyTarget != allowsAnyTarget {
-			t.Errorf("%s: a key for one target %t, for any %t; want true and %t", name, oneTarget, anyTarget, allowsAnyTarget)
+			t.Errorf("%s: keys %t and %t, want true and %t", name, oneTarget, anyTarget, allowsAnyTarget)
 		}
 	}
 }

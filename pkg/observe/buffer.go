@@ -121,9 +121,6 @@ func (f lineFlusher) Write(line []byte) (int, error) {
 	return f.Buffer.Write(line)
 }
 
-// Dropped returns the number of dropped lines.
-func (b *Buffer) Dropped() uint64 { return b.losses.lines.Load() }
-
 // Run writes queued lines until ctx is done, and then flushes for at most a second. It does not return write errors.
 func (b *Buffer) Run(ctx context.Context) error {
 	done := make(chan struct{})

@@ -1,7 +1,5 @@
 package origin
 
-//lint:file-ignore SA1019 Other programs may set and read the released fields of an endpoint.
-
 import (
 	"context"
 	"errors"

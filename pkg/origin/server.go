@@ -149,14 +149,6 @@ func (s *Server) server(h http.Handler) *http.Server {
 // Addr returns the address of the public listener.
 func (s *Server) Addr() netip.AddrPort { return addrOf(s.public) }
 
-// AdminAddr returns the address of the admin listener, or the zero value without one.
-func (s *Server) AdminAddr() netip.AddrPort {
-	if s.admin == nil {
-		return netip.AddrPort{}
-	}
-	return addrOf(s.admin)
-}
-
 func addrOf(l net.Listener) netip.AddrPort {
 	ap := l.Addr().(*net.TCPAddr).AddrPort()
 	return netip.AddrPortFrom(ap.Addr().Unmap(), ap.Port())

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/lane"
-	"mirrornet/pkg/rtt"
 )
 
 type fixedListener struct {
@@ -18,7 +17,7 @@ type fixedListener struct {
 func (l fixedListener) Accept() (net.Conn, error) { return l.conn, nil }
 
 func TestOnlyDirectConnectionsAreMeasured(t *testing.T) {
-	for trusted, want := range map[string]int{"127.0.0.0/8": 0, "10.0.0.0/8": 2} {
+	for trusted, want := range map[string]int{"127.0.0.0/8": 0, "10.0.0.0/8": 1} {
 		_, accepted := connect(t, trusted, time.Minute)
 		socket, measured := fixedListener{conn: accepted}, 0
 		measure := func(*net.TCPConn) { measured++ }
@@ -26,10 +25,8 @@ func TestOnlyDirectConnectionsAreMeasured(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, l := range []net.Listener{plain, rtt.Listen(socket, measure)} {
-			c, _ := l.Accept()
-			c.Close()
-		}
+		c, _ := plain.Accept()
+		c.Close()
 		if measured != want {
 			t.Errorf("trusting %s: %d measurements, want %d", trusted, measured, want)
 		}

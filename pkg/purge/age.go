@@ -85,9 +85,6 @@ func (l *Log) restoredTime(times []int64, i int) time.Time {
 	return now.Add(-age)
 }
 
-// IssuedWithin reports whether an operator's purge that matches s is at most age old.
-func (l *Log) IssuedWithin(age time.Duration, s Subject) bool { return l.CheckAge(age, s) != Valid }
-
 // CheckAge returns the effect of operators' purges on a response that another cache has held for age. Unlike
 // [Log.StampAgo], it depends on the issuers' clocks, and it ignores that a node has dropped its own responses.
 func (l *Log) CheckAge(age time.Duration, s Subject) Verdict {

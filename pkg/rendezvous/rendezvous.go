@@ -11,9 +11,6 @@
 package rendezvous
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/cespare/xxhash/v2"
 )
 
@@ -31,28 +28,6 @@ func Pick[T ~string](key string, nodes []T) (best T, ok bool) {
 		}
 	}
 	return best, true
-}
-
-// Order returns a copy of nodes sorted by descending score, then by name. The second node owns key if the first is
-// removed.
-func Order[T ~string](key string, nodes []T) []T {
-	type scored struct {
-		node  T
-		score uint64
-	}
-	k := xxhash.Sum64String(key)
-	all := make([]scored, len(nodes))
-	for i, n := range nodes {
-		all[i] = scored{n, mix(k, n)}
-	}
-	slices.SortFunc(all, func(a, b scored) int {
-		return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.node, b.node))
-	})
-	order := make([]T, len(all))
-	for i, s := range all {
-		order[i] = s.node
-	}
-	return order
 }
 
 // Score returns the weight of node for key.

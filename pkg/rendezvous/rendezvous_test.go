@@ -16,43 +16,37 @@ func names() *rapid.Generator[[]nodeName] {
 	return rapid.SliceOfNDistinct(name, 1, 12, rapid.ID[nodeName])
 }
 
-func TestPickIsFirstOfOrder(t *testing.T) {
+func TestPickHasTheHighestScore(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		nodes, key := names().Draw(t, "nodes"), rapid.String().Draw(t, "key")
 		before := slices.Clone(nodes)
+
 		got, ok := Pick(key, nodes)
-		order := Order(key, nodes)
-		if !ok || got != order[0] {
-			t.Fatalf("Pick %q, Order %q", got, order)
+		beats := func(n nodeName) bool { return Score(key, n) > Score(key, got) }
+		if !ok || !slices.Contains(nodes, got) || slices.ContainsFunc(nodes, beats) {
+			t.Fatalf("Pick gives %q, %t", got, ok)
 		}
 		if !slices.Equal(before, nodes) {
 			t.Fatal("the argument was changed")
 		}
+
 		shuffled := rapid.Permutation(nodes).Draw(t, "shuffled")
-		if !slices.Equal(order, Order(key, shuffled)) {
+		if again, _ := Pick(key, shuffled); again != got {
 			t.Fatal("the result depends on the order of the nodes")
-		}
-		if !slices.IsSortedFunc(order, func(a, b nodeName) int {
-			if Score(key, a) >= Score(key, b) {
-				return -1
-			}
-			return 1
-		}) {
-			t.Fatal("Order does not follow Score")
 		}
 	})
 }
 
-// A node that leaves moves its own keys and no others, each to the next in order.
+// A node that leaves moves its own keys and no others.
 func TestMinimalMovement(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		nodes, key := names().Draw(t, "nodes"), rapid.String().Draw(t, "key")
-		order := Order(key, nodes)
+		owner, _ := Pick(key, nodes)
+
 		gone := rapid.SampledFrom(nodes).Draw(t, "gone")
 		rest := slices.DeleteFunc(slices.Clone(nodes), func(n nodeName) bool { return n == gone })
-		want := slices.DeleteFunc(slices.Clone(order), func(n nodeName) bool { return n == gone })
-		if got := Order(key, rest); !slices.Equal(got, want) {
-			t.Fatalf("without %q: %q, want %q", gone, got, want)
+		if got, _ := Pick(key, rest); gone != owner && got != owner {
+			t.Fatalf("without %q: %q, want %q", gone, got, owner)
 		}
 	})
 }
@@ -60,9 +54,6 @@ func TestMinimalMovement(t *testing.T) {
 func TestNoNodes(t *testing.T) {
 	if n, ok := Pick[string]("k", nil); ok || n != "" {
 		t.Errorf("Pick without nodes: %q %v", n, ok)
-	}
-	if got := Order[string]("k", nil); len(got) != 0 {
-		t.Errorf("Order without nodes: %q", got)
 	}
 }
 
@@ -117,9 +108,4 @@ func BenchmarkPick(b *testing.B) {
 			}
 		})
 	}
-}
-
-func ExampleOrder() {
-	fmt.Println(Order("/info/ping", []string{"asia-1", "asia-2", "asia-3"}))
-	// Output: [asia-2 asia-3 asia-1]
 }

@@ -2,7 +2,6 @@ package rtt
 
 import (
 	"bytes"
-	"fmt"
 	"io"
 	"math/rand/v2"
 	"net"
@@ -234,14 +233,11 @@ func TestKernelRTT(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("round-trip times are measured only on Linux")
 	}
-	inner, err := net.Listen("tcp", "127.0.0.1:0")
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	done := make(chan string, 1)
-	ln := Listen(inner, func(c *net.TCPConn) {
-		done <- fmt.Sprint(Of(c) > 0 && Of(c) < time.Minute, " ", c.RemoteAddr() != nil)
-	})
+	done := make(chan time.Duration, 1)
 	defer ln.Close()
 	go func() {
 		c, err := ln.Accept()
@@ -249,6 +245,7 @@ func TestKernelRTT(t *testing.T) {
 			return
 		}
 		io.Copy(c, c)
+		done <- Of(c.(*net.TCPConn))
 		c.Close()
 	}()
 	c, err := net.Dial("tcp", ln.Addr().String())
@@ -258,7 +255,7 @@ func TestKernelRTT(t *testing.T) {
 	c.Write([]byte("x"))
 	io.ReadFull(c, make([]byte, 1))
 	c.Close()
-	if got := <-done; got != "true true" {
+	if got := <-done; got <= 0 || got > time.Minute {
 		t.Errorf("measured: %s", got)
 	}
 	closed := c.(*net.TCPConn)

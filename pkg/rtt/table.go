@@ -98,13 +98,6 @@ func (t *Table) forget(e *list.Element) {
 	t.recent.Remove(e)
 }
 
-// Len returns the number of networks.
-func (t *Table) Len() int {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.recent.Len()
-}
-
 // Digest encodes the table in parts of at most MaxDigest bytes. An empty part is nil. If a part overflows, it
 // keeps the networks with the most connections.
 func (t *Table) Digest(now time.Time) (parts [Parts][]byte) {

@@ -14,7 +14,7 @@ import (
 	"mirrornet/pkg/origin"
 )
 
-// Every endpoint of the Ensembl REST API has a page under Ensembl's name for it. Unserved endpoints say so.
+// Every endpoint of the Ensembl REST API has a page under Ensembl's name for it.
 func TestDocumented(t *testing.T) {
 	h, _ := served(t)
 	send := func(method, target, accept string) (int, string) {

@@ -1,7 +1,5 @@
 package all_test
 
-//lint:file-ignore SA1019 Other programs may set and read the released fields of an endpoint.
-
 import (
 	"encoding/json"
 	"mime"
@@ -33,13 +31,9 @@ func TestExamples(t *testing.T) {
 }
 
 func testExamples(t *testing.T, genome *genomedb.Registry) {
-	stated, unserved := map[string]apispec.Endpoint{}, []apispec.Endpoint{}
+	stated := map[string]apispec.Endpoint{}
 	for _, m := range all.Modules() {
 		for _, e := range m.Endpoints {
-			if e.Unserved {
-				unserved = append(unserved, e.Spec)
-				continue
-			}
 			stated[e.Spec.ID] = e.Spec
 		}
 	}
@@ -97,13 +91,6 @@ func testExamples(t *testing.T, genome *genomedb.Registry) {
 	t.Logf("%d examples of %d endpoints", shown, len(c.Endpoints))
 	if len(c.Endpoints) != len(stated) {
 		t.Errorf("%d endpoints are listed, %d declared", len(c.Endpoints), len(stated))
-	}
-	for _, e := range unserved { // these return the Perl server's error
-		w := httptest.NewRecorder()
-		if h.ServeHTTP(w, httptest.NewRequest("GET", e.Examples[0].Target, nil)); w.Code != 400 ||
-			strings.Contains(string(h.OpenAPI()), `"`+e.Path+`"`) {
-			t.Errorf("%s: %d %.200s", e.ID, w.Code, w.Body)
-		}
 	}
 
 	deferring := goldentest.Config(t, all.Modules(), genome)

@@ -1,7 +1,5 @@
 package all_test
 
-//lint:file-ignore SA1019 Other programs may set and read the released fields of an endpoint.
-
 import (
 	"database/sql"
 	"encoding/json"

@@ -25,7 +25,7 @@ func sampleWithHomologyFiles(t *testing.T) string {
 	)
 
 	dir := t.TempDir()
-	config := load.HomologiesConfig{DB: filepath.Join(dir, "sample.sqlite")}
+	config := load.AddConfig{DB: filepath.Join(dir, "sample.sqlite")}
 	fixture.Sample(t, config.DB)
 
 	for name, text := range map[string]string{"protein.tsv": header + row, "ncrna.tsv": header} {
@@ -33,10 +33,10 @@ func sampleWithHomologyFiles(t *testing.T) string {
 		if err := os.WriteFile(path, []byte(strings.ReplaceAll(text, " ", "\t")), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		config.Files = append(config.Files, load.HomologyFile{Path: path, Species: "homo_sapiens"})
+		config.Homologies = append(config.Homologies, load.HomologyFile{Path: path, Species: "homo_sapiens"})
 	}
 
-	if _, err := load.Homologies(t.Context(), config); err != nil {
+	if _, err := load.Add(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
 	return config.DB

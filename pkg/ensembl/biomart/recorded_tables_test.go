@@ -202,13 +202,13 @@ func loadYeastOrthologues(t *testing.T, db string, recorded recording) {
 		lines[own] = append(lines[own], members[own]+" ortholog_many2many "+members[1-own]+" "+row[4]+"\n")
 	}
 
-	config := load.HomologiesConfig{DB: db}
+	config := load.AddConfig{DB: db}
 	for _, file := range lines {
 		text := strings.ReplaceAll(strings.Join(file, ""), " ", "\t")
 		path := writeInput(t, "Compara.115.protein_default.homologies.tsv", text)
-		config.Files = append(config.Files, load.HomologyFile{Path: path})
+		config.Homologies = append(config.Homologies, load.HomologyFile{Path: path})
 	}
-	if _, err := load.Homologies(t.Context(), config); err != nil {
+	if _, err := load.Add(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
 }

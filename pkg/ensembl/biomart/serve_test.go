@@ -116,7 +116,7 @@ func TestQueries(t *testing.T) {
 
 	goldentest.OnGenomes(t, awkwardDatabases(t), func(t *testing.T, genome *genomedb.Registry) {
 		data := genome.Advice(human)
-		withoutAdvice := strings.NewReplacer(data.AddCoreTables(), "ADVICE", data.AddExternalIDs(), "ADVICE")
+		withoutAdvice := strings.NewReplacer(data.NoCoreTables().Remedy, "ADVICE", data.NoExternalIDs().Remedy, "ADVICE")
 
 		var got strings.Builder
 		for line := range strings.Lines(fileText(t, golden)) {

@@ -1,7 +1,5 @@
 package mapping_test
 
-//lint:file-ignore SA1019 Other programs may set and read the released fields of an endpoint.
-
 import (
 	"bytes"
 	"compress/gzip"
@@ -93,7 +91,7 @@ func geneOn(sequence string) string {
 }
 
 func addChains(t *testing.T, db string, chains ...load.ChainFile) error {
-	_, err := load.Chains(t.Context(), load.ChainsConfig{DB: db, Species: "human", Files: chains})
+	_, err := load.Add(t.Context(), load.AddConfig{DB: db, Species: "human", Chains: chains})
 	return err
 }
 

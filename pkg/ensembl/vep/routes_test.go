@@ -1,7 +1,5 @@
 package vep_test
 
-//lint:file-ignore SA1019 Other programs may set and read the released fields of an endpoint.
-
 import (
 	"bytes"
 	"encoding/json"

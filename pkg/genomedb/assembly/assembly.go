@@ -42,16 +42,6 @@ func Of(ctx context.Context, db *genomedb.Database) (*Assembly, error) {
 	return genomedb.Derived(ctx, db, New)
 }
 
-// Cache holds nothing, because each database keeps its own assembly.
-//
-// Deprecated: Call [Of].
-type Cache struct{}
-
-// Of calls the function [Of].
-func (*Cache) Of(ctx context.Context, _ *genomedb.Registry, db *genomedb.Database) (*Assembly, error) {
-	return Of(ctx, db)
-}
-
 // New reads the assembly of a core-like database. Most callers want [Of].
 func New(ctx context.Context, db *genomedb.Database) (*Assembly, error) {
 	systems := &coordSystems{db: db, byID: map[int64]*CoordSystem{}}

@@ -72,7 +72,7 @@ func openAssembly(t testing.TB, db string) *assembly.Assembly {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, _ := new(assembly.Cache).Of(t.Context(), reg, core); again != a {
+	if again, _ := assembly.Of(t.Context(), core); again != a {
 		t.Error("the cache forgot an assembly")
 	}
 	return a

@@ -104,11 +104,6 @@ func (m *Mapper) Map(id, start, end, strand, first int64) ([]Mapped, error) {
 	return m.lookup(id, start, end, strand, first, false)
 }
 
-// Back maps an interval of the second space.
-func (m *Mapper) Back(id, start, end, strand int64) ([]Mapped, error) {
-	return m.lookup(id, start, end, strand, 1, true)
-}
-
 func (m *Mapper) lookup(id, start, end, strand, first int64, back bool) ([]Mapped, error) {
 	m.merge()
 	var all []Pair

@@ -53,11 +53,6 @@ func Open(ctx context.Context, r *genomedb.Registry, d *genomedb.Database) (db *
 	return db, err
 }
 
-// CacheSize has no effect.
-//
-// Deprecated: All caches share the budget of package memory.
-const CacheSize = 128 << 20
-
 // Cached is [genomedb.Cached] for a compara database. The value must not refer to db, which belongs to one registry.
 func Cached[K comparable, V any](ctx context.Context, db *DB, key K,
 	read func(context.Context) (V, int64, error)) (V, error) {

@@ -13,8 +13,6 @@ import (
 // Finder finds objects of a registry by stable ID.
 type Finder struct {
 	Genome *genomedb.Registry
-	// Deprecated: Assemblies is not used.
-	Assemblies *assembly.Cache
 }
 
 // Object is the feature that an ID names. One of Gene, Transcript, Protein and Exon is set.

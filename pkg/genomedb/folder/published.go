@@ -46,9 +46,6 @@ func IsPublishedManifest(path string) bool { return publishedManifest.MatchStrin
 // CompressedPath returns the path of the file's compressed copy in a published folder.
 func (f File) CompressedPath() string { return publishedDir + "/" + f.SHA256[:hashDigits] + ".zst" }
 
-// LinkedCopy describes a replica's copy of the database's linked file. It fails without such a file or its SHA-256.
-func (d *Database) LinkedCopy() (File, bool) { return d.Linked.copy() }
-
 // LinkedCopy is like [Database.LinkedCopy] for one of several files.
 func (v VCF) LinkedCopy() (File, bool) { return v.Linked.copy() }
 

@@ -85,9 +85,6 @@ type Feature struct {
 // Key tells the features of one kind and one database apart, also those without an ID.
 func (f *Feature) Key() int64 { return f.key }
 
-// VersionedID returns the ID with its version, or alone if it has none.
-func (f *Feature) VersionedID() string { return Versioned(f.ID, f.Version) }
-
 // Versioned appends a version to an ID, unless it is [None] or 0.
 func Versioned(id string, version int64) string {
 	if id == "" || version <= 0 {

@@ -57,22 +57,6 @@ func Attributes(ctx context.Context, db *genomedb.Database, sequence int64) (map
 	return codes, err
 }
 
-// AssemblyVersions returns the distinct versions of the coordinate systems.
-func AssemblyVersions(ctx context.Context, db *genomedb.Database) ([]string, error) {
-	list, seen := []string{}, map[string]bool{}
-	err := db.Each(ctx, "SELECT version FROM {coord_system} WHERE version <> '' ORDER BY `rank`", nil,
-		func(scan func(...any) error) error {
-			var v string
-			if err := scan(&v); err != nil || seen[v] {
-				return err
-			}
-			seen[v] = true
-			list = append(list, v)
-			return nil
-		})
-	return list, err
-}
-
 // ReferenceLength returns the stored length of the golden path, or "".
 func ReferenceLength(ctx context.Context, db *genomedb.Database) (length string, err error) {
 	if !db.HasTable("genome_statistics") {

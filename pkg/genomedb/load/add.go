@@ -24,9 +24,9 @@ type AddConfig struct {
 	Variants []string
 	// Xrefs are tables as in [GenomeConfig]. All loaded cross-references stay.
 	Xrefs []string
-	// Chains are as in [ChainsConfig].
+	// Chains replace the species' chains from assemblies of the same names. Its other chains stay.
 	Chains []ChainFile
-	// Homologies are as in [HomologiesConfig].
+	// Homologies replace the earlier files of the same species and collection. The others stay.
 	Homologies []HomologyFile
 
 	// CheckDisk, if not nil, gets the estimate before variants or cross-references are read. Its error ends the load.

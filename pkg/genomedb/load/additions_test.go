@@ -45,7 +45,7 @@ func TestVariantsAndChainsOfAGenome(t *testing.T) {
 		"two chain files":            {chain("old", "a"), chain("OLD", "b")},
 		"is the loaded assembly":     {chain("v1", "a")},
 	} {
-		_, err := load.Chains(t.Context(), load.ChainsConfig{DB: dir, Files: chains})
+		_, err := load.Add(t.Context(), load.AddConfig{DB: dir, Chains: chains})
 		wantError(t, err, want)
 	}
 
@@ -171,7 +171,7 @@ func TestSingleFileOfSeveralGenomes(t *testing.T) {
 	other.Species = "another"
 	mustLoadGenome(t, other)
 
-	_, err = load.Chains(t.Context(), load.ChainsConfig{DB: c.DB, Files: c.Chains})
+	_, err = load.Add(t.Context(), load.AddConfig{DB: c.DB, Chains: c.Chains})
 	wantError(t, err, "several species are loaded")
 
 	other.Species, other.Replace = "pet", true

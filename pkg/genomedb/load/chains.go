@@ -2,7 +2,6 @@ package load
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -22,40 +21,12 @@ type ChainFile struct {
 	Path     string
 }
 
-// ChainsConfig configures [Chains].
-type ChainsConfig struct {
-	// DB is the data folder or single file that has the species.
-	DB string
-	// Species is any of its names. It may be empty if DB has only one.
-	Species string
-	// Files replace the species' chains from assemblies of the same names. Its other chains stay.
-	Files []ChainFile
-}
-
-// ChainsReport tells what [Chains] did.
-type ChainsReport struct {
-	Species  string        `json:"species"`
-	Assembly string        `json:"assembly"`
-	Chains   []ChainReport `json:"chains"`
-	Notes    []string      `json:"notes"`
-}
-
 // ChainReport counts what a chain file holds.
 type ChainReport struct {
 	Assembly string `json:"assembly"`
 	Chains   int    `json:"chains"`
 	Bases    int64  `json:"aligned_bases"`
 	Skipped  int    `json:"skipped_on_other_sequences"`
-}
-
-// Chains adds chain files to a loaded species. If it fails or ctx is done, c.DB is unchanged.
-func Chains(ctx context.Context, c ChainsConfig) (report ChainsReport, err error) {
-	if c.DB == "" || len(c.Files) == 0 {
-		return report, errors.New("both DB (the loaded data) and Files (the chain files) are needed")
-	}
-
-	added, err := Add(ctx, AddConfig{DB: c.DB, Species: c.Species, Chains: c.Files})
-	return ChainsReport{added.Species, added.Assembly, added.Chains, added.Notes}, err
 }
 
 // addChains writes the database of the chains for a loaded species, if there are chain files.

@@ -2,8 +2,6 @@ package load
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"strings"
 
 	"mirrornet/pkg/genomedb"
@@ -23,50 +21,12 @@ type HomologyFile struct {
 	URL string
 }
 
-// HomologiesConfig configures [Homologies].
-type HomologiesConfig struct {
-	// DB is the data folder or single file. It must exist.
-	DB string
-	// Files replace the earlier files of the same species and collection. The others stay.
-	Files []HomologyFile
-	// Progress, if not nil, is called periodically from the goroutine of Homologies.
-	Progress func(Progress)
-}
-
-// HomologiesReport tells what [Homologies] did.
-type HomologiesReport struct {
-	Homologies []HomologyReport `json:"homologies"`
-	Notes      []string         `json:"notes"`
-}
-
 // HomologyReport counts the rows that a file has for one species.
 type HomologyReport struct {
 	Species    string `json:"species"`
 	Collection string `json:"collection"` // such as protein_default
 	Rows       int64  `json:"rows"`
 	Partners   int    `json:"other_species"`
-}
-
-// HomologyPaths returns the files that hold a species' share of the default collection of homologies. The paths are
-// relative to a release's folder on the site, which also has the folder mysql. Strains and most invertebrates are
-// compared only in other collections, so a load lists the species' folder instead.
-//
-// The first file is of proteins. The second, of non-coding genes, exists only on the main site. Release 113 has both
-// without ".gz". Since release 113, CHECKSUMS is beside them.
-func HomologyPaths(species string, release int) []string {
-	const path = "tsv/ensembl-compara/homologies/%s/Compara.%d.%s_default.homologies.tsv.gz"
-
-	return []string{fmt.Sprintf(path, species, release, "protein"), fmt.Sprintf(path, species, release, "ncrna")}
-}
-
-// Homologies adds files of homologies to loaded data. If it fails or ctx is done, c.DB is unchanged.
-func Homologies(ctx context.Context, c HomologiesConfig) (report HomologiesReport, err error) {
-	if c.DB == "" || len(c.Files) == 0 {
-		return report, errors.New("both DB (the loaded data) and Files (the homology files) are needed")
-	}
-
-	added, err := Add(ctx, AddConfig{DB: c.DB, Homologies: c.Files, Progress: c.Progress})
-	return HomologiesReport{added.Homologies, added.Notes}, err
 }
 
 // addHomologies writes the database of the homologies for loaded data, if there are such files.

@@ -376,7 +376,7 @@ func TestFurtherCollectionKeepsTheDefaultOnesAnswer(t *testing.T) {
 
 	files := []load.HomologyFile{{Path: s.path("mus_musculus/" + proteinsOnSite)},
 		{Path: s.path("mus_musculus/" + ncRNAOnSite)}}
-	if _, err := load.Homologies(t.Context(), load.HomologiesConfig{DB: db, Files: files}); err != nil {
+	if _, err := load.Add(t.Context(), load.AddConfig{DB: db, Homologies: files}); err != nil {
 		t.Fatal(err)
 	}
 
@@ -454,7 +454,7 @@ func TestOddRowsOfHomologies(t *testing.T) {
 
 			// The user can correct a file that is given by name.
 			files := []load.HomologyFile{{Path: s.path(name)}}
-			_, err = load.Homologies(t.Context(), load.HomologiesConfig{DB: db, Files: files})
+			_, err = load.Add(t.Context(), load.AddConfig{DB: db, Homologies: files})
 			wantError(t, err, ":3: identity")
 		})
 	}

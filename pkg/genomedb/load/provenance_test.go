@@ -44,7 +44,8 @@ func twoSites(t *testing.T) string {
 			"homology_protein_stable_id homology_species homology_identity\n"
 
 		text := header + "G1 P1 " + species + " 50 ortholog_one2one G2 P2 " + other + " 50\n"
-		files[release+load.HomologyPaths(species, 116)[0]] = strings.ReplaceAll(text, " ", "\t")
+		path := "tsv/ensembl-compara/homologies/" + species + "/Compara.116.protein_default.homologies.tsv.gz"
+		files[release+path] = strings.ReplaceAll(text, " ", "\t")
 	}
 
 	const main, metazoa = mainFolder + "release-116/", metazoaFolder + "release-63/"
@@ -189,10 +190,10 @@ func TestAdviceOnHomologiesLosesNone(t *testing.T) {
 				t.Errorf("%s, from %s: got %v, want a command with %s", c.name, source, err, want)
 			}
 
-			again, err := homology.AdviseFiles(t.Context(), genome, fly)
+			again, err := homology.LackOfFiles(t.Context(), genome, fly)
 			want = siteURLs[cmp.Or(c.homologies, c.dump)]
-			if err != nil || !strings.Contains(again, want) {
-				t.Errorf("%s, from %s: the fly's own files get %q, %v; want %s", c.name, source, again, err, want)
+			if err != nil || !strings.Contains(again.Remedy, want) {
+				t.Errorf("%s, from %s: the fly's own files get %q, %v; want %s", c.name, source, again.Remedy, err, want)
 			}
 		}
 	}

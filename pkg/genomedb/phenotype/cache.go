@@ -32,19 +32,6 @@ func Open(ctx context.Context, db *genomedb.Database, a *assembly.Assembly) (*Re
 	return &Reader{db, a, tables}, nil
 }
 
-// Cache holds nothing, because each database keeps its own lookup tables.
-//
-// Deprecated: Call [Open].
-type Cache struct{}
-
-// Reader calls [Open].
-//
-// Deprecated: Call [Open].
-func (*Cache) Reader(ctx context.Context, _ *genomedb.Registry, db *genomedb.Database,
-	a *assembly.Assembly) (*Reader, error) {
-	return Open(ctx, db, a)
-}
-
 // lookupTables holds a database's lookup tables.
 type lookupTables struct {
 	codes      map[int64]string // attribute type codes by ID

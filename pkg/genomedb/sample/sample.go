@@ -21,8 +21,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -40,19 +38,6 @@ const seed = 20261124
 
 //go:embed stable_ids.sql
 var stableIDsSchema string
-
-// Open writes the sample to a file in dir and opens it. The caller closes the
-// registry and then removes dir.
-func Open(ctx context.Context, dir string) (*genomedb.Registry, error) {
-	file := filepath.Join(dir, "sample.sqlite")
-	if _, err := os.Stat(file); err == nil {
-		return nil, fmt.Errorf("sample: %s exists: give an empty folder", file)
-	}
-	if err := Write(ctx, file); err != nil {
-		return nil, err
-	}
-	return genomedb.Open(ctx, genomedb.Config{SQLite: file})
-}
 
 // Write writes the sample to an SQLite file, replacing any existing file. It takes about a second.
 func Write(ctx context.Context, file string) (err error) {

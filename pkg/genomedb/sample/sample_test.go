@@ -18,7 +18,12 @@ import (
 
 func open(t *testing.T) *genomedb.Registry {
 	t.Helper()
-	r, err := Open(t.Context(), t.TempDir())
+	file := filepath.Join(t.TempDir(), "sample.sqlite")
+	if err := Write(t.Context(), file); err != nil {
+		t.Fatal(err)
+	}
+
+	r, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: file})
 	if err != nil {
 		t.Fatal(err)
 	}

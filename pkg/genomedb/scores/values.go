@@ -28,15 +28,6 @@ type Value struct {
 	Text string
 }
 
-// Values returns the first of the target's [Source.Records].
-func (s *Source) Values(rows []Row, t Target, param string) []Value {
-	records := s.Records(rows, t, param)
-	if len(records) == 0 {
-		return nil
-	}
-	return records[0]
-}
-
 // applies reports whether the source describes consequences of the target's kind.
 func (s *Source) applies(t Target) bool {
 	wrongFeature := s.transcripts && t.Transcript == ""

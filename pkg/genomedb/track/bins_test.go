@@ -119,18 +119,17 @@ func spans(rows []*row) (out []row) {
 
 // TestShared runs concurrent queries while the registry changes.
 func TestShared(t *testing.T) {
-	reg, db, a, on := human(t)
-	other, otherDB, _, _ := human(t)
-	var c Cache
+	_, db, a, on := human(t)
+	_, otherDB, _, _ := human(t)
 	var wg sync.WaitGroup
 	for i := range 8 {
 		wg.Go(func() {
 			for n := range 20 {
-				reg, db := reg, db
+				db := db
 				if (i+n)%3 == 0 {
-					reg, db = other, otherDB
+					db = otherDB
 				}
-				tr, err := c.Track(t.Context(), reg, db, a, assembly.Slice{On: on, Start: 1, End: on.Length, Strand: 1})
+				tr, err := Open(t.Context(), db, a, assembly.Slice{On: on, Start: 1, End: on.Length, Strand: 1})
 				if err != nil {
 					t.Error(err)
 					return

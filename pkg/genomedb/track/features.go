@@ -33,17 +33,6 @@ func (t *Track) EachRepeat(ctx context.Context, each func(On[Repeat]) error) err
 	}, each)
 }
 
-// Repeats collects the results of EachRepeat.
-//
-// Deprecated: Call [Track.EachRepeat], which does not hold all features in memory.
-func (t *Track) Repeats(ctx context.Context) (list []On[Repeat], err error) {
-	err = t.EachRepeat(ctx, func(r On[Repeat]) error {
-		list = append(list, r)
-		return nil
-	})
-	return list, err
-}
-
 // Simple is a feature with only a label and a score.
 type Simple struct {
 	Label    string
@@ -75,17 +64,6 @@ func (t *Track) EachSimple(ctx context.Context, logic string, each func(On[Simpl
 		f.Label, f.Analysis = sqltext.OrEmpty(label), t.Words.Analysis(analysis)
 		return f, at, id, err
 	}, each)
-}
-
-// Simples collects the results of EachSimple.
-//
-// Deprecated: Call [Track.EachSimple], which does not hold all features in memory.
-func (t *Track) Simples(ctx context.Context, logic string) (list []On[Simple], err error) {
-	err = t.EachSimple(ctx, logic, func(f On[Simple]) error {
-		list = append(list, f)
-		return nil
-	})
-	return list, err
 }
 
 // Band is a band of a chromosome.

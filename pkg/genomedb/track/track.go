@@ -27,17 +27,6 @@ func Open(ctx context.Context, db *genomedb.Database, a *assembly.Assembly, s as
 	return &Track{DB: db, Assembly: a, Slice: s, Words: w}, nil
 }
 
-// Cache holds nothing, because each database keeps its own lookup tables, genes and transcripts.
-//
-// Deprecated: Call [Open].
-type Cache struct{}
-
-// Track calls [Open].
-func (*Cache) Track(ctx context.Context, _ *genomedb.Registry, db *genomedb.Database, a *assembly.Assembly,
-	s assembly.Slice) (*Track, error) {
-	return Open(ctx, db, a, s)
-}
-
 // On is a feature with its location.
 type On[T any] struct {
 	Feature T

@@ -45,11 +45,8 @@ var structuralSites = scan.Query{
 		LEFT JOIN {failed_structural_variation} f ON f.structural_variation_id = x.structural_variation_id WHERE `,
 }
 
-// The batches of short variants in EachSites start small and double, because a caller may want only a short page.
-const (
-	sitesInFirstBatch = 32
-	sitesPerBatch     = 512
-)
+// sitesPerBatch limits a batch of short variants in EachSites.
+const sitesPerBatch = 512
 
 // EachSites calls use with batches of the germline variants on a slice that passed Ensembl's checks. It omits probes.
 // No query is open during a call.

@@ -43,11 +43,6 @@ func RefuseFor(data advice.Data) *genomedb.Refusal {
 		"This endpoint needs genotypes from VCF files, and this server has none for the request.")
 }
 
-// RefuseWithout is [RefuseFor] for a data folder.
-//
-// Deprecated: RefuseFor gives advice that fits the loaded data.
-func RefuseWithout() *genomedb.Refusal { return RefuseFor(advice.Data{}) }
-
 // Open opens the collections that the settings files list. The caller closes them.
 func Open(settingsFiles ...string) (Collections, error) {
 	var all Collections

@@ -36,9 +36,6 @@ type Options struct {
 	Skipped func(error)
 }
 
-// DefaultMemory holds about 50 intervals of the human genome. It equals the initial budget of package memory.
-const DefaultMemory = 512 << 20
-
 // Info describes a cache.
 type Info struct {
 	Folder   string

@@ -119,7 +119,7 @@ region: redact geo textfile writefile go.yaml.in/yaml/v4 github.com/fsnotify/fsn
 announce: region internal/limit/wake
 drain: writefile internal/limit/turns internal/limit/wake
 gossip/internal/statements:
-gossip: gossip/internal/statements region keyfile sockets github.com/hashicorp/memberlist github.com/hashicorp/serf
+gossip: gossip/internal/statements region sockets github.com/hashicorp/memberlist github.com/hashicorp/serf
 	internal/limit/wake
 health: apispec status internal/transport/author region rendezvous internal/transport/siteproxy internal/limit/wake
 h3: sockets github.com/quic-go/quic-go golang.org/x/net/ipv4 golang.org/x/sys/unix internal/limit/wake

@@ -11,7 +11,7 @@ import (
 	"net/http"
 	"time"
 
-	samplegenome "mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/mirrortest/stableids"
 	"mirrornet/pkg/purge"
 )
@@ -25,11 +25,7 @@ const (
 // the regions that are away from the origin. The other figures are only reported.
 func batchMostlyCached(r *round) {
 	t := r.World.t
-	g, err := samplegenome.Open(t.Context(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer g.Close()
+	g := fixture.OpenSample(t)
 	ids := stableids.First(t, g, 1000)
 	r.awaitShields(1)
 	for _, s := range sites {

@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb/load/site"
-	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/origin"
 )
@@ -176,11 +176,7 @@ func healthyFiles(t *testing.T) files {
 
 // sampleOrigin serves the sample genome.
 func sampleOrigin(t *testing.T) http.Handler {
-	genome, err := sample.Open(t.Context(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { genome.Close() })
+	genome := goldentest.SampleGenome(t)
 
 	handler, err := origin.New(origin.Config{Modules: all.Modules(), Genome: genome})
 	if err != nil {

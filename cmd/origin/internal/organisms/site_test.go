@@ -286,16 +286,3 @@ func FuzzReadIndex(f *testing.F) {
 		})
 	})
 }
-
-func FuzzParseSums(f *testing.F) {
-	f.Add([]byte("D41D8CD98F00B204E9800998ECF8427E *./genes.gtf.gz\r\n"))
-
-	f.Fuzz(func(t *testing.T, data []byte) {
-		sums, _ := site.ParseMD5Sums(data)
-		for name, sum := range sums {
-			if len(sum) != 32 || strings.Trim(sum, "0123456789abcdef") != "" {
-				t.Errorf("%q has the checksum %q", name, sum)
-			}
-		}
-	})
-}

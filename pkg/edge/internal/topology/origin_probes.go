@@ -30,9 +30,7 @@ const distanceProbes = 2
 func OriginID(base *url.URL) string { return "origin " + base.String() }
 
 // ClassID returns the probe target ID of one endpoint class at an origin.
-func ClassID(base *url.URL, class string) string { return classID(OriginID(base), class) }
-
-func classID(originID, class string) string { return originID + " " + class }
+func ClassID(originID, class string) string { return originID + " " + class }
 
 // originTargets returns the probes of all origins.
 func (v *View) originTargets() (targets []health.Target) {
@@ -42,9 +40,8 @@ func (v *View) originTargets() (targets []health.Target) {
 	for _, o := range origins {
 		base := health.Target{
 			ID: OriginID(o.name()), Kind: health.Origin, URL: o.base.String(), Host: o.Host, Every: originEvery,
-			AlwaysTry: len(origins) == 1,                                // affects no probe and no decision here
-			Patience:  min(cfg.Timeout, cmp.Or(o.Timeout, cfg.Timeout)), // as long as a client's request would wait
-			Proxied:   v.config.HoldsFiles && siteproxy.Applies(o.base, o.Host),
+			Patience: min(cfg.Timeout, cmp.Or(o.Timeout, cfg.Timeout)), // as long as a client's request would wait
+			Proxied:  v.config.HoldsFiles && siteproxy.Applies(o.base, o.Host),
 		}
 
 		// Without a catalogue, the origin may be any site, and its word counts.
@@ -88,7 +85,7 @@ func classTargets(base health.Target, canaries []apispec.Canary) []health.Target
 
 	for _, c := range canaries[1:] {
 		further := base
-		further.ID = classID(base.ID, c.Class)
+		further.ID = ClassID(base.ID, c.Class)
 		further.URL += c.Target
 		further.Every, further.Idle = classEvery, classIdle
 		targets = append(targets, further)
@@ -116,7 +113,7 @@ func probeResults(view *health.View, o origin, catalogue []apispec.Canary) origi
 	for i, c := range o.canaries(catalogue) {
 		result := probes.first
 		if i > 0 {
-			result = view.Status[classID(originID, c.Class)]
+			result = view.Status[ClassID(originID, c.Class)]
 		}
 		probes.classes = append(probes.classes, classProbe{TargetStatus: result, class: c.Class})
 	}

@@ -160,28 +160,6 @@ func (s *Source) Missing(ctx context.Context, part vepcache.Part, sequence strin
 	return s.cache.Missing(ctx, part, sequence, start, end)
 }
 
-// FromOtherIntervals returns the transcripts stored at the other positions if the cache has no file for place.
-//
-// Deprecated: Transcripts finds the transcripts that extend into a missing interval.
-func (s *Source) FromOtherIntervals(ctx context.Context, sequence string, place int,
-	others []int) (list []*annotation.Transcript, err error) {
-	if s.cache.HasInterval(sequence, place) {
-		return nil, nil
-	}
-	seen := map[int]bool{}
-	for _, other := range others {
-		if n := s.cache.Interval(other); !seen[n] {
-			seen[n] = true
-			more, err := s.cache.Stored(ctx, sequence, other)
-			if err != nil {
-				return nil, err
-			}
-			list = append(list, s.wanted(more)...)
-		}
-	}
-	return list, nil
-}
-
 func (s *Source) Transcripts(ctx context.Context, sequence string, start, end int) ([]*annotation.Transcript, error) {
 	list, err := s.cache.Transcripts(ctx, sequence, start, end)
 	return s.wanted(list), err

@@ -13,11 +13,6 @@ import (
 	"mirrornet/pkg/genomedb/regulation"
 )
 
-// DefaultMemory was the size limit of a [Cache] whose Memory is 0.
-//
-// Deprecated: Only the budget of package memory limits such a Cache.
-const DefaultMemory = 512 << 20
-
 // Cache opens sources and caches their annotations. The zero value is ready to use. It is safe for concurrent use.
 type Cache struct {
 	// Memory limits the Cache's part of the process's budget, in bytes. A new registry empties such a Cache. If Memory

@@ -21,9 +21,6 @@ type Query struct {
 	Display  []string // production names of the species to keep; empty for all
 	Mask     string   // "soft" or "hard" masks repeats
 
-	// Deprecated: Assemblies is not used.
-	Assemblies *assembly.Cache
-
 	parsed cigar.Line // buffer of parse
 }
 

@@ -18,13 +18,7 @@ const mainSite = ""
 // onTwoSites lists the species of the divisions that the main site has too.
 var onTwoSites = []string{"caenorhabditis_elegans", "drosophila_melanogaster", "saccharomyces_cerevisiae"}
 
-// AdviseFiles tells how to load the homology files of a species, from the site of those that it has.
-func AdviseFiles(ctx context.Context, r *genomedb.Registry, s *genomedb.Species) (string, error) {
-	lack, err := LackOfFiles(ctx, r, s)
-	return lack.Remedy, err
-}
-
-// LackOfFiles returns the lack whose remedy is [AdviseFiles].
+// LackOfFiles tells how to load the homology files of a species, from the site of those that it has.
 func LackOfFiles(ctx context.Context, r *genomedb.Registry, s *genomedb.Species) (advice.Lack, error) {
 	f, err := loadedFiles(ctx, r)
 	if err != nil {

@@ -95,7 +95,7 @@ func loadGenome(t *testing.T, db, species, prefix string, files ...load.Homology
 
 func addFiles(t *testing.T, db string, files ...load.HomologyFile) {
 	t.Helper()
-	if _, err := load.Homologies(t.Context(), load.HomologiesConfig{DB: db, Files: files}); err != nil {
+	if _, err := load.Add(t.Context(), load.AddConfig{DB: db, Homologies: files}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -224,7 +224,7 @@ func TestLongAndTruncatedFile(t *testing.T) {
 	addFiles(t, db, siteFiles(t, complete[1:]...)...)
 
 	cut := []load.HomologyFile{{Path: write(t, path, whole[:len(whole)/2])}}
-	_, err := load.Homologies(t.Context(), load.HomologiesConfig{DB: db, Files: cut})
+	_, err := load.Add(t.Context(), load.AddConfig{DB: db, Homologies: cut})
 	if err == nil || !strings.Contains(err.Error(), "cut off") {
 		t.Errorf("half a file: %v", err)
 	}

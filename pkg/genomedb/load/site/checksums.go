@@ -21,34 +21,6 @@ func (s Sum) String() string { return fmt.Sprintf("%05d %d", s.Check, s.Blocks) 
 // maxChecksums limits the size of a CHECKSUMS file.
 const maxChecksums = 16 << 20
 
-// ParseChecksums parses a CHECKSUMS file into a map keyed by file name. Errors are of type *LineError.
-func ParseChecksums(text []byte) (map[string]Sum, error) {
-	if len(text) > maxChecksums {
-		return nil, &LineError{1, fmt.Errorf("more than %d MiB", maxChecksums>>20)}
-	}
-
-	sums := map[string]Sum{}
-	n := 0
-	for line := range strings.Lines(string(text)) {
-		n++
-		fields := strings.Fields(line)
-		if len(fields) == 0 {
-			continue
-		}
-
-		name, sum, err := parseBSDLine(fields)
-		if err != nil {
-			return nil, &LineError{n, err}
-		}
-		if other, ok := sums[name]; ok && other != sum {
-			return nil, &LineError{n, fmt.Errorf("%.100s has two different sums", name)}
-		}
-		sums[name] = sum
-	}
-
-	return sums, nil
-}
-
 func parseBSDLine(fields []string) (name string, sum Sum, err error) {
 	if len(fields) != 3 {
 		return "", sum, fmt.Errorf("%s, expected SUM BLOCKS NAME as printed by the sum command",

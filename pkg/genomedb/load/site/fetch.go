@@ -130,19 +130,12 @@ func (c *Client) Get(ctx context.Context, at *url.URL, limit int64) (content []b
 	return content, final, err
 }
 
-// Fetch downloads a file to path. After an error, the partial data stays in path.part, and the next attempt or call
-// resumes if the file is unchanged. progress receives the size of each chunk, including those of failed attempts.
-func (c *Client) Fetch(ctx context.Context, at *url.URL, path string, progress func(n int64)) (Validator, error) {
-	if progress == nil {
-		progress = func(int64) {}
-	}
-	return c.fetch(ctx, at, path, func(_, _ int64) error { return nil }, progress)
-}
-
 // beginFunc is called before the body of a response is read. It gets the file's size, or -1, and the bytes that are on
 // disk. Its error ends the attempt.
 type beginFunc func(size, onDisk int64) error
 
+// fetch downloads a file to path. After an error, the partial data stays in path.part, and the next attempt or call
+// resumes if the file is unchanged. progress receives the size of each chunk, including those of failed attempts.
 func (c *Client) fetch(ctx context.Context, at *url.URL, path string, begin beginFunc,
 	progress func(n int64)) (Validator, error) {
 	var v Validator

@@ -7,6 +7,7 @@ import (
 	"hash"
 	"io"
 	"path"
+	"regexp"
 	"strings"
 
 	"mirrornet/pkg/textfile"
@@ -91,6 +92,8 @@ func ParseSums(list string, data []byte) (sums map[string]Checksum, odd []*LineE
 	}
 	return sums, odd
 }
+
+var md5Line = regexp.MustCompile(`^([[:xdigit:]]{32})\s+\*?(.+)$`)
 
 // parseLine returns the path and the checksum in a line of a list.
 func parseLine(list, line string) (string, Checksum, error) {

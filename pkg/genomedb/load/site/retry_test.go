@@ -3,7 +3,6 @@ package site
 import (
 	"errors"
 	"io"
-	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -140,8 +139,8 @@ func TestMD5OfTheFoldersOwnFileWins(t *testing.T) {
 	own, other := strings.Repeat("a", 32), strings.Repeat("B", 32)
 	text := other + "  x/a\n" + own + " *./a\n" + other + "  y/a\n" + other + "  /z/b\n"
 
-	got, err := ParseMD5Sums([]byte(text))
-	if want := map[string]string{"a": own, "b": strings.ToLower(other)}; err != nil || !maps.Equal(got, want) {
-		t.Errorf("got %v, %v", got, err)
+	got, odd := ParseSums("MD5SUM", []byte(text))
+	if odd != nil || len(got) != 2 || got["a"].MD5 != own || got["b"].MD5 != strings.ToLower(other) {
+		t.Errorf("got %v, %v", got, odd)
 	}
 }

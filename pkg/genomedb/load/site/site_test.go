@@ -85,11 +85,11 @@ func FuzzParseListing(f *testing.F) {
 	})
 }
 
-func TestParseChecksums(t *testing.T) {
-	got, err := ParseChecksums([]byte("27542   160 gene.txt.gz\n\n00007 1 ./a.sql.gz\r\n27542 160 gene.txt.gz\n"))
-	want := map[string]Sum{"gene.txt.gz": {27542, 160}, "a.sql.gz": {7, 1}}
-	if err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("%v, %v", got, err)
+func TestParseSumsOfSum(t *testing.T) {
+	const list = "27542   160 gene.txt.gz\n\n00007 1 ./a.sql.gz\r\n27542 160 gene.txt.gz\n"
+	got, odd := ParseSums("CHECKSUMS", []byte(list))
+	if odd != nil || fmt.Sprint(got) != "map[a.sql.gz:00007 1 gene.txt.gz:27542 160]" {
+		t.Errorf("%v, %v", got, odd)
 	}
 	for text, want := range map[string]string{
 		"1 2 a\n1 2":       "line 2: 2 words",
@@ -100,28 +100,11 @@ func TestParseChecksums(t *testing.T) {
 		"1 2 a/b":          `line 1: "a/b" is not a plain file name`,
 		"<html> 1 2":       `line 1: "<html>" is not a BSD checksum`,
 	} {
-		if _, err := ParseChecksums([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
-			t.Errorf("%q: error %v, want %s", text, err, want)
+		_, odd := ParseSums("CHECKSUMS", []byte(text))
+		if len(odd) != 1 || !strings.HasPrefix(odd[0].Error(), want) {
+			t.Errorf("%q: odd lines %v, want %s", text, odd, want)
 		}
 	}
-}
-
-func FuzzParseChecksums(f *testing.F) {
-	f.Add("27542   160 gene.txt.gz\n00007 1 ./a.sql.gz\r\n")
-	f.Add("99999 1 a\n\x00 1 2")
-	f.Fuzz(func(t *testing.T, text string) {
-		sums, err := ParseChecksums([]byte(text))
-		if err != nil {
-			return
-		}
-		var again strings.Builder
-		for name, s := range sums {
-			fmt.Fprintf(&again, "%s %s\n", s, name)
-		}
-		if got, err := ParseChecksums([]byte(again.String())); err != nil || len(got) > len(sums) {
-			t.Fatalf("%v, written and read %v, %v", sums, got, err)
-		}
-	})
 }
 
 // TestSummer compares with the command that makes Ensembl's files.

@@ -72,17 +72,6 @@ func (v Value) node() node {
 // Defined reports whether v exists and is not undef.
 func (v Value) Defined() bool { return v.node().kind != undefined }
 
-// Same reports whether v and w are the same stored value, such as two references to one hash.
-func (v Value) Same(w Value) bool { return v == w }
-
-// Class returns the Perl class of an object, or "".
-func (v Value) Class() string {
-	if c := v.node().class; c > 0 {
-		return v.doc.classes[c-1]
-	}
-	return ""
-}
-
 // Text returns a string or number as a string, and "" for other types. The result shares the Document's memory; use
 // strings.Clone to detach it.
 func (v Value) Text() string {
@@ -133,20 +122,8 @@ func (v Value) Len() int {
 	return 0
 }
 
-// IsArray reports whether v is an array.
-func (v Value) IsArray() bool { return v.node().kind == array }
-
 // IsHash reports whether v is a hash.
 func (v Value) IsHash() bool { return v.node().kind == hash }
-
-// At returns an array's element.
-func (v Value) At(i int) Value {
-	n := v.node()
-	if n.kind != array || i < 0 || i >= int(n.n) {
-		return Value{}
-	}
-	return v.doc.value(v.doc.items[int(n.at)+i])
-}
 
 // Array iterates over an array.
 func (v Value) Array(yield func(int, Value) bool) {

@@ -1,7 +1,5 @@
 package coverage
 
-//lint:file-ignore SA1019 ensembl.NewModule derives these fields from Uses, and other programs may set them.
-
 import (
 	"context"
 	"errors"
@@ -35,7 +33,7 @@ func ReadsOf(e *ensembl.Endpoint, call ensembl.Call) (reads ensembl.Reads) {
 
 // IsUnserved reports whether a database, table or file that e requires is missing. A failed query does not count.
 func IsUnserved(ctx context.Context, e *ensembl.Endpoint, server ensembl.Call) bool {
-	return e.Unserved || e.Lacks(server.Genome) || (e.Available != nil && !e.Available(server)) ||
+	return e.Lacks(server.Genome) || (e.Available != nil && !e.Available(server)) ||
 		(e.CheckTables != nil && errors.As(e.CheckTables(ctx, server.Genome), new(*ensembl.Error)))
 }
 

@@ -45,7 +45,8 @@ origin http://b sequence → http://b/sequence/x` {
 		}
 		now := time.Now()
 		ids := func(o *url.URL) []string {
-			return []string{topology.OriginID(o), topology.ClassID(o, "lookup"), topology.ClassID(o, "sequence")}
+			id := topology.OriginID(o)
+			return []string{id, topology.ClassID(id, "lookup"), topology.ClassID(id, "sequence")}
 		}
 		well := func(id string) {
 			e.SeeStatus(id, health.TargetStatus{State: health.Serving, Since: now.Add(-time.Hour), LastOK: now.Add(time.Minute)})
@@ -80,9 +81,9 @@ origin http://b sequence → http://b/sequence/x` {
 			}
 		}
 		check("all is well", "200 serving without [], no origin false", "ab")
-		fails(topology.ClassID(origins[0], "sequence"))
+		fails(topology.ClassID(topology.OriginID(origins[0]), "sequence"))
 		check("a lost sequence", "200 serving without [], no origin false", "ba")
-		fails(topology.ClassID(origins[1], "sequence"))
+		fails(topology.ClassID(topology.OriginID(origins[1]), "sequence"))
 		check("both lost sequence", "200 serving without [sequence], no origin false", "ab")
 		if got := e.World().Status["europe"].Without; !slices.Equal(got, []string{"sequence"}) {
 			t.Errorf("europe is without %v", got)
@@ -158,7 +159,8 @@ func TestStalledRequestProbesAllClasses(t *testing.T) {
 		e := n.Edge("europe-1")
 		e.Get("/info/ping")
 		o := e.Origins[0]
-		for _, id := range []string{topology.OriginID(o), topology.ClassID(o, "lookup"), topology.ClassID(o, "sequence")} {
+		whole := topology.OriginID(o)
+		for _, id := range []string{whole, topology.ClassID(whole, "lookup"), topology.ClassID(whole, "sequence")} {
 			if !slices.Contains(e.Failures(), id) {
 				t.Errorf("%s was not reported as failing: %q", id, e.Failures())
 			}

@@ -205,8 +205,8 @@ func TestLostClass(t *testing.T) {
 			{"lost there too", []string{"thing"}, []string{"thing"}, ""},
 		} {
 			now, o := time.Now(), e.Origins[0]
-			for class, id := range map[string]string{"thing": topology.OriginID(o), "sequence": topology.ClassID(o,
-				"sequence")} {
+			whole := topology.OriginID(o)
+			for class, id := range map[string]string{"thing": whole, "sequence": topology.ClassID(whole, "sequence")} {
 				e.SeeStatus(id, health.TargetStatus{State: health.Serving, LastOK: now})
 				if slices.Contains(tt.without, class) {
 					e.SeeStatus(id, health.TargetStatus{State: health.Unreachable, Failed: now})
