@@ -45,7 +45,7 @@ NET_HTTP_PACKAGES = ./pkg/lane/... ./pkg/sockets ./pkg/respond
 
 ## Test
 
-.PHONY: test check test-race test-real test-release-go test-all long-tests long-race
+.PHONY: test check deadcode test-race test-real test-release-go test-all long-tests long-race
 .PHONY: compiled tools real-tools long-tools formatted lint lint-scripts vet staticcheck
 
 # With -short, a property test draws a fifth of RAPID_CHECKS. No heap profile is written, so none is sampled.
@@ -53,6 +53,9 @@ test: go-version tools ## the short tests of every package of the two programs; 
 	@GOGC=300 GODEBUG=memprofilerate=0 RAPID_CHECKS=500 $(GO_TEST) $(SHORT) $(PROGRAM_PACKAGES)
 
 check: go-version formatted lint lint-scripts ## gofmt, vet and staticcheck; ESLint and ShellCheck on new scripts
+
+deadcode: go-version ## fail on functions that no program calls, and on unused helpers of tests
+	@.ci/deadcode
 
 test-race: go-version tools
 	@GOGC=300 $(RACE_TEST) $(SHORT) $(WATCHED)
@@ -108,7 +111,7 @@ staticcheck:
 
 ## Test at length; "make test-all" runs these shortened, or not at all
 
-.PHONY: compat conformance properties keys oracle fuzz restarts soak e2e-world prove-package deadcode cover
+.PHONY: compat conformance properties keys oracle fuzz restarts soak e2e-world prove-package cover
 
 compat: go-version real-tools ## this version beside the latest release: answers, pages, a mixed network, an upgrade and a rollback
 	go test -count=1 -timeout 1h ./pkg/mirrortest/compat
@@ -147,9 +150,6 @@ e2e-world: real-tools ## five regions in network namespaces, with injected failu
 
 prove-package: ## install, restart, upgrade and remove the packages on a minimal Debian; as root
 	@deploy/package/prove.sh
-
-deadcode: ## list the functions that no program or test calls
-	@.ci/deadcode
 
 # Most tests of pkg/edge stand in other packages, so its figure needs a profile of them all.
 cover: ## statement coverage, by package

@@ -4,7 +4,7 @@
 // # Decisions
 //
 // The records are not in the repository, because they are ten megabytes of another project's output. If they are
-// missing (see [Shared]), the tests are skipped.
+// missing (see package sharedtest), the tests are skipped.
 //
 // Each record gets a verdict. A deliberate difference (docs/ensembl-differences.md) has a rule in deliberate.go or
 // corrections_*.go, and a list in random order has one in hash_order.go. pkg/mirrortest/recorded pins the number of
@@ -24,7 +24,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -81,11 +80,6 @@ var empty = regexp.MustCompile(`^(?:\[\]|\{\}|\{"data":\[\]\}|null|<opt></opt>|<
 // hasContent reports whether the recorded response is successful and not empty.
 func (r *Record) hasContent() bool {
 	return r.Status == http.StatusOK && !empty.Match(bytes.Join(bytes.Fields(r.responseBody()), nil))
-}
-
-// Groups returns a filter that selects the records of the named groups, such as "lookup".
-func Groups(names ...string) func(Record) bool {
-	return func(r Record) bool { return slices.Contains(names, r.Group) }
 }
 
 // Run replays the records that filter selects, and logs a table and the first differences. Differences on SQLite do not
@@ -320,11 +314,4 @@ func (r *Record) clone() Record {
 		c.Text = new(*r.Text)
 	}
 	return c
-}
-
-// Shared returns the folder of reference data: $MIRRORNET_SHARED, or "shared" next to the repository. If the folder is
-// missing, it skips t.
-func Shared(t testing.TB) string {
-	t.Helper()
-	return filepath.Dir(sharedtest.Path(t, "ensembl"))
 }
