@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"net"
@@ -71,6 +72,7 @@ type server struct {
 	// Settings of the edge.
 	Node, Region, Admin   string
 	Gossip, Join          string // addresses; empty without gossip
+	GossipKey             string // path of the key file; empty without one
 	GeoIP                 string // path of the database; empty without one
 	OtherAddr, OtherAdmin string // of the edge of another region
 	other                 *testproc.Process
@@ -98,6 +100,9 @@ func (r *rig) startServer(ctx context.Context, name string, row row) (*server, e
 	addresses := []*string{&s.Addr, &s.Admin, &s.TLSAddr}
 	if s.Redirects {
 		addresses = append(addresses, &s.Gossip, &s.Join, &s.OtherAddr, &s.OtherAdmin)
+	}
+	if s.Memcached {
+		addresses = append(addresses, &s.Gossip)
 	}
 	err := errors.Join(os.Mkdir(s.Dir, 0o755), testproc.FreeAddrs(addresses...))
 	if err != nil {
@@ -216,6 +221,15 @@ func startEdge(_ context.Context, r *rig, s *server) (err error) {
 	if s.Balancer {
 		s.GeoIP, err = r.geoDatabase()
 		if err != nil {
+			return err
+		}
+	}
+
+	// A node of a network seals what it keeps in memcached.
+	if s.Memcached {
+		s.GossipKey = filepath.Join(s.Dir, "gossip.key")
+		key := base64.StdEncoding.AppendEncode(nil, []byte("the same key after each restart."))
+		if err := os.WriteFile(s.GossipKey, key, 0o600); err != nil {
 			return err
 		}
 	}

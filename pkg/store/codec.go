@@ -44,22 +44,28 @@ var (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// encode returns the memcached record for r.
+// encode returns the record for r.
 func encode(r *Response, until time.Time) []byte {
+	b := encodeUnchecked(0, r, until)
+	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
+}
+
+// encodeUnchecked returns a record without its checksum, after some free bytes. It usually leaves room for a checksum
+// or a tag.
+func encodeUnchecked(free int, r *Response, until time.Time) []byte {
 	coding, body := r.Body.storedForm(r.Header)
 	version := byte(recordVersion)
 	if coding == bodyGzip {
 		version = gzipVersion
 	}
 
-	b := make([]byte, 0, 512+len(r.Key)+len(body))
+	b := make([]byte, free, free+512+len(r.Key)+len(body)+tagBytes)
 	b = append(append(b, recordMagic...), version)
 	b = appendString(appendTime(b, until), r.Key)
-	b = append(appendHead(b, r, coding), body...)
-	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
+	return append(appendHead(b, r, coding), body...)
 }
 
-// decode parses a memcached record. The result shares memory with b.
+// decode parses a record. The result shares memory with b.
 func decode(b []byte) (r *Response, until time.Time, err error) {
 	if err := checkFormat(b); err != nil {
 		return nil, until, err
@@ -68,7 +74,12 @@ func decode(b []byte) (r *Response, until time.Time, err error) {
 	if crc32.Checksum(b[:sum], castagnoli) != binary.BigEndian.Uint32(b[sum:]) {
 		return nil, until, errChecksum
 	}
-	in := reader{rest: b[len(recordMagic)+1 : sum]}
+	return decodeUnchecked(b[:sum])
+}
+
+// decodeUnchecked parses a record that has passed checkFormat, without its checksum.
+func decodeUnchecked(b []byte) (r *Response, until time.Time, err error) {
+	in := reader{rest: b[len(recordMagic)+1:]}
 	until = in.time()
 	key := in.string()
 	if r, err = in.response(); err == nil {

@@ -49,9 +49,11 @@ func (m *Memcached) QueueWrites() {
 
 // ServerOf returns the server that has key.
 func (m *Memcached) ServerOf(key string) string {
-	_, s := m.place(key)
-	return s.name
+	return m.place(key).server.name
 }
+
+// ItemName returns the name under which memcached has key.
+func (m *Memcached) ItemName(key string) string { return m.place(key).name }
 
 // DialFrom makes reads and synchronous writes use a simulated network.
 func (m *Memcached) DialFrom(host *simnet.Host) {

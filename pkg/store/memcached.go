@@ -23,6 +23,7 @@ const (
 	maxPrefix  = 64
 	// maxRelative is the longest expiry that memcached treats as relative.
 	maxRelative = 30 * 24 * time.Hour
+	keepBlob    = 365 * 24 * time.Hour
 )
 
 // MemcachedConfig configures a [Memcached]. Servers is required.
@@ -35,6 +36,9 @@ type MemcachedConfig struct {
 	Concurrency int
 	// Prefix is prepended to every item name. It has at most 64 letters, digits and "-_.:".
 	Prefix string
+	// Secret, if not nil, returns the random key that hides the items' names and seals their values. It is called for
+	// each use of the tier. Items of another secret, or of none, are never found.
+	Secret func() []byte
 	Logger *slog.Logger     // nil: no log
 	Now    func() time.Time // nil: time.Now
 }
@@ -46,6 +50,13 @@ type Memcached struct {
 	timeout time.Duration
 	prefix  string
 	now     func() time.Time
+
+	secret   func() []byte // nil if the records are plain
+	seal     atomic.Pointer[seal]
+	resealed chan struct{} // capacity 1
+
+	blobsMu sync.Mutex
+	blobs   map[string]*Response // the latest of each name that PutBlob got
 
 	queued  atomic.Int64 // weight of the servers' queues
 	written keyVersions
@@ -79,7 +90,12 @@ func NewMemcached(c MemcachedConfig) (*Memcached, error) {
 
 	m := &Memcached{
 		servers: map[string]*server{}, timeout: c.Timeout, prefix: c.Prefix, now: c.Now,
+		secret: c.Secret, resealed: make(chan struct{}, 1), blobs: map[string]*Response{},
 	}
+	if c.Secret != nil {
+		m.seal.Store(newSeal(c.Secret()))
+	}
+
 	for _, name := range c.Servers {
 		if _, _, err := net.SplitHostPort(name); err != nil && !strings.Contains(name, "/") {
 			return nil, fmt.Errorf("store: MemcachedConfig.Servers has %q; write host:port or a socket path", name)
@@ -106,6 +122,7 @@ func (m *Memcached) Run(ctx context.Context) error {
 	}
 
 	var workers sync.WaitGroup
+	workers.Go(func() { m.keepBlobs(ctx) })
 	for _, s := range m.servers {
 		workers.Go(func() {
 			w := newPipeline(m, s)
@@ -128,8 +145,8 @@ func (m *Memcached) Get(ctx context.Context, key string) (*Response, Tier, bool)
 
 func (m *Memcached) get(ctx context.Context, key string) (*Response, time.Duration, Tier, bool) {
 	now := m.now()
-	name, s := m.place(key)
-	if op := s.queue.find(key); op != nil {
+	at := m.place(key)
+	if op := at.server.queue.find(key); op != nil {
 		if left := op.until.Sub(now); op.response != nil && left > 0 {
 			m.hits.Add(1)
 			return op.response, left, TierMemcached, true
@@ -141,7 +158,7 @@ func (m *Memcached) get(ctx context.Context, key string) (*Response, time.Durati
 		m.misses.Add(1)
 		return nil, 0, "", false
 	}
-	r, until, err := m.read(ctx, s, name, key)
+	r, until, err := m.read(ctx, at, key)
 	if err != nil {
 		m.count(err)
 		m.misses.Add(1)
@@ -175,14 +192,13 @@ func (m *Memcached) Delete(ctx context.Context, key string) {
 }
 
 func (m *Memcached) do(ctx context.Context, op *operation) {
-	var s *server
-	op.name, s = m.place(op.key)
+	op.slot = m.place(op.key)
 
-	switch s.queue.add(op) {
+	switch op.server.queue.add(op) {
 	case queueFull:
 		m.dropped.Add(1)
 	case queueIdle:
-		m.finish(op, m.write(ctx, s, op))
+		m.finish(op, m.write(ctx, op))
 	}
 }
 
@@ -193,8 +209,7 @@ func (m *Memcached) GetBlob(ctx context.Context, name string) ([]byte, bool) {
 	patient, cancel := context.WithTimeout(ctx, max(pipelineTimeout, m.timeout))
 	defer cancel()
 
-	_, s := m.place(blobKey(name))
-	s.dialer.targets(patient) // if this fails, so does Get
+	m.place(blobKey(name)).server.dialer.targets(patient) // if this fails, so does Get
 
 	r, _, ok := m.Get(ctx, blobKey(name))
 	if !ok {
@@ -206,7 +221,11 @@ func (m *Memcached) GetBlob(ctx context.Context, name string) ([]byte, bool) {
 
 // PutBlob stores up to MaxBody bytes for up to a year. The caller must not modify data afterwards.
 func (m *Memcached) PutBlob(ctx context.Context, name string, data []byte) {
-	m.Put(ctx, blobRecord(name, data), 365*24*time.Hour)
+	m.blobsMu.Lock()
+	defer m.blobsMu.Unlock()
+
+	m.blobs[name] = blobRecord(name, data)
+	m.Put(ctx, m.blobs[name], keepBlob)
 }
 
 func blobRecord(name string, data []byte) *Response {
@@ -228,12 +247,23 @@ func (m *Memcached) finish(op *operation, err error) {
 	}
 }
 
-func (m *Memcached) place(key string) (name string, s *server) {
-	k := KeyOf(key)
+// place returns the slot of a key under the secret that is in use now.
+func (m *Memcached) place(key string) (at slot) {
+	var k Key
+	if s := m.currentSeal(); s != nil {
+		k = s.digestOf(key)
+		at.cipher = s.ciphers[k[0]]
+	} else {
+		k = KeyOf(key)
+	}
+
 	b := hex.AppendEncode(append(make([]byte, 0, maxPrefix+2*len(k)), m.prefix...), k[:])
+	at.name = string(b)
+
 	server := m.names[0]
 	if len(m.names) > 1 {
-		server, _ = rendezvous.Pick(string(b[len(m.prefix):]), m.names)
+		server, _ = rendezvous.Pick(at.name[len(m.prefix):], m.names)
 	}
-	return string(b), m.servers[server]
+	at.server = m.servers[server]
+	return at
 }

@@ -72,13 +72,14 @@ func (m *Memcached) group(keys iter.Seq[string]) map[string]*keyAhead {
 			continue
 		}
 
-		name, s := m.place(key)
+		at := m.place(key)
+		s := at.server
 		if latest[s] == nil || len(latest[s].keys) == readAheadKeys {
 			latest[s] = &keyGroup{server: s}
 		}
 
 		group := latest[s]
-		plan[key] = &keyAhead{key: key, name: name, group: group}
+		plan[key] = &keyAhead{key: key, name: at.name, group: group}
 		group.keys = append(group.keys, plan[key])
 	}
 	return plan
@@ -86,14 +87,15 @@ func (m *Memcached) group(keys iter.Seq[string]) map[string]*keyAhead {
 
 // takeReadAhead returns the item of an announced key, which is nil on a miss. Unless known is set, the caller must ask
 // the server.
-func (m *Memcached) takeReadAhead(ctx context.Context, key string) (item *memcache.Item, known bool) {
+func (m *Memcached) takeReadAhead(ctx context.Context, name, key string) (item *memcache.Item, known bool) {
 	ahead, _ := ctx.Value(readAheadOf{m}).(*readAhead)
 	if ahead == nil {
 		return nil, false
 	}
 
+	// A key has another name if the secret has changed since the plan.
 	k := ahead.plan()[key]
-	if k == nil || k.taken.Swap(true) {
+	if k == nil || k.name != name || k.taken.Swap(true) {
 		return nil, false
 	}
 

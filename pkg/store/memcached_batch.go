@@ -135,13 +135,28 @@ func (s *server) lead(l *lookup) {
 	}
 }
 
+// fetchAll gives each lookup an item of its own, because a sealed one is decrypted in place.
 func (s *server) fetchAll(all []*lookup) {
 	names := make([]string, 0, len(all))
+	var repeated []*lookup
 	for _, l := range all {
-		if !slices.Contains(names, l.name) {
+		if slices.Contains(names, l.name) {
+			repeated = append(repeated, l)
+		} else {
 			names = append(names, l.name)
 		}
 	}
+
+	s.fetchNames(all, names)
+	for _, l := range repeated {
+		if l.item != nil {
+			l.item = &memcache.Item{Value: slices.Clone(l.item.Value)}
+		}
+	}
+}
+
+// fetchNames answers the lookups, whose distinct names are given.
+func (s *server) fetchNames(all []*lookup, names []string) {
 	if len(names) == 1 {
 		item, err := s.fetchOne(names[0])
 		for _, l := range all {

@@ -38,13 +38,13 @@ var (
 
 // read fetches and decodes the record for key. On a miss it returns nil and no error. It starts no further request once
 // the timeout has elapsed.
-func (m *Memcached) read(ctx context.Context, s *server, name, key string) (*Response, time.Time, error) {
-	item, known := m.takeReadAhead(ctx, key)
+func (m *Memcached) read(ctx context.Context, at slot, key string) (*Response, time.Time, error) {
+	item, known := m.takeReadAhead(ctx, at.name, key)
 	began := time.Now()
 
 	var err error
 	if !known {
-		item, err = s.getBatched(ctx, name)
+		item, err = at.server.getBatched(ctx, at.name)
 	}
 	if err != nil || item == nil {
 		return nil, time.Time{}, err
@@ -59,19 +59,19 @@ func (m *Memcached) read(ctx context.Context, s *server, name, key string) (*Res
 		if budget.AwaitStored(ctx, memory) != nil {
 			return nil, time.Time{}, nil
 		}
-		return m.read(ctx, s, name, key)
+		return m.read(ctx, at, key)
 	}
 
 	if chunked {
 		if time.Since(began) > m.timeout {
 			return nil, time.Time{}, errSlow
 		}
-		if b, err = readChunks(ctx, s, name, digest, size); err != nil {
+		if b, err = readChunks(ctx, at.server, at.name, digest, size); err != nil {
 			return nil, time.Time{}, err
 		}
 	}
 
-	r, until, err := decode(b)
+	r, until, err := at.decode(b)
 	if err != nil {
 		return nil, until, err
 	}
@@ -98,7 +98,7 @@ func readChunks(ctx context.Context, s *server, name, digest string, size int) (
 		}
 		b = append(b, items[name].Value...)
 	}
-	if len(b) != size { // decode verifies the checksum, so the digest is not recomputed
+	if len(b) != size { // decode verifies the checksum or the tag, so the digest is not recomputed
 		return nil, errTorn
 	}
 	return b, nil
@@ -118,12 +118,12 @@ func (m *Memcached) commandFor(op *operation) command {
 	if op.response == nil || !ok {
 		return command{name: op.name}
 	}
-	return command{op.name, encode(op.response, op.until), expiry}
+	return command{op.name, op.slot.encode(op.response, op.until), expiry}
 }
 
 // write performs one operation, and waits for the server.
-func (m *Memcached) write(ctx context.Context, s *server, op *operation) error {
-	return s.perform(ctx, m.commandFor(op))
+func (m *Memcached) write(ctx context.Context, op *operation) error {
+	return op.server.perform(ctx, m.commandFor(op))
 }
 
 // perform sends a command in round trips of its own.

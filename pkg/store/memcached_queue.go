@@ -25,8 +25,8 @@ type operation struct {
 	response *Response
 	until    time.Time
 
-	name    string // of the item
-	waiting bool   // key is in queue.order; guarded by queue.mu
+	slot
+	waiting bool // key is in queue.order; guarded by queue.mu
 }
 
 // weight returns the approximate memory of a queued operation.

@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 )
 
 // LoadBlob is like [Memcached.GetBlob], but tells failures apart. It returns nil for a missing blob, an empty
 // slice for a damaged one, and an error if the server does not respond. It is not counted in Stats.
 func (m *Memcached) LoadBlob(ctx context.Context, name string) ([]byte, error) {
-	item, s := m.place(blobKey(name))
-	r, _, err := m.read(ctx, s, item, blobKey(name))
+	r, _, err := m.read(ctx, m.place(blobKey(name)), blobKey(name))
 	damage := []error{errTorn, errKey, errForeign, errVersion, errChecksum, errLengths, errBody}
 	if slices.ContainsFunc(damage, func(kind error) bool { return errors.Is(err, kind) }) {
 		return []byte{}, nil
@@ -22,11 +20,11 @@ func (m *Memcached) LoadBlob(ctx context.Context, name string) ([]byte, error) {
 	return r.Body.Identity()
 }
 
-// SaveBlob is like [Memcached.PutBlob], but waits for the server.
+// SaveBlob is like [Memcached.PutBlob], but waits for the server. After a change of the secret, the blob is missing
+// until the caller saves it again.
 func (m *Memcached) SaveBlob(ctx context.Context, name string, data []byte) error {
 	r := blobRecord(name, data)
-	item, s := m.place(r.Key)
-	return m.write(ctx, s, &operation{name: item, response: r, until: m.now().Add(365 * 24 * time.Hour)})
+	return m.write(ctx, &operation{slot: m.place(r.Key), response: r, until: m.now().Add(keepBlob)})
 }
 
 // SuspendReads makes Get miss until resume is called. Blobs and queued writes can still be read.

@@ -9,7 +9,7 @@ origins: [http://{{.Origin}}]
 catalogue: {{if .Real}}auto{{else}}none{{end}}
 cache: {memory: {{.CacheMB}}MiB, memcached: [{{if .Memcached}}{{.Socket}}{{end}}]
 {{- if .DiskMB}}, disk: {{.Disk}}, disk_size: {{.DiskMB}}MiB{{end}}}
-gossip: {listen: "{{.Gossip}}", join: [{{.Join}}]}
+gossip: {listen: "{{.Gossip}}", join: [{{.Join}}]{{if .GossipKey}}, key_file: {{.GossipKey}}{{end}}}
 access_log: {{.Logs}}
 {{- if .Balancer}}
 trusted_proxies: [127.0.0.1, 10.0.0.0/8]

@@ -66,6 +66,11 @@ gossip: {listen: "%s", join: [%s], key_file: ./gossip.key}
 `, m.name, region, m.edge, m.admin, m.origin, memcached, m.gossip, m.join))
 }
 
+// dropGossipKey takes the key out of edge.yaml, so that the node keeps plain records in memcached.
+func (m *member) dropGossipKey() {
+	m.put("edge.yaml", strings.Replace(m.read("edge.yaml"), ", key_file: ./gossip.key", "", 1))
+}
+
 // stopTogether saves time, because each node waits for its last clients.
 func stopTogether(all []*member) {
 	var stopping sync.WaitGroup

@@ -19,8 +19,8 @@ const (
 
 var sharedTargets = []string{geneSequence, geneExpanded, geneLookup}
 
-// TestSharedMemcached lets nodes of two versions take turns on one memcached. They are no members of one network, so
-// memcached is all that they share.
+// TestSharedMemcached lets nodes of two versions take turns on one memcached. They have no gossip key and are no
+// members of one network, so memcached is all that they share.
 func TestSharedMemcached(t *testing.T) { withLatest(t, compareSharedMemcached) }
 
 func compareSharedMemcached(t *testing.T, before, now version) {
@@ -28,6 +28,7 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 	node := func(v version) *member {
 		m := newMembers(t, origin, "europe-1")[0]
 		m.putSettings(cache.Socket)
+		m.dropGossipKey()
 		m.stop = m.startEdge(v)
 		return m
 	}

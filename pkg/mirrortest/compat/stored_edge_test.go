@@ -40,6 +40,15 @@ func storeNode(t *testing.T, v version) {
 	}
 
 	stop := m.startEdge(v, flags...)
+
+	// A rotation leaves the earlier items of memcached behind.
+	if !v.predates(firstWithRotation) {
+		m.rotate(v, "operator")
+		m.rotate(v, "gossip")
+		m.put("exported.key", m.run(v, "keys", "export", "-"))
+		files = append(files, "exported.key")
+	}
+
 	m.putAnswers(m.bodies(sharedTargets...))
 	m.wantHits(m.answers())
 	m.drain(v)
@@ -47,12 +56,6 @@ func storeNode(t *testing.T, v version) {
 	if !v.predates(firstWithPurges) {
 		m.wantHits(m.bodies(purgedLookup))
 		m.run(v, "purge", "--url", purgedLookup)
-	}
-	if !v.predates(firstWithRotation) {
-		m.rotate(v, "operator")
-		m.rotate(v, "gossip")
-		m.put("exported.key", m.run(v, "keys", "export", "-"))
-		files = append(files, "exported.key")
 	}
 	if !v.predates(firstWithFolders) {
 		m.put("revision.txt", m.revise(v, "Released"))
@@ -73,13 +76,26 @@ func checkNode(t *testing.T, r release, now version) {
 	m, cache := newNode(t), storetest.Memcached(t)
 	m.putSettings(cache.Socket)
 	m.unpack(r, nodeArchive)
-	m.restoreItems(cache.Socket)
+	arePlain := m.restoreItems(cache.Socket)
 
 	// No release writes a drain of more than a week.
 	m.put("state/drains.json", drainYear.ReplaceAllString(m.read("state/drains.json"), "${1}2096"))
 
+	// Anyone may have written plain items, so only a node without a gossip key uses them.
+	if arePlain {
+		m.dropGossipKey()
+		stop := m.startEdge(now)
+		m.wantStoredResponses()
+		stop()
+		m.putSettings(cache.Socket)
+	}
+
 	m.startEdge(now)
-	m.wantStoredResponses()
+	if !arePlain {
+		m.wantStoredResponses()
+	} else if resp, _ := m.send(http.MethodGet, m.edge+geneLookup, ""); resp.StatusCode == http.StatusOK {
+		t.Error("a node with a gossip key answers from a plain item")
+	}
 
 	if got := m.get(m.admin + "/drains"); !strings.Contains(got, `"asia"`) || !strings.Contains(got, "new disks") {
 		t.Errorf("/drains gives %s, want the drain of asia for new disks", got)
@@ -209,7 +225,8 @@ func (m *machine) saveItems(socket string) {
 	m.put("memcached.json", string(text))
 }
 
-func (m *machine) restoreItems(socket string) {
+// restoreItems reports whether the items are plain records, and not sealed ones.
+func (m *machine) restoreItems(socket string) (arePlain bool) {
 	var items map[string]*memcache.Item
 	must(m.t, json.Unmarshal([]byte(m.read("memcached.json")), &items))
 
@@ -217,5 +234,7 @@ func (m *machine) restoreItems(socket string) {
 	defer c.Close()
 	for _, item := range items {
 		must(m.t, c.Set(item))
+		arePlain = arePlain || strings.HasPrefix(string(item.Value), "MNR")
 	}
+	return arePlain
 }

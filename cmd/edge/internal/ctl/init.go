@@ -32,7 +32,6 @@ type setup struct {
 	installation installation
 	invitation   *invitation   // nil for edge init
 	replica      *replicaFlags // nil without --replica
-	memcached    string        // the server that was found on this machine, if any
 }
 
 func initCommand() *cobra.Command {
@@ -70,14 +69,12 @@ To add nodes, run edge invite on this node and edge join on the new machine.`,
 			return s.finishEarlierRun(c)
 		}
 
-		if s.installation.service {
-			s.findMemcached(c)
-		}
-
 		// A script that gives flags must not wait for input. Without flags, the replies may come from a pipe.
 		if err := s.ask(c, cli.IsTerminal(c.InOrStdin()) || len(s.given) == 0); err != nil {
 			return err
 		}
+
+		s.adoptMemcached(c.OutOrStdout(), usualMemcached)
 		return s.write(c, nil)
 	}
 	return c

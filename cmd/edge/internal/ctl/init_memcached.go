@@ -12,8 +12,6 @@ import (
 	"strings"
 	"syscall"
 	"time"
-
-	"github.com/spf13/cobra"
 )
 
 // usualMemcached lists where the distributions' memcached listens. The service has a /tmp of its own.
@@ -22,26 +20,31 @@ var usualMemcached = []string{
 	"/run/memcached/memcached.sock", "/run/memcached/memcached.socket", "/run/memcached.sock",
 }
 
-// findMemcached looks for a memcached on this machine, unless a flag names the servers.
-func (s *setup) findMemcached(c *cobra.Command) {
+// adoptMemcached gives the node the first memcached that responds at one of the addresses, unless a flag names the
+// servers. It follows the questions, which decide whether the node has a gossip key.
+func (s *setup) adoptMemcached(out io.Writer, addresses []string) {
 	if _, given := s.given["cache-memcached"]; given {
 		return
 	}
 
-	out := c.OutOrStdout()
-	s.memcached = firstMemcached(usualMemcached)
-	isSocket := strings.HasPrefix(s.memcached, "/")
-	isDenied := isSocket && s.installation.group != nil && !serviceMayUse(s.memcached)
+	// Without a key, all users of the machine could read and forge the node's responses.
+	if key, _ := s.gossipKey(); key == nil { // the writing of the files reports an unreadable key
+		return
+	}
+
+	found := firstMemcached(addresses)
+	isSocket := strings.HasPrefix(found, "/")
+	isDenied := isSocket && s.installation.group != nil && !serviceMayUse(found)
 
 	switch {
-	case s.memcached == "":
+	case found == "":
 		fmt.Fprintln(out, "Found no memcached on this machine. The node works without one.")
 	case isDenied:
 		fmt.Fprintf(out, "Found memcached at %s, but the user %s may not open that socket. "+
-			"Add the user to the socket's group, and the path to cache.memcached.\n", s.memcached, serviceUser)
-		s.memcached = ""
+			"Add the user to the socket's group, and the path to cache.memcached.\n", found, serviceUser)
 	default:
-		fmt.Fprintf(out, "Found memcached at %s.\n", s.memcached)
+		fmt.Fprintf(out, "Found memcached at %s.\n", found)
+		s.values["cache-memcached"] = found
 	}
 }
 

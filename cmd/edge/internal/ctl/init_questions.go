@@ -54,7 +54,7 @@ func (s *setup) nodeQuestions() []question {
 			help:   "`folder` that keeps state across restarts (default: the service's, else state beside edge.yaml)",
 			preset: s.installation.kept["state"]},
 		{flag: "cache-memcached", help: "memcached `servers`, each host:port or a Unix socket path, or none",
-			preset: s.memcached, aliases: map[string]string{"none": ""}},
+			aliases: map[string]string{"none": ""}},
 		{flag: "geo-database", help: "`file` of a GeoIP City or Country database, for locating clients"},
 		originKeyQuestion(),
 	}

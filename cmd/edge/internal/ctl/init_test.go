@@ -13,6 +13,7 @@ import (
 	"mirrornet/cmd/edge/internal/invite"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/store/storetest"
 )
 
 func packagedFile(t testing.TB, name string) string {
@@ -227,6 +228,27 @@ func TestFirstMemcached(t *testing.T) {
 	socket := serve("unix", filepath.Join(dir, "m"), "VERSION 1.6.38\r\n")
 	if got := firstMemcached([]string{filepath.Join(dir, "missing"), other, socket}); got != socket {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestOnlyANodeWithAGossipKeyAdoptsMemcached(t *testing.T) {
+	socket := storetest.Memcached(t).Socket
+	first := map[string]string{"gossip-listen": "127.0.0.1:7946"}
+
+	for name, c := range map[string]struct {
+		setup
+		want string
+	}{
+		"a network's first node": {setup{values: maps.Clone(first)}, socket},
+		"an invited node":        {setup{values: map[string]string{}, invitation: &invitation{standInKey: newSecret()}}, socket},
+		"a single node":          {setup{values: map[string]string{}}, ""},
+		"a keyless network":      {setup{values: maps.Clone(first), invitation: &invitation{}}, ""},
+		"--cache-memcached none": {setup{values: maps.Clone(first), given: map[string]string{"cache-memcached": "none"}}, ""},
+	} {
+		c.adoptMemcached(io.Discard, []string{socket})
+		if got := c.values["cache-memcached"]; got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
 	}
 }
 

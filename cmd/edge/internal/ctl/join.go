@@ -77,10 +77,10 @@ The command sets up the installed origin, or else prints how to start one.`,
 			return err
 		}
 
-		s.findMemcached(c)
 		if err := s.ask(c, cli.IsTerminal(c.InOrStdin())); err != nil {
 			return err
 		}
+		s.adoptMemcached(c.OutOrStdout(), usualMemcached)
 		if err := s.appendReplica(); err != nil {
 			return cli.Usagef("%w; nothing was written", err)
 		}

@@ -24,8 +24,8 @@ type tiers struct {
 	store     store.Store      // all tiers together
 }
 
-func openCache(c settings.Config, logger *slog.Logger) (*tiers, error) {
-	t, err := openTiers(c, logger)
+func openCache(c settings.Config, logger *slog.Logger, keys *keyring) (*tiers, error) {
+	t, err := openTiers(c, logger, keys)
 	if err != nil {
 		return nil, settingError("cache.memcached", err)
 	}
@@ -35,7 +35,7 @@ func openCache(c settings.Config, logger *slog.Logger) (*tiers, error) {
 	return &t, nil
 }
 
-func openTiers(c settings.Config, logger *slog.Logger) (t tiers, err error) {
+func openTiers(c settings.Config, logger *slog.Logger, keys *keyring) (t tiers, err error) {
 	t.fastPath = !c.NoFastPath && lane.Available()
 	t.aliases = lane.NewTable(t.laneShare(c.Memory))
 	if c.Memory > 0 {
@@ -46,7 +46,14 @@ func openTiers(c settings.Config, logger *slog.Logger) (t tiers, err error) {
 	if len(c.Memcached) == 0 {
 		return t, nil
 	}
-	if t.memcached, err = store.NewMemcached(store.MemcachedConfig{Servers: c.Memcached, Logger: logger}); err != nil {
+
+	// The key that sends is the same on all nodes, except for a moment of a rotation. Siblings then share nothing.
+	shared := store.MemcachedConfig{Servers: c.Memcached, Logger: logger}
+	if c.GossipKeyFile != "" {
+		shared.Secret = func() []byte { return (*keys.gossip.Load())[0] }
+	}
+
+	if t.memcached, err = store.NewMemcached(shared); err != nil {
 		return t, err
 	}
 	t.store = t.memcached
