@@ -150,6 +150,15 @@ func (k *Keys) key(e *apispec.Endpoint, method, target, digest, accept string) s
 	return "c1 " + k.index.Hash(e) + " " + method + " " + target + " " + digest + " " + accept
 }
 
+// Split returns the parts of a [Canonical.Key] that describe its request. ok is false for any other key.
+func Split(key string) (method, target, accept string, ok bool) {
+	parts := strings.SplitN(key, " ", 6)
+	if len(parts) < 6 || parts[0] != "c1" {
+		return "", "", "", false
+	}
+	return parts[2], parts[3], parts[5], true
+}
+
 // Plain returns the cache key for an API without a catalogue: the lower-case host, then the path and query as sent. It
 // ignores the method and scheme.
 func Plain(r *http.Request) string {

@@ -99,7 +99,7 @@ func (e *Edge) newFetcher() *fetch.Client {
 // newCache returns a cache whose long bodies go to disk, which may be nil.
 func (e *Edge) newCache(disk *store.Disk, settings func() httpcache.Settings) *httpcache.Cache {
 	return httpcache.New(httpcache.Config{
-		Settings: settings, Purges: e.Purges.Log(),
+		Settings: settings, Purges: e.Purges.Log(), RequestOf: requestOf,
 		Background: e.inBackground, LimitsClients: e.limitsClients,
 		Budget: &e.bodies, Disk: disk, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
@@ -175,8 +175,8 @@ func (e *Edge) buildRequestPath() {
 	e.handler = e.routes()
 }
 
-// Run keeps the catalogues and the network snapshots up to date until ctx ends. It then waits for background
-// revalidations.
+// Run keeps the catalogues and the network snapshots up to date, and erases purged responses from the disk, until ctx
+// ends. It then waits for background revalidations.
 func (e *Edge) Run(ctx context.Context) error {
 	e.mu.Lock()
 	e.background = ctx
@@ -184,6 +184,7 @@ func (e *Edge) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	wg.Go(func() { e.keepCatalogues(ctx) })
 	wg.Go(func() { wake.Every(ctx, filesite.RecheckEvery, func() { e.recheckSites(ctx) }) })
+	wg.Go(func() { e.keepErasing(ctx) })
 	e.topology.Run(ctx)
 	e.mu.Lock()
 	e.background = nil

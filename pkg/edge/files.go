@@ -33,6 +33,9 @@ type Files struct {
 	// Open returns their only store, so that they displace no response of an API. It is called once, for the first such
 	// dataset. If Open or its result is nil, files pass through.
 	Open func() *store.Disk
+	// IsOpen reports whether that store is in use, if only for the files of a removed site. Purged files are erased
+	// only then. It may be nil.
+	IsOpen func() bool
 	// Connections is the most connections that one download opens to its site.
 	Connections int
 	// SiteConnections is the most connections that all downloads together open to one site. Zero means 20, and a

@@ -1,7 +1,8 @@
 // Package purge invalidates cached responses on all nodes of a network.
 //
-// A purge deletes nothing. It is appended to a [Log], and the cache checks each stored response against the purges
-// that came after the start of its fetch. A [Network] replicates the log, and an [Archive] keeps it across restarts.
+// A purge is appended to a [Log], and the cache checks each stored response against the purges that came after the
+// start of its fetch. So a purge takes effect before anything is deleted; an edge clears its disk afterwards. A [Network]
+// replicates the log, and an [Archive] keeps it across restarts.
 //
 // A node that starts, reconnects or was frozen holds its requests until it has compared purges with the others, for at
 // most 2 s. Nodes also compare them every second, so a purge survives the death of its issuer. A node that cannot tell

@@ -53,12 +53,15 @@ type Log struct {
 	issuer   string
 	position atomic.Pointer[Position]
 
+	itemPurges atomic.Pointer[itemPurges] // nil until they are needed
+
 	mu        sync.RWMutex // guards the fields below
 	version   version
 	digest    digest
 	step      uint64 // counts the changes of version
 	floor     uint64 // responses from before this step count as purged
 	floorName Stamp
+	lastHard  Stamp     // see LastHard
 	records   []applied // oldest first
 	steps     map[Stamp]uint64
 	forgotten map[string]uint64 // the highest forgotten number of each issuer
@@ -160,6 +163,9 @@ func (l *Log) appendAt(r *record, at time.Time) {
 	l.records, l.steps[a.stamp] = append(l.records, a), a.step
 	if r.Only == "" || r.Only == l.config.Node {
 		l.index.add(a)
+		if !r.Soft {
+			l.lastHard = a.stamp
+		}
 	}
 	l.stats.Applied++
 	for l.stats.Bytes += r.weight(); l.stats.Bytes > l.config.Bytes; {
@@ -192,6 +198,12 @@ func (l *Log) setFloor(step uint64, stamp Stamp) {
 	l.steps[stamp] = step
 }
 
+// dropAllBefore makes all earlier responses count as purged, because the log lacks purges that may match them.
+func (l *Log) dropAllBefore() {
+	l.setFloor(l.step, l.digest.stamp())
+	l.lastHard = l.floorName
+}
+
 func (l *Log) reset(epoch uint64) {
 	l.version, l.digest = version{epoch, map[string]uint64{}}, term("", epoch)
 	l.records = nil
@@ -206,7 +218,7 @@ func (l *Log) enterEpoch(epoch uint64) {
 	hadPurges := len(l.version.Counts) > 0
 	l.reset(epoch)
 	l.step++
-	l.setFloor(l.step, l.digest.stamp())
+	l.dropAllBefore()
 	if hadPurges {
 		l.appendOwn(&record{Request: Request{All: true}})
 	}
@@ -296,7 +308,7 @@ func (l *Log) mergeDated(d *delta, times []int64) {
 		if count > l.version.Counts[issuer] {
 			l.advance(issuer, count)
 			l.forgotten[issuer] = count
-			l.setFloor(l.step, l.digest.stamp())
+			l.dropAllBefore()
 		}
 	}
 	if before > 0 && l.step > before {

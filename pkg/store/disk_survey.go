@@ -25,7 +25,7 @@ type RecordHead struct {
 // holds up no other call. Unlike Get, it waits for a slow disk, and reports a failing one.
 func (d *Disk) Survey(ctx context.Context, visit func(RecordHead)) error {
 	buffer := make([]byte, diskBlock)
-	survey := func(name fileName) error {
+	return d.eachName(ctx, func(name fileName) error {
 		head, until, err := d.headOf(name, buffer)
 		if err == nil && until.After(d.config.Now()) {
 			visit(head)
@@ -34,21 +34,24 @@ func (d *Disk) Survey(ctx context.Context, visit func(RecordHead)) error {
 			return nil
 		}
 		return err
-	}
+	})
+}
 
+// eachName calls visit for each record that has a file or a queued write, until that returns an error.
+func (d *Disk) eachName(ctx context.Context, visit func(fileName) error) error {
 	// A record may get its file only after its directory has been read.
 	queued := d.queue.names()
 
 	err := d.folder.eachRecord(ctx, func(name fileName) error {
 		delete(queued, name)
-		return survey(name)
+		return visit(name)
 	})
 	if err != nil {
 		return err
 	}
 
 	for name := range queued {
-		if err := survey(name); err != nil {
+		if err := visit(name); err != nil {
 			return err
 		}
 	}

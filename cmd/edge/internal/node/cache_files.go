@@ -54,6 +54,11 @@ func (f *fileStore) state() (*store.Disk, error) {
 	return f.disk, f.disk.Failure()
 }
 
+func (f *fileStore) isOpen() bool {
+	disk, _ := f.state()
+	return disk != nil
+}
+
 func (f *fileStore) stats() store.DiskStats {
 	if disk, _ := f.state(); disk != nil {
 		return disk.Stats()

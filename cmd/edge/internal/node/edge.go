@@ -79,6 +79,7 @@ func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgePa
 		cfg.Copies = diskCopies{cache.disk, cache.memcached, logs.Events}
 		cfg.AliasUsed = cache.disk.NoteUse
 		cfg.Files.Open = cache.files.open
+		cfg.Files.IsOpen = cache.files.isOpen
 	}
 	if g := parts.cluster.gossip; g != nil { // a standalone node trusts no other edge
 		cfg.HopKeys = parts.keys.hopKeys

@@ -19,14 +19,14 @@ const (
 	underSecondKey = true
 )
 
-// secondType distinguishes the second key of an element. No request has it as its canonical Accept.
-const secondType = apispec.JSON + ";batch"
+// SecondType distinguishes the second key of an element. No request has it as its canonical Accept.
+const SecondType = apispec.JSON + ";batch"
 
 // keyOf returns one of the cache keys of element i.
 func (j *Job) keyOf(i int, isSecondKey bool) string {
 	// If the whole job is BatchOnly, a GET's response is of no use to it, and a GET must not get its results.
 	if isSecondKey || j.BatchOnly {
-		return j.Key(j.Batch.Targets[i], secondType)
+		return j.Key(j.Batch.Targets[i], SecondType)
 	}
 	return j.Key(j.Batch.Targets[i], apispec.JSON)
 }

@@ -54,6 +54,9 @@ type Settings struct {
 type Config struct {
 	Settings func() Settings // called at each use
 	Purges   *purge.Log      // may be nil
+	// RequestOf returns what purges match of the request with a key: its Method, Target and InBatch. The key is without
+	// its dataset and its further lines. If RequestOf is nil, purged responses are neither erased nor kept from copies.
+	RequestOf func(key string) Request
 	// Background runs a background revalidation on another goroutine. It returns false if it declines to.
 	Background func(func(context.Context)) bool
 	// Adapt, if not nil, edits a source's response header before the cache evaluates it.
@@ -87,6 +90,8 @@ type Cache struct {
 
 	downloads     sync.Map // the *Response that is being written to a body file, by a flightKey without a route
 	revalidations sync.Map // the latest running *revalidation of each key
+
+	erased purge.Stamp // the Log.LastHard that the disk has been cleared for
 
 	stalls        stalls
 	partDownloads parts.Downloads

@@ -87,7 +87,7 @@ func (inv *inventory) add(head store.RecordHead) {
 		return
 	}
 
-	// A purge leaves its records on the disk. Only what may replace an error is of use in an outage.
+	// A purged record may not have been erased yet. Only what may replace an error is of use in an outage.
 	lookup := req.evaluateStored(head.Response, store.TierDisk, inv.Settings().Now)
 	if !lookup.StaleIfError() {
 		return

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/internal/transport/author"
@@ -32,6 +33,8 @@ type storage struct {
 	*Config
 	invalidations *counters
 	writes        *counters // counts the writes of keep and updateStamp, and no others
+
+	erasing atomic.Pointer[families] // nil outside a pass of ErasePurged
 }
 
 // lookUp reads the response that the request selects and evaluates its freshness.

@@ -85,6 +85,9 @@ func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *
 	if req.ByVary && !rfc9111.StatesLifetime(ForRules(entry)) {
 		entry.Tags = []string{anonymous}
 	}
+	if s.Disk != nil && s.RequestOf != nil {
+		entry.Tags = req.withMarks(entry.Tags)
+	}
 	entry.Tags = withStamp(entry.Tags, req.Since.Stamp())
 
 	// The header of a file in parts is of use only beside those parts, and they are on this node's disk.
@@ -95,6 +98,7 @@ func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *
 
 	key := req.keyFor(resp, entry.Body)
 	entry.Key = key
+	s.erasing.Load().keep(entry)
 	if req.ByVary && len(resp.vary) > 0 {
 		index := putIndex(ctx, to, entry, resp.vary, retention)
 		entry.Key = variantKey(index, resp.variant)

@@ -16,6 +16,7 @@ var exportEpoch = time.Unix(0, 0)
 
 // Export reads entries for [Cache.Import] on another node. Tags stay unchanged, so purges apply to the copies too.
 type Export struct {
+	config        *Config
 	from          store.Store
 	began         time.Time
 	invalidations *counters
@@ -27,7 +28,7 @@ func (c *Cache) Export(from store.Store) *Export {
 	v := c.storage.invalidations
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	return &Export{from, c.Settings().Now(), v, v.all}
+	return &Export{&c.Config, from, c.Settings().Now(), v, v.all}
 }
 
 // primaryKey removes the part of a key that selects a variant.
@@ -37,13 +38,17 @@ func primaryKey(key string) string {
 }
 
 // Get returns the response stored under key, or nil. A variant is preceded by its index. A body in a file
-// is not exported.
+// is not exported. Nor is a hard-purged response, which must not return to a disk.
 func (e *Export) Get(ctx context.Context, key string) (entries []*store.Response, fresh bool) {
 	r, _, ok := e.from.Get(ctx, key)
 	_, invalidated := e.invalidations.last(primaryKey(key))
 	if !ok || r.Variants() || r.Body.Source() != nil || r.ResponseTime.Before(invalidated) {
 		return nil, false
 	}
+	if e.config.isRemoved(r) {
+		return nil, false
+	}
+
 	if key != primaryKey(key) {
 		index, _, ok := e.from.Get(ctx, primaryKey(key))
 		if !ok || !strings.HasPrefix(key, variantKey(index, "")) {
@@ -66,18 +71,25 @@ func (e *Export) Get(ctx context.Context, key string) (entries []*store.Response
 func (e *Export) Invalidated(key string) bool { return e.invalidations.of(primaryKey(key)) > e.count }
 
 // Import stores an exported entry, which it modifies. began is a local time at or before the start of the export.
-// Import returns false if the key is already stored or was ever invalidated here, or if the body is too long.
+// Import returns false if the key is already stored or was ever invalidated here, or if the response is hard-purged or
+// too long.
 func (c *Cache) Import(ctx context.Context, r *store.Response, began time.Time) bool {
 	db, keep := c.Settings().Store, keepStale
 	invalidated := func() bool { return c.storage.invalidations.of(primaryKey(r.Key)) > 0 }
 	if _, _, stored := db.Get(ctx, r.Key); stored || invalidated() || !c.fits(r.Body) {
 		return false
 	}
+	if !r.Variants() && c.isRemoved(r) {
+		return false
+	}
+
 	if !r.Variants() { // an index's time is a part of its variants' keys
 		toLocalTime(r, began)
 		lifetime, _ := rfc9111.FreshnessLifetime(ForRules(r))
 		keep += lifetime - began.Sub(r.ResponseTime)
 	}
+
+	c.storage.erasing.Load().keep(r)
 	db.Put(ctx, r, keep)
 	if invalidated() { // during Put
 		db.Delete(ctx, r.Key)

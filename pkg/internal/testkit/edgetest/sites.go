@@ -150,7 +150,10 @@ func (f pacedFile) Read(p []byte) (int, error) {
 // Edge starts a node with a store for files.
 func (s *MirroredSite) Edge(name string, options ...rig.Option) *rig.Edge {
 	disk := OpenDisk(s.T, store.DiskConfig{Dir: s.T.TempDir(), Bytes: 128 << 20, Synchronous: true})
-	withStore := func(c *edge.Config) { c.Files.Open = func() *store.Disk { return disk } }
+	withStore := func(c *edge.Config) {
+		c.Files.Open = func() *store.Disk { return disk }
+		c.Files.IsOpen = func() bool { return true }
+	}
 	return s.N.Edge(name, append([]rig.Option{withStore}, options...)...)
 }
 

@@ -1,0 +1,87 @@
+package edge
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/internal/cache/gather"
+	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/limit/wake"
+	"mirrornet/pkg/store"
+)
+
+const (
+	// eraseEvery is the interval at which the node looks for new hard purges.
+	eraseEvery = time.Second
+	// eraseRest is the pause after a pass, in multiples of its duration. A pass reads the start of every record, so a
+	// site that purges all the time would else keep the disk busy.
+	eraseRest = 9
+	// eraseRetry is the shortest pause after a pass that has failed.
+	eraseRetry = time.Minute
+)
+
+// keepErasing removes hard-purged responses from the node's disk until ctx ends.
+func (e *Edge) keepErasing(ctx context.Context) {
+	pause := eraseEvery
+	for wake.After(ctx, pause) {
+		// A stamp counts as purged until the log has the purges that it stands for.
+		e.Purges.Wait(ctx)
+
+		began := time.Now()
+		err := e.erasePurged(ctx)
+		pause = max(eraseEvery, eraseRest*time.Since(began))
+
+		if err != nil && ctx.Err() == nil && !errors.Is(err, store.ErrSuspended) {
+			e.Logger.Warn("purged responses remain on the disk, but are not served; trying again later", "error", err)
+			pause = max(pause, eraseRetry)
+		}
+	}
+}
+
+func (e *Edge) erasePurged(ctx context.Context) (err error) {
+	if e.cache.Disk != nil {
+		err = e.cache.ErasePurged(ctx)
+	}
+
+	// The disk's copy of the log has not been read yet, and the files need it too.
+	if errors.Is(err, store.ErrSuspended) {
+		return err
+	}
+
+	if e.Files.IsOpen != nil && e.Files.IsOpen() && e.files.cache().Disk != nil {
+		err = errors.Join(err, e.files.cache().ErasePurged(ctx))
+	}
+	return err
+}
+
+// requestOf is [httpcache.Config.RequestOf] for the keys of the planner.
+func requestOf(key string) httpcache.Request {
+	method, target, accept, isCanonical := cachekey.Split(key)
+
+	// The keys of other URLs and of files end with their target.
+	if !isCanonical {
+		_, target, _ = strings.Cut(key, "/")
+		return httpcache.Request{Method: http.MethodGet, Target: "/" + target}
+	}
+
+	req := httpcache.Request{Method: method, Target: target}
+	if accept != gather.SecondType {
+		return req
+	}
+
+	// Only batches find this element, so their purges apply. Its ID ends its path.
+	path, query, hasQuery := strings.Cut(target, "?")
+	slash := max(0, strings.LastIndexByte(path, '/'))
+	id, _ := url.PathUnescape(strings.TrimPrefix(path[slash:], "/")) // a canonical target is valid
+
+	req.InBatch = httpcache.InBatch{Target: path[:slash], ID: id, AnySpecies: true}
+	if hasQuery {
+		req.InBatch.Target += "?" + query
+	}
+	return req
+}
