@@ -14,11 +14,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/cmd/edge/internal/admintoken"
 	"mirrornet/cmd/edge/internal/edgetest"
 	"mirrornet/cmd/edge/internal/node"
 	"mirrornet/cmd/edge/internal/settings"
@@ -199,6 +201,21 @@ func (r *testNode) command(args ...string) string {
 		return fmt.Sprintf("exit %d: %s%s", code, out.String(), stderr.String())
 	}
 	return out.String()
+}
+
+// post sends JSON to the admin listener, as a script of the node's user does.
+func (r *testNode) post(path, body string) (*http.Response, error) {
+	token, err := admintoken.Read(admintoken.OfUser(r.config.Admin))
+	if err != nil {
+		return nil, err
+	}
+
+	request, err := http.NewRequest(http.MethodPost, "http://"+r.config.Admin+path, strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Authorization", "Bearer "+token)
+	return oneShot.Do(request)
 }
 
 func (r *testNode) status() (o adminapi.Status) {

@@ -79,8 +79,7 @@ func (r *testNode) rotateGossip() (p gossipkeys.Progress) {
 // advance takes one step, as a command does that is then killed.
 func (r *testNode) advance(begin bool) (p gossipkeys.Progress) {
 	r.t.Helper()
-	response, err := oneShot.Post("http://"+r.config.Admin+"/keys/gossip/rotate", "application/json",
-		strings.NewReader(fmt.Sprintf(`{"begin": %t}`, begin)))
+	response, err := r.post("/keys/gossip/rotate", fmt.Sprintf(`{"begin": %t}`, begin))
 	must(r.t, err)
 	defer response.Body.Close()
 

@@ -215,14 +215,14 @@ func TestJoinNamesClosedPorts(t *testing.T) {
 	}
 	r.expect(0, "Joined", r.machine("later", "join", append(args, "--skip-port-check")...)...)
 
-	// Access to an admin listener without a token is not enough to get the gossip key.
+	// Access to the admin listener is not enough to get the gossip key.
 	resp, err := oneShot.Post("http://"+r.europe.config.Admin+"/invitations", "application/json",
 		strings.NewReader(`{"region": "europe", "for_ns": 60000000000}`))
 	must(t, err)
 	defer resp.Body.Close()
 
 	body, _ := io.ReadAll(resp.Body)
-	if err := contains(string(body), "must prove that key"); err != nil {
+	if err := contains(string(body), "admin.token"); err != nil {
 		t.Error(err)
 	}
 }

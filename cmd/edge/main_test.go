@@ -45,9 +45,23 @@ func TestMain(m *testing.M) {
 		return nil, errors.New("the tests have no name server")
 	}}
 
-	testscript.Main(m, map[string]func(){
+	testscript.Main(withOwnUserState{m}, map[string]func(){
 		"edge": func() { os.Exit(runPatiently(os.Args[1:], os.Stdout, os.Stderr)) },
 	})
+}
+
+// withOwnUserState keeps the admin tokens of the tests' nodes out of the real home folder.
+type withOwnUserState struct{ *testing.M }
+
+func (m withOwnUserState) Run() int {
+	folder, err := os.MkdirTemp("", "user-state")
+	if err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(folder)
+
+	os.Setenv("XDG_STATE_HOME", folder)
+	return m.M.Run()
 }
 
 // runPatiently is like run. Its deadline replaces the three seconds that a command waits for a node.
@@ -99,6 +113,7 @@ func TestScripts(t *testing.T) {
 		Dir: "testdata/script",
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("NO_PROXY", "*")
+			env.Setenv("XDG_STATE_HOME", os.Getenv("XDG_STATE_HOME"))
 			log, err := os.ReadFile(filepath.Join(env.WorkDir, "access.log"))
 			if err != nil {
 				return nil
@@ -143,8 +158,9 @@ func nodeScript(ts *testscript.TestScript, _ bool, _ []string) {
 	mux := http.NewServeMux()
 	drains, err := drain.New(drain.Config{Node: "asia-1"})
 	ts.Check(err)
-	mux.Handle("/drains/", admin.New(admin.Config{Token: "a long random text", Drains: drains}))
-	mux.Handle("/drains", admin.New(admin.Config{Token: "a long random text", Drains: drains}))
+	token := func() (string, error) { return "a long random text", nil }
+	mux.Handle("/drains/", admin.New(admin.Config{Token: token, TokenFile: "its.token", Drains: drains}))
+	mux.Handle("/drains", admin.New(admin.Config{Token: token, TokenFile: "its.token", Drains: drains}))
 	report := status.Report{
 		Node:     "asia-1",
 		Revision: "r1",
@@ -165,7 +181,7 @@ func nodeScript(ts *testscript.TestScript, _ bool, _ []string) {
 		})
 	})
 	mux.Handle("/guarded/", http.StripPrefix("/guarded",
-		admin.New(admin.Config{Token: "a long random text", GuardReads: true, Status: func() any { return report }})))
+		admin.New(admin.Config{Token: token, TokenFile: "its.token", GuardReads: true, Status: func() any { return report }})))
 	serveJSON := func(path string, v any) {
 		mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { json.NewEncoder(w).Encode(v) })
 	}

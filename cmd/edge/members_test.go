@@ -45,8 +45,7 @@ func (r *testNode) expectAlive(count int) {
 // purge purges a tag, and returns each node's result.
 func (r *testNode) purge() []purge.NodeResult {
 	r.t.Helper()
-	response, err := oneShot.Post("http://"+r.config.Admin+"/purge", "application/json",
-		strings.NewReader(`{"tags":["x"]}`))
+	response, err := r.post("/purge", `{"tags":["x"]}`)
 	must(r.t, err)
 	defer response.Body.Close()
 

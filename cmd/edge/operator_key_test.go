@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"mirrornet/cmd/edge/internal/admintoken"
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/pkg/region"
 )
@@ -155,10 +156,14 @@ func TestInterruptedRotationOfOperatorKey(t *testing.T) {
 	w := newSignedNetwork(t, "europe")
 	n := w.nodes[0]
 
+	token, err := admintoken.Read(admintoken.InState(n.config.State))
+	must(t, err)
+
 	var left atomic.Int32 // each request uses two: one to arrive, and one to be answered
 	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: n.config.Admin})
 	proxy := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
 		r.Host = n.config.Admin
+		r.Header.Set("Authorization", "Bearer "+token) // the command sends it only to the node's own address
 
 		switch after := left.Add(-2); {
 		case after >= 0:

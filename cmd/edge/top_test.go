@@ -3,15 +3,19 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"mirrornet/cmd/edge/internal/edgetest"
 )
 
 func TestTop(t *testing.T) {
 	parallel(t)
 	f := newFleet(t)
 	europe, asia := f.start(t, "europe", twoRegionFiles), f.prepare(t, "asia", twoRegionFiles)
-	asia.config.Token = "the token of asia"
+	asia.config.TokenFile = filepath.Join(t.TempDir(), "token") // which the commands do not know
+	edgetest.WriteFile(t, asia.config.TokenFile, []byte("the token of asia"))
 	asia.run()
 	awaitRegions("asia serving, europe serving", europe, asia)
 

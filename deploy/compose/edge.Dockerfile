@@ -56,6 +56,8 @@ COPY --from=geo /out/country.mmdb /usr/share/GeoIP/country.mmdb
 COPY --from=geo /out/copyright /usr/share/doc/geoip/copyright
 COPY --from=build /out/edge /usr/local/bin/edge
 ENV EDGE_CONFIG=/etc/mirrornet/edge.yaml
+# The user has no home, so an edge without a state folder keeps its admin token below /tmp.
+ENV XDG_STATE_HOME=/tmp
 USER 65532:65532
 EXPOSE 8080/tcp 7946/tcp 7946/udp
 STOPSIGNAL SIGTERM

@@ -138,6 +138,8 @@ first_node() {
   check "the node serves a lookup" eventually lookup
   check "the service cannot read the operator's key" not run 'runuser -u mirrornet-edge cat /etc/mirrornet/operator.key'
   check "another user cannot invite" not run 'runuser -u nobody -- edge invite --region europe'
+  check "another user cannot purge" not run 'runuser -u nobody -- edge purge --all'
+  check "the service's user can purge" run 'cd /; runuser -u mirrornet-edge -- edge purge --all'
   step 'edge invite --region asia | grep -o "mnjoin[^ ]*" | edge join - --dir asia --country SG --cache-memcached none \
     --url http://asia.example.test --listen-http :8082 --admin-listen "" --gossip-listen 127.0.0.1:7948'
   step 'dpkg --purge mirrornet; test ! -e /etc/systemd/system/edge.socket.d; rm -r /etc/mirrornet; dpkg -i dist/*.deb'

@@ -3,18 +3,11 @@
 package admin
 
 import (
-	"crypto/sha256"
-	"crypto/subtle"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/http/pprof"
-	"net/netip"
-	"net/url"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/go-chi/chi/v5"
@@ -30,11 +23,11 @@ type Config struct {
 	// Hosts lists extra names and addresses, without port, that are allowed in the Host header. localhost, loopback
 	// addresses and the connection's local address are always allowed. This check prevents DNS rebinding.
 	Hosts []string
-	// Token is required as "Authorization: Bearer …" for all methods except GET and HEAD. If it is empty, only loopback
-	// clients may use those methods.
-	Token string
-	// CurrentToken, if not nil, replaces Token. It is called for each request that may need the token.
-	CurrentToken func() string
+	// Token returns the token that all methods except GET and HEAD need, as "Authorization: Bearer …". It is called for
+	// each such request. If it is nil or fails, the request is refused.
+	Token func() (string, error)
+	// TokenFile is the file that holds the token. A refusal names it.
+	TokenFile string
 	// GuardReads requires Token for GET and HEAD too, except on /livez and /readyz. For reads only, browsers may send
 	// it as a Basic password.
 	GuardReads bool
@@ -193,127 +186,6 @@ func writeResult(w http.ResponseWriter, err error) {
 		return
 	}
 	writeJSON(w, http.StatusOK, map[string]bool{"ok": true})
-}
-
-// Guard rejects DNS rebinding, cross-site requests, and requests that lack a required token.
-func (c Config) Guard(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch err := c.check(r); {
-		case errors.Is(err, errRead):
-			w.Header().Set("WWW-Authenticate", `Basic realm="mirrornet: any name, and the admin token as password"`)
-			writeError(w, http.StatusUnauthorized, err)
-			return
-		case err != nil:
-			writeError(w, http.StatusForbidden, err)
-			return
-		}
-		w.Header().Set("Cache-Control", "no-store")
-		w.Header().Set("X-Content-Type-Options", "nosniff")
-		next.ServeHTTP(w, r)
-	})
-}
-
-var (
-	errHost = errors.New("the admin listener accepts only its own address as Host; " +
-		"use localhost or the configured address")
-	errSite  = errors.New("the admin listener rejects requests from another site")
-	errToken = errors.New("this action requires the header Authorization: Bearer TOKEN, " +
-		"with the token of admin.token_file")
-	errWrongToken = errors.New("the token is not this node's; send the header Authorization: Bearer TOKEN, " +
-		"with the token of admin.token_file")
-	errRead = errors.New("this node requires the header Authorization: Bearer TOKEN, " +
-		"with the token of admin.token_file (admin.guard_reads)")
-	errRemote = errors.New("this action is allowed only from loopback unless admin.token_file is set")
-)
-
-func (c Config) check(r *http.Request) error {
-	if host := hostname(r.Host); !c.allowedHost(host) && !arrivedAt(r, host) {
-		return errHost
-	}
-	if site := r.Header.Get("Sec-Fetch-Site"); site != "" && site != "same-origin" && site != "none" {
-		return errSite
-	}
-	if origin := r.Header.Get("Origin"); origin != "" {
-		u, err := url.Parse(origin)
-		if err != nil || u.Host != r.Host {
-			return errSite
-		}
-	}
-
-	reads := r.Method == http.MethodGet || r.Method == http.MethodHead
-	if reads && (!c.GuardReads || isProbe(r)) {
-		return nil
-	}
-
-	if c.CurrentToken != nil {
-		c.Token = c.CurrentToken()
-	}
-	if reads {
-		if !c.hasBearer(r) && !c.hasPassword(r) {
-			return errRead
-		}
-		return nil
-	}
-	if c.Token == "" {
-		if peer, err := netip.ParseAddrPort(r.RemoteAddr); err != nil || !peer.Addr().Unmap().IsLoopback() {
-			return errRemote
-		}
-		return nil
-	}
-	if !strings.HasPrefix(r.Header.Get("Authorization"), "Bearer ") {
-		return errToken
-	}
-	if !c.hasBearer(r) {
-		return errWrongToken
-	}
-	return nil
-}
-
-// isProbe reports whether r is a liveness or readiness probe. Those responses reveal only the node's health.
-func isProbe(r *http.Request) bool {
-	return r.URL.Path == "/livez" || (r.URL.Path == "/readyz" && !r.URL.Query().Has("verbose"))
-}
-
-// hasBearer reports whether r carries the token as a bearer token.
-func (c Config) hasBearer(r *http.Request) bool {
-	given, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-	return ok && c.isToken(given)
-}
-
-// hasPassword reports whether r carries the token as a Basic password.
-func (c Config) hasPassword(r *http.Request) bool {
-	_, given, ok := r.BasicAuth()
-	return ok && c.isToken(given)
-}
-
-func (c Config) isToken(given string) bool {
-	a, b := sha256.Sum256([]byte(given)), sha256.Sum256([]byte(c.Token))
-	return c.Token != "" && subtle.ConstantTimeCompare(a[:], b[:]) == 1
-}
-
-func hostname(hostport string) string {
-	if h, _, err := net.SplitHostPort(hostport); err == nil {
-		hostport = h
-	}
-	return strings.ToLower(strings.Trim(hostport, "[]"))
-}
-
-// arrivedAt reports whether host is the connection's local address. This lets clients reach a listener on 0.0.0.0, as
-// in a container. It is safe against DNS rebinding, where the Host header holds the other site's name.
-func arrivedAt(r *http.Request, host string) bool {
-	local, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
-	ip, err := netip.ParseAddr(host)
-	return ok && err == nil && ip.Unmap().WithZone("") == local.AddrPort().Addr().Unmap().WithZone("")
-}
-
-func (c Config) allowedHost(host string) bool {
-	if host == "localhost" {
-		return true
-	}
-	if ip, err := netip.ParseAddr(host); err == nil && ip.Unmap().IsLoopback() {
-		return true
-	}
-	return slices.ContainsFunc(c.Hosts, func(h string) bool { return strings.EqualFold(h, host) })
 }
 
 func writeJSON(w http.ResponseWriter, status int, v any) {

@@ -11,11 +11,16 @@ import (
 	"testing"
 )
 
+func fixed(token string) func() (string, error) {
+	return func() (string, error) { return token, nil }
+}
+
 func TestGuard(t *testing.T) {
 	reloads := 0
 	h := func(token string) http.Handler {
-		return New(Config{Hosts: []string{"198.51.100.7"}, Token: token, Reload: func() error { reloads++; return nil },
-			Ready: func() error { return errors.New("draining") }, Status: func() any { return map[string]int{"nodes": 3} }})
+		return New(Config{Hosts: []string{"198.51.100.7"}, Token: fixed(token),
+			Reload: func() error { reloads++; return nil },
+			Ready:  func() error { return errors.New("draining") }, Status: func() any { return map[string]int{"nodes": 3} }})
 	}
 	tests := []struct {
 		name, token, method, path, host, remote string
@@ -36,10 +41,10 @@ func TestGuard(t *testing.T) {
 		{name: "foreign Origin", method: "POST", path: "/reload", host: "localhost", header: map[string]string{
 			"Origin": "https://evil.example",
 		}, status: 403, body: "another site"},
-		{name: "POST on loopback", method: "POST", path: "/reload", host: "localhost", remote: "127.0.0.1:4", status: 200,
-			body: "true"},
-		{name: "remote POST without a token set", method: "POST", path: "/reload", host: "198.51.100.7",
-			remote: "203.0.113.4:4", status: 403, body: "only from loopback"},
+		{name: "an empty token admits nobody", method: "POST", path: "/reload", host: "localhost", remote: "127.0.0.1:4",
+			header: map[string]string{"Authorization": "Bearer "}, status: 403, body: "Bearer TOKEN"},
+		{name: "any other method", token: "s3cret", method: "OPTIONS", path: "/livez", host: "localhost", status: 403,
+			body: "Bearer TOKEN"},
 		{name: "POST without the token", token: "s3cret", method: "POST", path: "/reload", host: "localhost",
 			remote: "127.0.0.1:4", status: 403, body: "Bearer TOKEN"},
 		{name: "POST with a wrong token", token: "s3cret", method: "POST", path: "/reload", host: "localhost",
@@ -64,8 +69,8 @@ func TestGuard(t *testing.T) {
 			}
 		})
 	}
-	if reloads != 2 {
-		t.Errorf("reloaded %d times, want 2", reloads)
+	if reloads != 1 {
+		t.Errorf("reloaded %d times, want 1", reloads)
 	}
 }
 
@@ -109,7 +114,7 @@ func TestPages(t *testing.T) {
 		return func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, what) }
 	}
 	h := New(Config{
-		Token:   "a long random text",
+		Token:   fixed("a long random text"),
 		Status:  func() any { return "the status" },
 		Explain: respondWith("an explanation"),
 		Network: respondWith("the page"),
@@ -146,6 +151,19 @@ func TestPages(t *testing.T) {
 			if w.Code != 403 || strings.Contains(w.Body.String(), want) && want != "" {
 				t.Errorf("%s: %d %s", path, w.Code, w.Body)
 			}
+		}
+	}
+}
+
+func TestRefusalNamesTheFile(t *testing.T) {
+	for name, c := range map[string]Config{
+		"a missing token": {Token: fixed("s3cret"), TokenFile: "/state/admin.token"},
+		"a deleted file":  {Token: func() (string, error) { return "", errors.New("/state/admin.token is gone") }},
+	} {
+		w := httptest.NewRecorder()
+		New(c).ServeHTTP(w, httptest.NewRequest("POST", "http://localhost/reload", nil))
+		if w.Code != http.StatusForbidden || !strings.Contains(w.Body.String(), "/state/admin.token") {
+			t.Errorf("%s: %d %s", name, w.Code, w.Body)
 		}
 	}
 }

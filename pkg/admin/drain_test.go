@@ -15,7 +15,7 @@ func TestDrains(t *testing.T) {
 		t.Fatal(err)
 	}
 	const token = "a long random text"
-	h := New(Config{Token: token, Drains: d})
+	h := New(Config{Token: fixed(token), Drains: d})
 	for _, step := range []struct {
 		method, path, body, token, site string
 		status                          int

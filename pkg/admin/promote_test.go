@@ -12,7 +12,7 @@ import (
 )
 
 func TestPromote(t *testing.T) {
-	h := New(Config{Token: "ours", Promote: func(_ *http.Request, origin int) (status.Promotion, error) {
+	h := New(Config{Token: fixed("ours"), Promote: func(_ *http.Request, origin int) (status.Promotion, error) {
 		if origin > 2 {
 			return status.Promotion{}, errors.New("no such origin")
 		}
@@ -28,7 +28,7 @@ func TestPromote(t *testing.T) {
 		{"ours", `{"origin": 3}`, 422, "no such origin"},
 		{"ours", `{"orign": 2}`, 400, "orign"},
 		{"ours", ``, 400, "invalid body"},
-		{"theirs", `{}`, 403, "not this node's"},
+		{"theirs", `{}`, 403, "Bearer TOKEN"},
 	} {
 		r, w := httptest.NewRequest("POST", "http://localhost/promote", strings.NewReader(tt.body)), httptest.NewRecorder()
 		r.Header.Set("Authorization", "Bearer "+tt.token)
@@ -49,7 +49,7 @@ func FuzzPromote(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, body string) {
 		promoted := false
-		h := New(Config{Token: "ours", Promote: func(*http.Request, int) (status.Promotion, error) {
+		h := New(Config{Token: fixed("ours"), Promote: func(*http.Request, int) (status.Promotion, error) {
 			promoted = true
 			return status.Promotion{}, nil
 		}})

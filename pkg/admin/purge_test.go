@@ -13,7 +13,7 @@ func postPurge(t *testing.T, authorization, body string) *httptest.ResponseRecor
 	r, w := httptest.NewRequest("POST", "http://localhost/purge", strings.NewReader(body)), httptest.NewRecorder()
 	r.Header.Set("Authorization", authorization)
 	purged := false
-	New(Config{Token: "ours", Purge: func(_ *http.Request, request purge.Request) (purge.Receipt, error) {
+	New(Config{Token: fixed("ours"), Purge: func(_ *http.Request, request purge.Request) (purge.Receipt, error) {
 		purged = true
 		return purge.Receipt{ID: strings.Join(request.Tags, "+")}, request.Validate()
 	}}).ServeHTTP(w, r)
@@ -31,8 +31,8 @@ func TestPurge(t *testing.T) {
 		want                string
 	}{
 		{ours, "\ufeff" + `{"tags": ["a", "b"]}`, 200, "a+b"},
-		{"", `{"all": true}`, 403, "requires the header"},
-		{"Bearer theirs", `{"all": true}`, 403, "not this node's"},
+		{"", `{"all": true}`, 403, "Bearer TOKEN"},
+		{"Bearer theirs", `{"all": true}`, 403, "Bearer TOKEN"},
 		{ours, `{"tags": ["a", ""]}`, 400, "tags[1]: the tag is empty"},
 		{ours, `{"tags": [` + strings.Repeat(`"id:ENSG",`, 1e6) + `"a"]}`, 413, "split the purge"},
 		{ours, `{"tags": "a"}`, 400, "unexpected string in tags"},

@@ -10,7 +10,7 @@ import (
 func TestGuardReads(t *testing.T) {
 	const token = "a long random text"
 	h := New(Config{
-		Token:      token,
+		Token:      fixed(token),
 		GuardReads: true,
 		Status:     func() any { return "addresses" },
 		Reload:     func() error { return nil },

@@ -99,6 +99,7 @@ func isolate(t *testing.T) (bin string) {
 	}
 
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	t.Setenv("no_proxy", "*")
 	t.Setenv("NO_PROXY", "*")
 	return bin

@@ -142,7 +142,7 @@ func TestDocumentation(t *testing.T) {
 		s = strings.ReplaceAll(s, "bin/origin", filepath.Join(n.Bin, "origin"))
 
 		files := []string{"regions", "log", "demo-city.mmdb", "ensembl.sqlite", "genomes/", "data/", "scores.yaml",
-			"source/", "replica/", "publish.", "edge-asia.pid"}
+			"source/", "replica/", "publish.", "edge-asia.pid", "state/"}
 		for _, name := range files {
 			s = strings.ReplaceAll(s, "run/"+name, n.Dir+"/"+name) // keeps the slash of a data folder
 		}
@@ -152,6 +152,7 @@ func TestDocumentation(t *testing.T) {
 		t.Helper()
 		cmd := exec.Command("bash", "-e", "-o", "pipefail", "-c", here(command))
 		cmd.Dir = n.Root
+		cmd.Env = append(cmd.Environ(), "XDG_STATE_HOME="+n.userState())
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			t.Errorf("%s: %s: %v\n%s", where, command, err, out)

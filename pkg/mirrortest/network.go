@@ -84,8 +84,11 @@ func (n *Network) command(args ...string) testproc.Command {
 	all := append([]string{filepath.Join(n.Bin, "demo"), "-bin", n.Bin, "-dir", n.Dir,
 		"-regions", filepath.Join(n.Root, "regions"), "-offset", strconv.Itoa(n.offset), "-no-traffic"}, args...)
 	env := append(os.Environ(), "XDG_CACHE_HOME="+filepath.Join(n.Dir, "cache"))
-	return testproc.Command{Args: all, Dir: n.Root, Env: env}
+	return testproc.Command{Args: all, Dir: n.Root, Env: env, UserState: n.userState()}
 }
+
+// userState is where the demo's edges keep the admin tokens that a command finds by --admin alone.
+func (n *Network) userState() string { return filepath.Join(n.Dir, "user-state") }
 
 // startDemo runs the demo, and waits until it is ready.
 func (n *Network) startDemo(args ...string) *testproc.Process {

@@ -20,7 +20,7 @@ func packageScript(t *testing.T, dir, programs, script string) {
 	const functions = `not() { ! "$@"; }; silent() { out=$("$@" 2>&1) && test -z "$out"; }; `
 	cmd := exec.Command("bash", "-exc", functions+script)
 	cmd.Dir = dir
-	cmd.Env = append(cmd.Environ(), "root="+Root(t), "MAKEFLAGS=", "LC_ALL=C.UTF-8")
+	cmd.Env = append(cmd.Environ(), "root="+Root(t), "MAKEFLAGS=", "LC_ALL=C.UTF-8", "XDG_STATE_HOME="+t.TempDir())
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out[max(0, len(out)-4000):])
 	}

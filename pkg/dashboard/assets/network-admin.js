@@ -28,8 +28,9 @@ export async function change(dialog, method, path, body) {
     return result;
   }
   part('error').textContent = result.error ?? `The node returned status ${response.status}.`;
-  if (response.status === 403 && /Bearer/.test(result.error)) {
+  if (result.token_file) {
     part('error').textContent = token ? 'The token is incorrect.' : 'This action requires the admin token.';
+    part('token-file').textContent = result.token_file;
     sessionStorage.removeItem(tokenKey);
     part('token-field').hidden = false;
     part('token').focus();

@@ -128,7 +128,7 @@ func (d *demo) withoutMemory(ctx context.Context, p place, f func() error) (err 
 
 // control runs a command of the program edge against a region's admin listener.
 func (d *demo) control(ctx context.Context, p place, args ...string) error {
-	args = append(args, "--admin", p.admin())
+	args = append(args, "--admin", p.admin(), "--config", d.settingsFile(p.region))
 	cmd := exec.CommandContext(ctx, d.Edge, args...)
 	cmd.Env = d.edgeEnvironment()
 

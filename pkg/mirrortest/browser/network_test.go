@@ -107,7 +107,7 @@ func testAdmin(t *testing.T, c *chromium, v view) {
 	p.until("the dialog closes", `!document.querySelector('dialog#drain').open`)
 	p.click(drain)
 	p.fill("#drain-why", "new disks")
-	p.click("#drain-do")
+	p.submitWithToken("drain")
 	p.until("the operators' page shows the drain", `document.querySelector('`+resume+
 		`') && document.querySelector('#regions tr[data-region="useast"] .state').textContent.includes('draining')`)
 	p.shows("#ops", "new disks")

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"os"
 	"strings"
 	"testing"
 )
@@ -11,8 +12,28 @@ func purgeTag(p *page) {
 	p.click("#purge-open")
 	p.choose("#purge-kind", "tags")
 	p.fill("#purge-items", "species:danio_rerio")
-	p.click("#purge-do")
+	p.submitWithToken("purge")
 	p.shows("#purge-nodes", "europe-1")
+}
+
+// submitWithToken submits a dialog of the operators' page. The first change of a tab is refused, and the operator then
+// takes the token from the file that the dialog names.
+func (p *page) submitWithToken(dialog string) {
+	p.Helper()
+	known := eval[bool](p, `sessionStorage.getItem('mirrornet-token') !== null`)
+	p.expect("status of 403")
+	p.click("#" + dialog + "-do")
+	if known {
+		return
+	}
+
+	p.shows("#"+dialog+"-token-file", "admin.token")
+	token, err := os.ReadFile(eval[string](p, `document.querySelector('#`+dialog+`-token-file').textContent`))
+	if err != nil {
+		p.Fatal(err)
+	}
+	p.fill("#"+dialog+"-token", strings.TrimSpace(string(token)))
+	p.click("#" + dialog + "-do")
 }
 
 // testPurge checks a refusal and a purge. The input and the receipt must survive a live update.

@@ -97,6 +97,13 @@ var states = []state{
 		press(`#regions [data-drain="asia"]`), func(p *page) {
 			p.until("the dialog opens", `document.querySelector('dialog#drain').open`)
 		})},
+	{name: "operators-token", faults: []string{"status of 403"},
+		reach: at(func(c *chromium) string { return c.admin(europe, "/network") }, live,
+			press(`#regions [data-drain="asia"]`), func(p *page) {
+				eval[bool](p, `sessionStorage.clear(), true`)
+				p.click("#drain-do")
+				p.shows("#drain-token-file", "admin.token")
+			})},
 }
 
 // broken lists the page states while one region and the API are down.

@@ -60,7 +60,7 @@ func (m *machine) put(name, text string) {
 func (m *machine) output(program string, args ...string) (string, error) {
 	var out strings.Builder
 	_, _, err := testproc.Run(m.t.Context(), testproc.Command{Args: append([]string{program}, args...), Dir: m.dir,
-		Env: append(os.Environ(), m.env...), Stdout: &out})
+		Env: append(os.Environ(), m.env...), UserState: m.dir, Stdout: &out})
 	if err != nil {
 		err = fmt.Errorf("%w%s", err, &out)
 	}
@@ -81,7 +81,7 @@ func (m *machine) start(url, program string, args ...string) (stop func()) {
 	m.t.Helper()
 
 	p, err := testproc.Start(m.t.Context(), testproc.Command{Args: append([]string{program}, args...), Dir: m.dir,
-		Log: filepath.Join(m.dir, filepath.Base(program)+".log")})
+		UserState: m.dir, Log: filepath.Join(m.dir, filepath.Base(program)+".log")})
 	must(m.t, err)
 	m.t.Cleanup(p.Kill)
 
@@ -125,6 +125,12 @@ func (m *machine) send(method, url, content string) (resp *http.Response, body s
 	must(m.t, err)
 	if content != "" {
 		req.Header.Set("Content-Type", "application/json")
+	}
+
+	// A release may have made no token.
+	token, err := os.ReadFile(filepath.Join(m.dir, "mirrornet", "admin", m.admin+".token"))
+	if err == nil && strings.HasPrefix(url, m.admin+"/") {
+		req.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(token)))
 	}
 
 	resp, err = client.Do(req)

@@ -33,7 +33,7 @@ var documents = []string{"/", "/documentation", "/openapi.json"}
 var commandRoutes = []string{"POST /reload", "POST /purge", "POST /promote", "GET /promote/preview", "POST /drains",
 	"POST /blocks", "POST /blocks/list", "DELETE /blocks",
 	"DELETE /drains/region/x", "POST /revisions", "GET /revisions/x", "POST /invitations", "DELETE /invitations/x",
-	"GET /invitations/requirements", "POST /keys/operator", "POST /keys/gossip/rotate", "DELETE /members/x",
+	"POST /keys/operator", "POST /keys/gossip/rotate", "DELETE /members/x",
 	"POST /leave", "POST /top", "POST /files/list"}
 
 // A survey has the listings of running servers, by file.

@@ -196,7 +196,8 @@ func runIsolated(t *testing.T) {
 
 	inner := isolated(ctx, "/proc/self/exe", "-test.run=^TestSoak$",
 		fmt.Sprint("-minutes=", *minutes), fmt.Sprint("-seed=", chosen), fmt.Sprint("-rate=", *rate))
-	inner.Env = append(os.Environ(), folderVariable+"="+folder, "MIRRORNET_SHARED="+sharedtest.Folder(t))
+	inner.Env = append(os.Environ(), folderVariable+"="+folder, "MIRRORNET_SHARED="+sharedtest.Folder(t),
+		"XDG_STATE_HOME="+folder)
 	inner.Dir, inner.Stdout, inner.Stderr = folder, os.Stdout, os.Stderr
 
 	// The child inherits this thread's priority, and dies with it. Root can so put the soak before other tests.

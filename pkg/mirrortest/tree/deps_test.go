@@ -247,6 +247,7 @@ cmd/internal/duration: github.com/spf13
 cmd/internal/bytesize:
 cmd/internal/published: aead.dev/minisign
 cmd/edge/internal/adminapi:
+cmd/edge/internal/admintoken: cmd/edge/internal/adminapi
 cmd/edge/internal/edgetest: golang.org/x/sys
 cmd/edge/internal/geoupdate:
 cmd/edge/internal/gossipkeys:
@@ -255,17 +256,18 @@ cmd/edge/internal/livecheck: cmd/edge/internal/adminapi github.com/miekg/dns git
 	cmd/edge/internal/originfault cmd/internal/bytesize
 cmd/edge/internal/originfault:
 cmd/edge/internal/settings: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate cmd/edge/internal/revision
-	cmd/internal/duration github.com/spf13 go.yaml.in/yaml/v4
+	cmd/edge/internal/admintoken cmd/internal/duration github.com/spf13 go.yaml.in/yaml/v4
 cmd/edge/internal/pemkey:
 cmd/edge/internal/revision: cmd/edge/internal/pemkey
 cmd/edge/internal/roster:
 cmd/edge/internal/stall: golang.org/x/sys
 cmd/edge/internal/node: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate cmd/edge/internal/invite
 	cmd/edge/internal/revision cmd/edge/internal/roster cmd/edge/internal/settings cmd/edge/internal/stall
+	cmd/edge/internal/admintoken
 	cmd/edge/internal/gossipkeys cmd/edge/internal/originfault cmd/internal/bytesize golang.org/x/sync
 cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/edge/internal/livecheck
 	cmd/edge/internal/revision cmd/edge/internal/settings github.com/aymanbagabas/go-udiff github.com/spf13
-	cmd/edge/internal/gossipkeys cmd/internal/flaggroup golang.org/x/net/publicsuffix
+	cmd/edge/internal/admintoken cmd/edge/internal/gossipkeys cmd/internal/flaggroup golang.org/x/net/publicsuffix
 	aead.dev/minisign cmd/internal/bytesize cmd/internal/published cmd/edge/internal/originfault
 cmd/edge: cmd/edge/internal/... cmd/internal/flaggroup github.com/spf13
 cmd/origin/internal/bgzf: github.com/klauspost/compress

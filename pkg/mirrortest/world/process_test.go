@@ -27,6 +27,7 @@ func (w *World) run(h *host, name, program string, args ...string) *process {
 	defer log.Close()
 	p := &process{cmd: exec.Command(program, args...), done: make(chan struct{})}
 	p.cmd.Dir, p.cmd.Stdout, p.cmd.Stderr = w.at(h, ""), log, log
+	p.cmd.Env = append(p.cmd.Environ(), "XDG_STATE_HOME="+w.at(h, "")) // for the copy of an edge's admin token
 	if err := h.ns.start(p.cmd); err != nil {
 		w.t.Fatalf("%s at %s: %v", name, h.name, err)
 	}

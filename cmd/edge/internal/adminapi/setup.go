@@ -1,6 +1,7 @@
 package adminapi
 
 import (
+	"net"
 	"net/netip"
 
 	"mirrornet/pkg/region"
@@ -41,4 +42,17 @@ type Origin struct {
 	URL        string `json:"url"`
 	Host       string `json:"host,omitempty"`
 	HealthPath string `json:"health_path,omitempty"`
+}
+
+// LocalAddress returns the address at which a machine reaches its own listener.
+func LocalAddress(listen string) string {
+	host, port, err := net.SplitHostPort(listen)
+	if err != nil {
+		return listen
+	}
+
+	if host == "" || host == "localhost" || net.ParseIP(host).IsUnspecified() {
+		host = "127.0.0.1"
+	}
+	return net.JoinHostPort(host, port)
 }

@@ -2,7 +2,6 @@ package ctl
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -21,7 +20,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"mirrornet/cmd/edge/internal/livecheck"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/textfile"
@@ -50,13 +48,8 @@ func proxyForHTTPS(r *http.Request) (*url.URL, error) {
 	return http.ProxyFromEnvironment(r)
 }
 
-// send makes a request to an admin listener and decodes the JSON response into v.
-func send(ctx context.Context, method, admin, path, token string, body []byte, v any) error {
-	return sendUpTo(ctx, maxResponse, method, admin, path, token, body, v)
-}
-
-// sendUpTo is send for a response of up to limit bytes.
-func sendUpTo(ctx context.Context, limit int64, method, admin, path, token string, body []byte, v any) error {
+// send makes a request to an admin listener, and decodes a JSON response of up to limit bytes into v.
+func send(ctx context.Context, limit int64, method, admin, path, token string, body []byte, v any) error {
 	if admin == "" {
 		return errNotRunning
 	}
@@ -95,12 +88,7 @@ func sendUpTo(ctx context.Context, limit int64, method, admin, path, token strin
 	switch {
 	case (resp.StatusCode == http.StatusForbidden || resp.StatusCode == http.StatusUnauthorized) &&
 		strings.Contains(string(data), "Authorization: Bearer"):
-		if token == "" {
-			return fmt.Errorf("%s requires a token; give --admin-token-file FILE, "+
-				"with the file that admin.token_file names in that node's edge.yaml", admin)
-		}
-		return fmt.Errorf("%s rejected the token; give --admin-token-file FILE, "+
-			"with the file that admin.token_file names in that node's edge.yaml", admin)
+		return readTokenRefusal(admin, token != "", data)
 	case resp.StatusCode != http.StatusOK:
 		var failure struct{ Error string }
 		if err := json.Unmarshal(data, &failure); err == nil && failure.Error != "" {
@@ -220,54 +208,9 @@ func hasAdminSection(file string) bool {
 	return adminSection.Match(text)
 }
 
-// get requests path from the admin listener at where. It ignores an unreadable token file unless a flag named it,
-// because most nodes allow reads without a token.
+// get requests path from the admin listener at where.
 func (cl *client) get(c *cobra.Command, where, path string, v any) error {
-	token, err := cl.token()
-	if err != nil && cl.given("admin-token-file") {
-		return err
-	}
-	return send(c.Context(), http.MethodGet, where, path, token, nil, v)
-}
-
-// token returns the admin token for the node that the command contacts. It ignores errors in other settings.
-func (cl *client) token() (string, error) {
-	cfg, err := cl.config()
-	if cl.source != settings.Named && !cl.usesFoundToken(cfg) {
-		flags := map[string]string{}
-		if cl.given("admin-token-file") {
-			flags["admin-token-file"] = cl.command.Flags().Lookup("admin-token-file").Value.String()
-		} else if os.Getenv(tokenVariable) == "" {
-			return "", nil
-		}
-		cfg, err = settings.Read("", os.LookupEnv, flags)
-	}
-
-	problems, _ := errors.AsType[cli.Problems](err)
-	problems = slices.DeleteFunc(problems, func(s string) bool { return !strings.Contains(s, "admin.token_file: ") })
-	if len(problems) > 0 {
-		return "", problems
-	}
-	return cfg.Token, nil
-}
-
-const tokenVariable = "EDGE_ADMIN_TOKEN_FILE"
-
-// usesFoundToken reports whether the token comes from a settings file that the user did not name. Such a token goes
-// only to the admin listener in that file.
-func (cl *client) usesFoundToken(cfg settings.Config) bool {
-	if cl.given("admin-token-file") || os.Getenv(tokenVariable) != "" {
-		return false
-	}
-
-	inFile, _ := settings.Read(cfg.File, func(string) (string, bool) { return "", false }, nil)
-	return sameListener(cmp.Or(cl.admin, cfg.Admin), inFile.Admin)
-}
-
-// sameListener reports whether address leads to a listener of this machine that is bound to listen.
-func sameListener(address, listen string) bool {
-	address = strings.TrimSuffix(strings.TrimPrefix(address, "http://"), "/")
-	return listen != "" && livecheck.LocalAddress(address) == livecheck.LocalAddress(listen)
+	return cl.request(c.Context(), maxResponse, http.MethodGet, where, path, nil, v)
 }
 
 func (cl *client) print(w io.Writer, v any, table func(*tabwriter.Writer)) error {

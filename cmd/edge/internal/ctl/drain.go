@@ -237,13 +237,9 @@ func (cl *client) change(c *cobra.Command, method, path string, body, v any) err
 	if err != nil {
 		return err
 	}
-	token, err := cl.token()
-	if err != nil {
-		return err
-	}
 	text, err := json.Marshal(body)
 	if err != nil {
 		return err
 	}
-	return send(c.Context(), method, where, path, token, text, v)
+	return cl.request(c.Context(), maxResponse, method, where, path, text, v)
 }

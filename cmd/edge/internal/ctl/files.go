@@ -90,16 +90,12 @@ func (cl *client) listFiles(c *cobra.Command, request adminapi.FilesRequest) (fi
 	if err != nil {
 		return files, err
 	}
-	token, err := cl.token()
-	if err != nil {
-		return files, err
-	}
 	body, _ := json.Marshal(request) // it has only strings
 
 	ctx, cancel := context.WithTimeout(c.Context(), filesTimeout)
 	defer cancel()
 
-	err = sendUpTo(ctx, math.MaxInt64, http.MethodPost, where, "/files/list", token, body, &files)
+	err = cl.request(ctx, math.MaxInt64, http.MethodPost, where, "/files/list", body, &files)
 	if err != nil {
 		return files, explainNoFiles(err)
 	}

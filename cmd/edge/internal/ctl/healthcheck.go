@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirrornet/cmd/edge/internal/livecheck"
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/edge"
@@ -27,7 +27,7 @@ func healthcheckCommand() *cobra.Command {
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if !c.Flags().Changed("url") {
 			cfg, _ := read() // a running node may be healthy although its file has an error
-			*target = "http://" + livecheck.LocalAddress(cmp.Or(cfg.HTTP, settings.DefaultHTTP)) + edge.HealthPath
+			*target = "http://" + adminapi.LocalAddress(cmp.Or(cfg.HTTP, settings.DefaultHTTP)) + edge.HealthPath
 		}
 
 		ctx, cancel := context.WithTimeout(c.Context(), requestTimeout)

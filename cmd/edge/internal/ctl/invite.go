@@ -36,8 +36,8 @@ it, the URL must match announced.urls in network.yaml.
 With --replica, the new node gets a copy of some species, which follows each
 publication. The leading origin must serve a published data folder with --offer.
 
-The token's holder gets the gossip key, so the command needs that key or the admin
-token. The new machine connects to this node's TCP port 7947 (invite.listen).`,
+The token's holder gets the gossip key. The new machine connects to this node's
+TCP port 7947 (invite.listen).`,
 		Example: `  edge invite --region africa
   edge invite --region africa --for 7d
   edge invite --region africa --replica human,mouse --public-key publish.pub`,
@@ -72,10 +72,6 @@ token. The new machine connects to this node's TCP port 7947 (invite.listen).`,
 			return err
 		}
 
-		if err := proveKey(cl, &request); err != nil {
-			return err
-		}
-
 		issued := printedInvitation{Replica: replica}
 		if err := changeInvitations(cl, http.MethodPost, "/invitations", request, &issued.Issued); err != nil {
 			return err
@@ -101,31 +97,6 @@ func changeInvitations(cl *client, method, path string, body, result any) error 
 
 	cl.command.SetContext(ctx)
 	return cl.change(cl.command, method, path, body, result)
-}
-
-// proveKey shows that the user can read the gossip key, if the node asks for that instead of an admin token.
-func proveKey(cl *client, request *invite.Request) error {
-	var needs invite.Requirements
-	if err := cl.fetch(cl.command, "/invitations/requirements", &needs); err != nil || needs.KeyFile == "" {
-		return err
-	}
-
-	file := needs.KeyFile
-	if cl.given("gossip-key-file") {
-		cfg, _ := cl.config() // only the key file matters here
-		file = cfg.GossipKeyFile
-	} else if !cl.onLoopback() { // another machine must not choose which of this one's keys is proved
-		return errors.New("the node has no admin token, so it invites only from its own machine; run the command there")
-	}
-
-	keys, err := settings.ReadKeys(file)
-	if err != nil || len(keys) == 0 {
-		return errors.Join(errors.New("an invitation hands out the gossip key, so you must be able to read it; "+
-			"use sudo, or give --gossip-key-file"), err)
-	}
-
-	request.Prove(keys[0], time.Now())
-	return nil
 }
 
 // onLoopback reports whether the command contacts a node of this machine.

@@ -14,6 +14,7 @@ import (
 
 	"aead.dev/minisign"
 
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/livecheck"
 	"mirrornet/cmd/internal/bytesize"
 	"mirrornet/cmd/internal/published"
@@ -61,7 +62,7 @@ func inviteReplica(cl *client) (*invitedReplica, error) {
 		return nil, errors.New("the response lacks a node's settings; name a node's admin listener with --admin")
 	}
 
-	base := "http://" + livecheck.LocalAddress(node.Setup.HTTP)
+	base := "http://" + adminapi.LocalAddress(node.Setup.HTTP)
 	if !cl.onLoopback() {
 		base = cmp.Or(node.Setup.Advertise, base)
 	}

@@ -16,7 +16,7 @@ import (
 	"aead.dev/minisign"
 	"github.com/spf13/cobra"
 
-	"mirrornet/cmd/edge/internal/livecheck"
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/cli"
@@ -137,10 +137,10 @@ func (s *setup) appendReplica() error {
 		return errors.New("--replica: a node with catalogue: none uses no replica; remove this flag")
 	}
 
-	address := livecheck.LocalAddress(s.replica.listen)
+	address := adminapi.LocalAddress(s.replica.listen)
 	for _, text := range listItems(s.values["origins"]) {
 		origin, err := url.Parse(text)
-		if err == nil && livecheck.LocalAddress(origin.Host) == address {
+		if err == nil && adminapi.LocalAddress(origin.Host) == address {
 			return fmt.Errorf("--replica: %s is already the address of one of the node's origins; give --origins with "+
 				"only the leading origin, as this machine reaches it, or move the replica with --replica-listen", address)
 		}
@@ -153,13 +153,13 @@ func (s *setup) appendReplica() error {
 // followFlags returns the flags with which an origin follows the publication through this machine's edge.
 func (r *replicaFlags) followFlags(edgeAddress, db string) string {
 	return fmt.Sprintf("--follow %s --db %s --species %s --public-key %s",
-		shellWord("http://"+livecheck.LocalAddress(edgeAddress)+offerPath), shellWord(db+"/"),
+		shellWord("http://"+adminapi.LocalAddress(edgeAddress)+offerPath), shellWord(db+"/"),
 		strings.Join(r.species, ","), r.key)
 }
 
 // isAt reports whether an origin is the replica. r may be nil.
 func (r *replicaFlags) isAt(origin *url.URL) bool {
-	return r != nil && origin.Host == livecheck.LocalAddress(r.listen)
+	return r != nil && origin.Host == adminapi.LocalAddress(r.listen)
 }
 
 // printStart prints the commands that start the node and its replica.

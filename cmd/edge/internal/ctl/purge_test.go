@@ -13,7 +13,7 @@ import (
 
 func TestPurgeCommand(t *testing.T) {
 	// The receipt repeats the request. The node does not confirm a purge of everything.
-	node := httptest.NewServer(admin.New(admin.Config{
+	node := httptest.NewServer(admin.New(admin.Config{Token: sharedToken(t),
 		Purge: func(_ *http.Request, r purge.Request) (purge.Receipt, error) {
 			result := purge.NodeResult{Node: "asia-1", Region: "asia", State: purge.Confirmed, Milliseconds: 2}
 			if r.All {
@@ -53,7 +53,7 @@ func TestPurgeCommand(t *testing.T) {
 }
 
 func TestPurgeWarningsNameTheLine(t *testing.T) {
-	node := httptest.NewServer(admin.New(admin.Config{
+	node := httptest.NewServer(admin.New(admin.Config{Token: sharedToken(t),
 		Purge: func(*http.Request, purge.Request) (purge.Receipt, error) {
 			nodes := []purge.NodeResult{{State: purge.Confirmed}}
 			return purge.Receipt{Nodes: nodes, Warnings: []string{"tags[1]: unknown"}}, nil

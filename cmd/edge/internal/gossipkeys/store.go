@@ -181,14 +181,6 @@ func (s *Store) Follow() {
 	}
 }
 
-// FileKeys returns the keys of the key file, which may be retired.
-func (s *Store) FileKeys() [][]byte {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	return s.file
-}
-
 // Warnings returns the conditions that need an operator's attention.
 func (s *Store) Warnings() []string {
 	s.mu.Lock()

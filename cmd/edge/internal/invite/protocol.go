@@ -98,9 +98,6 @@ type Request struct {
 	For     time.Duration `json:"for_ns"`
 	Address string        `json:"address,omitempty"` // host or host:port for the token; default: the node's own
 	Grant   []byte        `json:"grant,omitempty"`   // the operator's permission to add the region
-
-	Proof     []byte `json:"proof,omitempty"` // see [Request.Prove]
-	ProofTime int64  `json:"proof_time,omitempty"`
 }
 
 // Issued is the response to a [Request]. It is the only place where the token appears.

@@ -79,26 +79,3 @@ func FuzzParseToken(f *testing.F) {
 		}
 	})
 }
-
-func TestProof(t *testing.T) {
-	now, key, other := time.Now(), []byte("key"), []byte("other")
-	r := Request{Region: "africa"}
-	if r.Proves([][]byte{key}, now) {
-		t.Error("a request without a proof passes")
-	}
-
-	r.Prove(key, now)
-	moved := r
-	moved.Region = "asia"
-
-	switch {
-	case !r.Proves([][]byte{other, key}, now):
-		t.Error("the second key of a rotation is refused")
-	case r.Proves([][]byte{other}, now):
-		t.Error("another key passes")
-	case r.Proves([][]byte{key}, now.Add(2*proofTime)):
-		t.Error("an old proof passes")
-	case moved.Proves([][]byte{key}, now):
-		t.Error("the proof passes for another region")
-	}
-}

@@ -134,7 +134,7 @@ func (c *checker) apiBase() (request, bool) {
 	}
 
 	usable := c.Local && portOf(c.setup.HTTP) != "0"
-	return request{url: "http://" + LocalAddress(c.setup.HTTP), host: c.region.Host}, usable
+	return request{url: "http://" + adminapi.LocalAddress(c.setup.HTTP), host: c.region.Host}, usable
 }
 
 // apiTarget returns the user's request, else a cacheable one that a healthy origin answers, else "".

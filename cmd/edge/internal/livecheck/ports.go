@@ -12,6 +12,8 @@ import (
 	"slices"
 
 	"github.com/quic-go/quic-go/http3"
+
+	"mirrornet/cmd/edge/internal/adminapi"
 )
 
 // checkListeners requests the node's status at its HTTP and HTTPS listeners, without DNS or a proxy.
@@ -34,7 +36,7 @@ func (c *checker) judgeListener(ctx context.Context, scheme, setting, listen str
 		return elsewhere
 	}
 
-	_, from, err := c.identify(ctx, request{url: scheme + "://" + LocalAddress(listen) + ownStatus, host: c.region.Host})
+	_, from, err := c.identify(ctx, request{url: scheme + "://" + adminapi.LocalAddress(listen) + ownStatus, host: c.region.Host})
 	switch {
 	case err != nil:
 		return failed("%s", c.cause(err)).

@@ -164,19 +164,6 @@ func isLoopback(host string) bool {
 	return host == "localhost" || strings.HasSuffix(host, ".localhost") || net.ParseIP(host).IsLoopback()
 }
 
-// LocalAddress returns the address at which a machine reaches its own listener.
-func LocalAddress(listen string) string {
-	host, port, err := net.SplitHostPort(listen)
-	if err != nil {
-		return listen
-	}
-
-	if host == "" || host == "localhost" || net.ParseIP(host).IsUnspecified() {
-		host = "127.0.0.1"
-	}
-	return net.JoinHostPort(host, port)
-}
-
 // reaches reports whether host means the same machine here as it does for the node.
 func (c *checker) reaches(host string) bool { return c.Local || !isLoopback(host) }
 

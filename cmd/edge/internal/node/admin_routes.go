@@ -30,7 +30,6 @@ func (n *node) adminRoutes(c admin.Config) http.Handler {
 	add("DELETE /blocks", jsonRoute(n.unblock))
 
 	add("GET /invitations", jsonRoute(n.inviter.list))
-	add("GET /invitations/requirements", jsonRoute(n.inviter.requirements))
 	add("POST /invitations", jsonRoute(n.inviter.issue))
 	add("DELETE /invitations/{id}", jsonRoute(n.inviter.revoke))
 

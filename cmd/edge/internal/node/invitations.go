@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"mirrornet/cmd/edge/internal/invite"
 	"mirrornet/cmd/edge/internal/revision"
@@ -111,7 +110,7 @@ func (inv *inviter) revoke(r *http.Request) (invite.Invitation, error) {
 func (inv *inviter) issue(r *http.Request) (invite.Issued, error) {
 	request, err := readJSON[invite.Request](r, maxInviteBody)
 	if err == nil {
-		err = cmp.Or(inv.canInvite(), request.Check(), inv.checkProof(request))
+		err = cmp.Or(inv.canInvite(), request.Check())
 	}
 	if err != nil {
 		return invite.Issued{}, err
@@ -133,36 +132,6 @@ func (inv *inviter) issue(r *http.Request) (invite.Issued, error) {
 	issued, err := inv.service.Issue(request)
 	issued.RegionExists = exists
 	return issued, err
-}
-
-// needsProof reports whether the admin listener would hand the gossip key to every user of the machine.
-func (inv *inviter) needsProof() bool {
-	return inv.node.config.Token == "" && inv.node.config.GossipKeyFile != ""
-}
-
-func (inv *inviter) requirements(*http.Request) (r invite.Requirements, err error) {
-	if err := inv.canInvite(); err != nil {
-		return r, err
-	}
-
-	if inv.needsProof() {
-		r.KeyFile, err = filepath.Abs(inv.node.config.GossipKeyFile)
-	}
-	return r, err
-}
-
-func (inv *inviter) checkProof(request invite.Request) error {
-	if !inv.needsProof() {
-		return nil
-	}
-
-	// A rotation leaves the old key in the file, and the right to read that file is what counts.
-	keys := slices.Concat(inv.node.keys.gossipKeys(), inv.node.keys.store.FileKeys())
-	if !request.Proves(keys, time.Now()) {
-		return errors.New("an invitation hands out the gossip key, so the request must prove that key; " +
-			"run edge invite on the node's machine, after edge reload if the key file has changed")
-	}
-	return nil
 }
 
 // openGrant parses a grant and verifies it with the operator's public keys.
@@ -208,11 +177,9 @@ func (i invitingNode) Busy() error { return i.restarts.drainsFrozen() }
 
 func (i invitingNode) GossipKeys() [][]byte { return *i.keys.gossip.Load() }
 
-// originKey returns the key for a newcomer, or nil. With neither an admin token nor a gossip key, every user of the
-// machine can invite, so the node passes on no secret.
+// originKey returns the key for a newcomer, or nil.
 func (i invitingNode) originKey() []byte {
-	anyoneInvites := i.config.Token == "" && i.config.GossipKeyFile == ""
-	if i.originKeys == nil || anyoneInvites {
+	if i.originKeys == nil {
 		return nil
 	}
 

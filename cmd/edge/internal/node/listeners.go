@@ -173,9 +173,9 @@ func (l *listeners) close() {
 
 func adminServer(n *node) *http.Server {
 	host, _, _ := net.SplitHostPort(n.config.Admin)
-	token := &adminToken{file: n.config.TokenFile, token: n.config.Token, logger: n.logger}
+	token := openAdminToken(n.config, n.logger)
 	handler := n.adminRoutes(admin.Config{
-		Hosts: []string{host}, CurrentToken: token.current, GuardReads: n.config.GuardReads,
+		Hosts: []string{host}, Token: token.Current, TokenFile: token.File(), GuardReads: n.config.GuardReads,
 		Ready: n.report.ready, Warnings: n.report.warnings, Status: n.report.adminStatus, Metrics: n.metrics.Handler(),
 		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains, Reopen: n.edge.Reopen,
 		ReloadReport: func() (any, error) { return n.reloader.reload() },

@@ -169,7 +169,7 @@ func (doc *document) all() []setting {
 			"address of the admin listener, which takes commands and serves Prometheus metrics at /metrics; default " +
 				DefaultAdmin + " for a single edge without --config and --listen-http, otherwise off"},
 		{"admin.token_file", &doc.Admin.TokenFile, aFile,
-			"file with the admin token; required unless the admin listener is on loopback"},
+			"file with the admin token; default: one that the node makes, and that its commands find"},
 		{"admin.guard_reads", &doc.Admin.GuardReads, aSwitch,
 			"require the admin token for reads too, except /livez and /readyz"},
 		{"advertise", &doc.Advertise, aURL,

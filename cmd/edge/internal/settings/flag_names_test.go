@@ -22,7 +22,7 @@ func TestMessagesNameFlagsWithoutFile(t *testing.T) {
 
 	for args, want := range map[string]string{
 		"--listen-https-cert-file=c": "--listen-https-listen: is required with a certificate",
-		"--admin-listen=:9080":       "--admin-token-file: is required since --admin-listen :9080 is not loopback",
+		"--admin-listen=:9080":       "--admin-guard-reads: not set, so anyone who reaches --admin-listen :9080",
 		"--cache-memory=0":           "--cache-memory: 0 without --cache-memcached or --cache-disk leaves",
 		"--cache-memcached=a":        `--cache-memcached: "a"`,
 		"--cache-purge-from=::1/128": "--cache-purge-from: requires --catalogue none;",
@@ -35,7 +35,7 @@ func TestMessagesNameFlagsWithoutFile(t *testing.T) {
 		"--access-log-file=log --config=edge.yaml":      "the access log is off; write access_log: true\n",
 		"--access-log-file=access_log --access-log":     "--access-log-file: access_log is a folder",
 		"--admin-listen=:9080 --admin-token-file=token": "without the token; write --admin-guard-reads\n",
-		"--admin-listen=:9080 --config=edge.yaml":       "edge.yaml: admin.token_file: is required since admin.listen",
+		"--admin-listen=:9080 --config=edge.yaml":       "admin.guard_reads: not set, so anyone who reaches admin.listen",
 	} {
 		c, m, err := Check(func() (Config, error) { return readCommandLine(strings.Fields(args)...) })
 		got := fmt.Sprintln(err)

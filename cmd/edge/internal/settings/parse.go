@@ -6,10 +6,10 @@ import (
 	"net/netip"
 	"strings"
 
+	"mirrornet/cmd/edge/internal/admintoken"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/region"
-	"mirrornet/pkg/textfile"
 )
 
 // A reportFunc records a problem with a field.
@@ -120,40 +120,16 @@ func (doc *document) advertise(c *Config, report reportFunc) {
 
 func (doc *document) admin(c *Config, report reportFunc) {
 	if doc.Admin.Listen != "" {
-		host, port, err := net.SplitHostPort(doc.Admin.Listen)
-		ip, ipErr := netip.ParseAddr(host)
-		switch {
-		case err != nil || !validPort(port):
+		if _, port, err := net.SplitHostPort(doc.Admin.Listen); err != nil || !validPort(port) {
 			report("admin.listen", "%q is not an address with a port; write one like 127.0.0.1:9080", doc.Admin.Listen)
-		case doc.Admin.TokenFile == "" && !(host == "localhost" || (ipErr == nil && ip.IsLoopback())):
-			report("admin.token_file", "is required since admin.listen %s is not loopback; "+
-				"write the path of a file that holds a long random text", doc.Admin.Listen)
 		}
 	}
 	if doc.Admin.TokenFile != "" {
-		token, err := ReadToken(doc.Admin.TokenFile)
+		token, err := admintoken.Read(doc.Admin.TokenFile)
 		if err != nil {
 			report("admin.token_file", "%v", err)
 		}
 		c.Token, c.TokenFile = token, doc.Admin.TokenFile
 	}
 	c.GuardReads = doc.Admin.GuardReads
-	if c.GuardReads && doc.Admin.TokenFile == "" {
-		report("admin.guard_reads",
-			"needs a token; write the path of a file that holds a long random text as admin.token_file")
-	}
-}
-
-// ReadToken reads the file of an admin token.
-func ReadToken(file string) (string, error) {
-	text, err := textfile.Read(file)
-	if err != nil {
-		return "", err
-	}
-
-	token := strings.TrimSpace(string(text))
-	if len(token) < 16 {
-		return "", fmt.Errorf("%s holds fewer than 16 characters; write a longer random text", file)
-	}
-	return token, nil
 }

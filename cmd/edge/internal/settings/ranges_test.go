@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"mirrornet/cmd/edge/internal/admintoken"
 	"mirrornet/pkg/cli"
 )
 
@@ -155,7 +156,7 @@ func TestTokenNeeds16Characters(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "token")
 	for length, valid := range map[int]bool{15: false, 16: true} {
 		os.WriteFile(file, []byte(strings.Repeat("x", length)+"\n"), 0o600)
-		if _, err := ReadToken(file); (err == nil) != valid {
+		if _, err := admintoken.Read(file); (err == nil) != valid {
 			t.Errorf("%d characters: %v", length, err)
 		}
 	}

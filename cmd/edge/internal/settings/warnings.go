@@ -27,7 +27,7 @@ func (c Config) Warnings(m *region.Map, environ []string, now time.Time) []strin
 		list = append(list, fmt.Sprintf("state: %v; drains and the last catalogue cannot be kept there", err))
 	}
 	list = append(append(list, c.gossipWarnings()...), RegionWarnings(m)...)
-	if host, _, _ := net.SplitHostPort(c.Admin); c.Token != "" && !c.GuardReads && c.Admin != "" && !loopback(host) {
+	if host, _, _ := net.SplitHostPort(c.Admin); !c.GuardReads && c.Admin != "" && !loopback(host) {
 		list = append(list, "admin.guard_reads: not set, so anyone who reaches admin.listen "+c.Admin+
 			" reads addresses, metrics and profiles without the token; write admin.guard_reads: true")
 	}

@@ -37,6 +37,10 @@ type Command struct {
 	Env   []string // nil inherits the environment
 	Log   string   // file for the output; without one, the output stays in memory
 
+	// UserState is the folder in which an edge keeps a copy of its admin token, and in which its commands look for it.
+	// Without one, the process gets a folder that it cannot write, so that nothing lands in the real home.
+	UserState string
+
 	Stdout, Stderr io.Writer // each replaces the log for its stream
 }
 
@@ -74,6 +78,7 @@ func Start(ctx context.Context, c Command) (*Process, error) {
 	p := &Process{Name: filepath.Base(c.Args[0]), cmd: cmd, logFile: c.Log, done: make(chan struct{})}
 	cmd.Dir = c.Dir
 	cmd.Env = c.Env
+	cmd.Env = append(cmd.Environ(), "XDG_STATE_HOME="+cmp.Or(c.UserState, os.DevNull))
 	cmd.SysProcAttr = attributes()
 	cmd.Cancel = p.killGroup
 
