@@ -338,6 +338,29 @@ func TestPanicIsLogged(t *testing.T) {
 	})
 }
 
+func TestAccessLogOmitsSuccessfulProbes(t *testing.T) {
+	var log bytes.Buffer
+	h := newHandler(t, func(c *Config) { c.Access = slog.New(slog.NewTextHandler(&log, nil)) })
+	h.state.Load().canaries["/thing/a"] = true
+	h.state.Load().canaries["/thing/panic"] = true
+
+	for _, c := range []struct {
+		target, agent string
+		isLogged      bool
+	}{
+		{"/thing/a", probeAgent, false},
+		{"/thing/panic", probeAgent, true},
+		{"/thing/a", "curl", true},
+		{"/thing/b", probeAgent, true},
+	} {
+		log.Reset()
+		request(h, "GET", c.target, "", "User-Agent", c.agent)
+		if (log.Len() > 0) != c.isLogged {
+			t.Errorf("%+v: the log has %q", c, log.String())
+		}
+	}
+}
+
 func TestNewErrors(t *testing.T) {
 	m := testModule()
 	m.Endpoints[0].Handle = nil

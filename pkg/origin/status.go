@@ -126,7 +126,17 @@ func (h *Handler) observe(rec *recorder, r *http.Request, id string, start time.
 	if h.cfg.Metrics != nil {
 		h.cfg.Metrics.Request(o)
 	}
-	if h.cfg.Access != nil {
+	if h.cfg.Access != nil && !h.isPassedProbe(r, id, rec.status) {
 		observe.LogAccess(h.cfg.Access, o)
 	}
 }
+
+// isPassedProbe reports whether a request is an edge's health check that has succeeded. Such lines would bury those of
+// the clients. The user agent alone does not decide, because any client could hide behind it.
+func (h *Handler) isPassedProbe(r *http.Request, id string, status int) bool {
+	isProbe := r.UserAgent() == probeAgent && (id == pingID || h.state.Load().canaries[r.RequestURI])
+	return isProbe && status == http.StatusOK
+}
+
+// pingID is the endpoint that operators give as health_path.
+const pingID = "info_ping"

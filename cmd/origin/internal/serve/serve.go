@@ -137,7 +137,7 @@ func (cfg *config) addFlags(f *pflag.FlagSet) {
 	f.BoolVar(&cfg.bbr, "bbr", true, "send long responses with BBR, if the host has that congestion control")
 	f.BoolVar(&cfg.fastPath, "fast-path", true, "serve plain GET and HEAD requests with less work than Go's HTTP server")
 	cli.MarkForDevelopers(f.Lookup("fast-path"))
-	f.BoolVar(&cfg.access, "access-log", false, "log each request")
+	f.BoolVar(&cfg.access, "access-log", false, "log each request but successful health checks")
 	f.BoolVar(&cfg.debug, "debug", false, "log debug messages")
 }
 
