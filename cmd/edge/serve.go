@@ -55,9 +55,10 @@ var developersFlags = []string{
 
 func serveCommand() *cobra.Command {
 	c := &cobra.Command{Use: "serve", Short: "Run a node", Args: cli.NoArgs, PreRun: settings.UseLocalFile,
-		Long: `With only --origins, a single edge serves port 8080 on all interfaces. A node of
-a network needs the edge.yaml that edge init or edge join writes. Without
---config and --origins, ./edge.yaml is read.
+		Long: `With only --origins, a single edge serves port 8080. If all its sources are on
+loopback and it has no origin key, it listens only there; --listen-http :8080
+opens it to other machines. A node of a network needs the edge.yaml that edge
+init or edge join writes. Without --config and --origins, ./edge.yaml is read.
 
 Each setting in edge.yaml is also a flag and an environment variable. A flag
 overrides the variable, and the variable overrides the file. Separate list items

@@ -241,7 +241,7 @@ func (doc *document) all() []setting {
 		{"tracing.headers_file", &doc.Tracing.HeadersFile, aFile, "file with headers for the receiver, one per line"},
 		{"tracing.trusted", &doc.Tracing.Trusted, someNetworks, "networks of clients whose traces are continued"},
 		{"fast_path", &doc.FastPath, aSwitch, "serve plain GET and HEAD requests with less work"},
-		{"access_log", &doc.AccessLog, aSwitch, "log every request"},
+		{"access_log", &doc.AccessLog, aSwitch, "log every request but successful health checks"},
 		{"access_log_file", &doc.AccessLogFile, aFile,
 			"file of the access log, reopened on SIGHUP; needs --access-log; default standard output"},
 		{"access_log_format", &doc.AccessLogFormat, aChoice,

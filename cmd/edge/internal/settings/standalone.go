@@ -2,7 +2,10 @@ package settings
 
 import (
 	"cmp"
+	"net"
+	"net/url"
 	"os"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/region"
@@ -15,6 +18,9 @@ const (
 	DefaultAdmin  = "127.0.0.1:9080"
 	DefaultFile   = "edge.yaml"
 )
+
+// loopbackHTTP replaces DefaultHTTP for an edge that serves only its own machine.
+const loopbackHTTP = "127.0.0.1:8080"
 
 // maxNodeName is the length limit that gossip sets for node names.
 const maxNodeName = 64
@@ -48,13 +54,54 @@ func (doc *document) setStandaloneDefaults(adminChosen bool) {
 	if !doc.standalone() {
 		return
 	}
-	// An edge on another port may be the machine's second one, so it leaves the default admin port to the first.
-	if doc.Listen.HTTP == "" && len(doc.Origins)+len(doc.Files) > 0 && !adminChosen {
+
+	// An edge at another address may be the machine's second one, so it leaves the default admin port to the first.
+	hasDefaultPort := slices.Contains([]string{"", DefaultHTTP, "0.0.0.0:8080", "[::]:8080"}, doc.Listen.HTTP)
+	if hasDefaultPort && len(doc.Origins)+len(doc.Files) > 0 && !adminChosen {
 		doc.Admin.Listen = DefaultAdmin
 	}
+
 	doc.Node = cmp.Or(doc.Node, DefaultNode())
 	doc.Region = cmp.Or(doc.Region, DefaultRegion)
-	doc.Listen.HTTP = cmp.Or(doc.Listen.HTTP, DefaultHTTP)
+	doc.Listen.HTTP = cmp.Or(doc.Listen.HTTP, doc.defaultHTTP())
+}
+
+// defaultHTTP returns the address of a single edge that has no listen.http.
+func (doc *document) defaultHTTP() string {
+	// The key lets the origin tell clients apart, so the operator expects those of other machines.
+	if doc.OriginKeyFile != "" {
+		return DefaultHTTP
+	}
+
+	// The operator expects other machines, by HTTPS or through a balancer.
+	httpsHost, _, _ := net.SplitHostPort(doc.Listen.HTTPS.Listen)
+	opensHTTPS := doc.Listen.HTTPS.Listen != "" && !loopback(httpsHost)
+	if opensHTTPS || len(doc.Listen.ProxyProtocol) > 0 {
+		return DefaultHTTP
+	}
+
+	// Other machines cannot read such sources, and the edge must not change that unasked.
+	sources := slices.Concat(doc.Origins, doc.Files)
+	if len(sources) > 0 && !slices.ContainsFunc(sources, isRemoteSource) {
+		return loopbackHTTP
+	}
+	return DefaultHTTP
+}
+
+// isRemoteSource reports whether an item of origins or files names another host than loopback.
+func isRemoteSource(item string) bool {
+	_, address, _ := strings.Cut(item, "://") // a dataset's name may precede the URL
+	address, _, _ = strings.Cut(address, "#")
+
+	u, err := url.Parse("//" + strings.TrimSpace(address))
+	if err != nil {
+		return true
+	}
+
+	// A connection to 0.0.0.0 or [::] leads to loopback.
+	host := strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
+	isLocal := loopback(host) || strings.HasSuffix(host, ".localhost") || net.ParseIP(host).IsUnspecified()
+	return !isLocal
 }
 
 // LoadRegions reads the region files. Without a regions folder, it returns the map of a single edge.

@@ -21,14 +21,37 @@ func TestNodeName(t *testing.T) {
 }
 
 func TestStandaloneListeners(t *testing.T) {
-	for _, test := range []struct{ flag, value, http, admin string }{
-		{"catalogue", "none", DefaultHTTP, DefaultAdmin},
-		{"admin-listen", "", DefaultHTTP, ""},
-		{"admin-listen", "127.0.0.1:1", DefaultHTTP, "127.0.0.1:1"},
-		{"listen-http", ":80", ":80", ""},
+	const local, remote = "http://127.0.0.1:8000", "http://192.0.2.1:8000"
+	type flags = map[string]string
+
+	for _, test := range []struct {
+		flags       flags
+		http, admin string
+	}{
+		{flags{"origins": local}, loopbackHTTP, DefaultAdmin},
+		{flags{"origins": "http://LocalHost:8000#host=a.test,http://[::1]:8000/api"}, loopbackHTTP, DefaultAdmin},
+		{flags{"origins": "http://0.0.0.0:8000,http://api.localhost"}, loopbackHTTP, DefaultAdmin},
+		{flags{"files": local}, loopbackHTTP, DefaultAdmin},
+		{flags{"origins": local, "files": "lab=http://127.0.0.2"}, loopbackHTTP, DefaultAdmin},
+		{flags{"origins": local, "listen-https-listen": "127.0.0.1:8443"}, loopbackHTTP, DefaultAdmin},
+
+		{flags{"origins": remote}, DefaultHTTP, DefaultAdmin},
+		{flags{"origins": "http://origin:8000"}, DefaultHTTP, DefaultAdmin},
+		{flags{"origins": local + "," + remote}, DefaultHTTP, DefaultAdmin},
+		{flags{"origins": local, "files": "https://ftp.ensembl.org"}, DefaultHTTP, DefaultAdmin},
+		{flags{"origins": local, "origin-key-file": "origin.key"}, DefaultHTTP, DefaultAdmin},
+		{flags{"origins": local, "listen-https-listen": ":8443"}, DefaultHTTP, DefaultAdmin},
+		{flags{"origins": local, "listen-proxy-protocol": "10.0.0.0/8"}, DefaultHTTP, DefaultAdmin},
+
+		{flags{"origins": local, "listen-http": ":8080"}, DefaultHTTP, DefaultAdmin},
+		{flags{"origins": local, "listen-http": "0.0.0.0:8080"}, "0.0.0.0:8080", DefaultAdmin},
+		{flags{"origins": local, "listen-http": "127.0.0.2:8080"}, "127.0.0.2:8080", ""},
+		{flags{"origins": local, "listen-http": ":80"}, ":80", ""},
+		{flags{"origins": local, "admin-listen": ""}, loopbackHTTP, ""},
+		{flags{"origins": local, "admin-listen": "127.0.0.1:1"}, loopbackHTTP, "127.0.0.1:1"},
 	} {
-		c, err := Read("", noEnv, map[string]string{"origins": "http://127.0.0.1:8000", test.flag: test.value})
-		if err != nil || c.HTTP != test.http || c.Admin != test.admin {
+		c, err := Read("", noEnv, test.flags) // it also reports the keys and certificates that are missing here
+		if c.HTTP != test.http || c.Admin != test.admin {
 			t.Errorf("%+v: http %q, admin %q, %v", test, c.HTTP, c.Admin, err)
 		}
 	}
