@@ -26,6 +26,7 @@ func TestListStoredFiles(t *testing.T) {
 		}
 		w.Header().Set("Content-Type", "application/gzip")
 		w.Header().Set("ETag", `"a"`)
+		w.Header().Set("Access-Control-Allow-Origin", "https://viewer.test")
 		http.ServeContent(w, r, "", time.Time{}, strings.NewReader(incompressible(size)))
 	})
 
@@ -42,7 +43,7 @@ func TestListStoredFiles(t *testing.T) {
 	e.expect(e.command("files"), "exit 1", "requires a token")
 	e.expect(files(), "0 files", "of 4 MiB.\n")
 
-	e.expect(e.send("GET", "/pub/a", "Origin", "https://viewer.test"), "Access-Control-Allow-Origin:[*]")
+	e.expect(e.send("GET", "/pub/a", "Origin", "https://viewer.test"), "Access-Control-Allow-Origin:[https://viewer.test]")
 	e.send("GET", "/big/part", "Range", "bytes=0-9")
 	e.send("GET", "/big/whole")
 

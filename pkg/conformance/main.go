@@ -10,6 +10,9 @@
 //
 // # Tests that fail
 //
+// Four tests of headers-store and 304-etag-update-response expect a hit to have the Set-Cookie or Set-Cookie2 of an
+// earlier client. The edge stores no cookie, because visitors would share a session.
+//
 // These tests of version 0.4.5 conflict with RFC 9111 or with other tests. Later versions have corrected age-parse and
 // stale-close, and do not require 304-etag-update-response-ETag. The last three are optional.
 //

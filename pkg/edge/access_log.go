@@ -22,6 +22,12 @@ func (l *requestLogs) logsRequests() bool { return l.accessLog() != nil || l.acc
 
 // logRequest logs a request that net/http served.
 func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
+	// Nodes and balancers probe several times a second. Their lines would fill the disk, and count as users.
+	hasSucceeded := ex.outcome.Status == http.StatusOK || ex.outcome.Status == http.StatusNoContent
+	if r.URL.Path == HealthPath && hasSucceeded {
+		return
+	}
+
 	if dp.accessLog() != nil {
 		observe.LogAccess(dp.accessLog(), ex.outcome)
 	}

@@ -1,9 +1,12 @@
 package edge
 
 import (
+	"maps"
 	"net/http"
 	"strings"
 
+	"mirrornet/pkg/edge/internal/filesite"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -11,25 +14,104 @@ import (
 // refuse websites by omitting CORS headers, so the node must not add them.
 func (m Mode) opensCORS() bool { return m != None }
 
-// isOpenIn reports whether any website may read a dataset. A mirrored site is public, whatever the node's API is.
+// isOpenIn reports whether any website may read the node's own responses for a dataset, such as errors and preflights.
+// A preflight lets a website send its request. It can read a mirrored file only if that file's header allows it too.
 func (ds *dataset) isOpenIn(m Mode) bool { return ds.holdsFiles || m.opensCORS() }
 
 // exposedForFiles names the headers that a genome viewer needs to read a file by range.
 const exposedForFiles = "Accept-Ranges, Content-Length, Content-Range, "
 
+// exposedHeaders names the headers that a website may read.
+func exposedHeaders(limitsClients bool) string {
+	names := "Age, Cache-Status, ETag, Link, Mirror-Nearest, Mirror-Region, Retry-After, Server-Timing, Via, *"
+	if limitsClients {
+		names += ", X-RateLimit-Limit, X-RateLimit-Period, X-RateLimit-Remaining, X-RateLimit-Reset"
+	}
+	return names
+}
+
+// openFile has the headers that let any website read a file.
+var openFile = http.Header{"Access-Control-Allow-Origin": {"*"}, "Timing-Allow-Origin": {"*"},
+	"Access-Control-Expose-Headers": {exposedForFiles + exposedHeaders(false)}}
+
 // allowWebsites sets the CORS headers of a response from an open dataset. They do not depend on the request, so caches
 // need no "Vary: Origin".
 func (rs *responder) allowWebsites(h http.Header, ex *exchange) {
-	if !ex.dataset.isOpenIn(rs.mode()) {
+	if ex.dataset.holdsFiles {
+		maps.Copy(h, openFile)
 		return
 	}
 
-	h["Access-Control-Allow-Origin"], h["Timing-Allow-Origin"] = rs.fixed.any, rs.fixed.any
-	h["Access-Control-Expose-Headers"] = rs.fixed.expose
-	if ex.dataset.holdsFiles {
-		h.Set("Access-Control-Expose-Headers", exposedForFiles+rs.fixed.expose[0])
+	if rs.mode().opensCORS() {
+		h["Access-Control-Allow-Origin"], h["Timing-Allow-Origin"] = rs.fixed.any, rs.fixed.any
+		h["Access-Control-Expose-Headers"] = rs.fixed.expose
 	}
 }
+
+// setSourceCORS puts the CORS headers into h that override those of a source's response, whose header is source.
+func (rs *responder) setSourceCORS(h http.Header, w http.ResponseWriter, ex *exchange, source http.Header) {
+	// The node that has asked the site has decided who may read a file; see [filesite.Transport.Open].
+	if ex.dataset.holdsFiles {
+		maps.Copy(h, ex.siteCORS)
+
+		// A browser must not use this response for another website. Another edge would store a copy for each of them.
+		if source.Get("Access-Control-Allow-Origin") != "*" && ex.hops == 0 {
+			w.Header().Add("Vary", "Origin")
+		}
+		return
+	}
+
+	rs.allowWebsites(h, ex)
+	if rs.mode().opensCORS() && len(source["Access-Control-Allow-Credentials"]) > 0 {
+		h["Access-Control-Allow-Credentials"] = nil // not allowed with "*"
+	}
+}
+
+// askSiteForCORS sets ex.siteCORS if a website wants a mirrored file whose header does not admit it. status and h are
+// those of the file's response.
+//
+// Many private sites send CORS headers only when a request has an Origin that they know. A file is fetched without
+// Origin, so that one copy serves all clients. The site therefore gets a HEAD request with the website's Origin.
+func (srv *apiServer) askSiteForCORS(r *http.Request, ex *exchange, p *plan, status int, h http.Header) {
+	if !p.Public || ex.website() == "" {
+		return
+	}
+
+	admitted := h.Get("Access-Control-Allow-Origin")
+	if admitted == "*" || admitted == ex.website() {
+		return
+	}
+
+	// The site is failing, and would fail again.
+	if httpcache.Unusable(status) {
+		return
+	}
+
+	request := srv.planner.toSources(r, ex, p)
+	head := srv.passRequest(r, p)
+	head.Method = http.MethodHead
+	head.Header = head.Header.Clone()
+	head.Header.Set("Origin", ex.website())
+	for _, name := range httpcache.ConditionalHeaders {
+		head.Header.Del(name)
+	}
+
+	got, err := ex.dataset.misses.Pass(r.Context(), request, httpcache.Lookup{}, head)
+	if err != nil || got.Answer == nil {
+		return
+	}
+	got.Answer.Response.Body.Close()
+
+	// An edge's own errors are open to all websites, and say nothing about the file.
+	hasFailed := got.Answer.Response.StatusCode >= http.StatusBadRequest
+	if hasFailed && got.Answer.Response.StatusCode != status {
+		return
+	}
+	ex.siteCORS = filesite.CORS(got.Answer.Response.Header)
+}
+
+// website returns the Origin of the request as its client sent it, or "".
+func (ex *exchange) website() string { return first(ex.held.request.Header["Origin"]) }
 
 // preflight responds to a CORS preflight for an open dataset. It reports whether it did.
 func (dp *dispatcher) preflight(w http.ResponseWriter, r *http.Request) bool {

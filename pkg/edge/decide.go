@@ -74,6 +74,11 @@ func (dp *dispatcher) act(w http.ResponseWriter, r *http.Request, ex *exchange, 
 	case route.Proxy:
 		if ex.wantsFile(r) {
 			r = ex.asFileRequest(r)
+
+			// The other region finds out whether the website may read the file.
+			if ex.website() != "" {
+				r.Header.Set("Origin", ex.website())
+			}
 		}
 		dp.api.proxy(w, r, ex)
 	case route.Refuse:

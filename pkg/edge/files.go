@@ -63,7 +63,7 @@ func (e *Edge) newFileMirror() fileMirror {
 	}
 
 	transport := &filesite.Transport{Base: e.wayToSites(), Budget: &e.bodies, Connections: connections,
-		Places: places, Logger: e.Logger}
+		Places: places, Open: openFile, Logger: e.Logger}
 	return fileMirror{cache: sync.OnceValue(e.newFileCache), transport: transport}
 }
 
@@ -173,6 +173,7 @@ func (p *plan) keyByPath(cache *httpcache.Cache) {
 	p.Public = true
 	p.Lasting = true
 	p.ByVary = true
+	p.Policy.StoreCORS = true
 	p.stream = nil
 	cache.SetKey(&p.Request, fileKeyPrefix+p.Target)
 }

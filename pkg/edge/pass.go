@@ -25,6 +25,12 @@ func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, ex *exchange,
 	if errors.Is(err, httpcache.ErrPass) {
 		got, err = srv.forward(r, ex, p, stored)
 	}
+
+	if err == nil && got.Answer == nil {
+		srv.askSiteForCORS(r, ex, p, got.Entry.Status, got.Entry.Header)
+	} else if err == nil {
+		srv.askSiteForCORS(r, ex, p, got.Answer.Response.StatusCode, got.Answer.Response.Header)
+	}
 	interim.end()
 	p.Htslib.Answered()
 

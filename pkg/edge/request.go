@@ -101,6 +101,7 @@ type exchange struct {
 	cost       *costs.Miss        // nil unless the request has needed another server
 	block      func() error       // see blocker.of
 	delivery   *filesite.Delivery // the mirrored file that is being sent, or nil
+	siteCORS   http.Header        // the CORS headers that a mirrored site has for the client's website, or nil
 	sender     *spill.Writer      // holds the rest of the body for a slow client; may be nil
 	unpacker   *packed.Writer     // between sender and a client that does not accept gzip, or nil
 }

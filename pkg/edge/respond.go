@@ -148,7 +148,8 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 		one = append(one, value)
 		extra[name] = one[len(one)-1 : len(one) : len(one)]
 	}
-	rs.setMirrorHeaders(extra, r, ex)
+	rs.setSourceCORS(extra, w, ex, resp.Entry.Header)
+	rs.setRegionHeaders(extra, r, ex)
 	extra["Via"] = rs.via(r)
 	set("Cache-Status", cs.String())
 	if resp.Purged() { // caches downstream must see it as stale too
@@ -170,20 +171,15 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 		extra[name] = append(slices.Clip(earlier), extra[name]...)
 	}
 
-	own := ex.withPrefix(resp.Entry.Header)
-	if stay := w.Header()["Set-Cookie"]; len(stay) > 0 { // the routing cookie makes the response private
+	if len(w.Header()["Set-Cookie"]) > 0 { // the routing cookie makes the response private
 		extra.Set("Cache-Control", "private, no-store")
-		extra["Set-Cookie"] = append(slices.Clone(stay), own["Set-Cookie"]...)
 	}
-	if cookies, changed := ex.dataset.localCookies(r, own["Set-Cookie"]); changed {
-		extra["Set-Cookie"] = append(slices.Clone(w.Header()["Set-Cookie"]), cookies...)
-	}
-	if len(resp.Entry.Header["Access-Control-Allow-Credentials"]) > 0 && rs.mode().opensCORS() {
-		extra["Access-Control-Allow-Credentials"] = nil // not allowed with "*"
-	}
-	if !collapsed { // otherwise the limits are another client's
+	if !collapsed { // otherwise the limits and the cookies are another client's
 		maps.Copy(extra, resp.RateLimits)
+		ex.addCookies(w.Header(), r, resp.Cookies)
 	}
+
+	own := ex.withPrefix(resp.Entry.Header)
 	if link := own["Link"]; len(link) > 0 && len(extra["Link"]) > 0 {
 		extra["Link"] = append(slices.Clone(link), extra["Link"]...)
 	}
@@ -202,11 +198,7 @@ func (rs *responder) showPage(w http.ResponseWriter, r *http.Request, ex *exchan
 type fixedHeaders struct{ any, expose, region, via, private, varyRedirect, text []string }
 
 func newFixedHeaders(node string, own region.Name, limitsClients bool) fixedHeaders {
-	expose := "Age, Cache-Status, ETag, Link, Mirror-Nearest, Mirror-Region, Retry-After, Server-Timing, Via, *"
-	if limitsClients {
-		expose += ", X-RateLimit-Limit, X-RateLimit-Period, X-RateLimit-Remaining, X-RateLimit-Reset"
-	}
-	return fixedHeaders{any: []string{"*"}, expose: []string{expose},
+	return fixedHeaders{any: []string{"*"}, expose: []string{exposedHeaders(limitsClients)},
 		region: []string{string(own)}, via: []string{"1.1 " + node},
 		private: []string{"private, no-store"}, text: []string{"text/plain; charset=utf-8"},
 		varyRedirect: []string{"Accept, Cookie, Sec-Fetch-Mode, X-Requested-With, X-Forwarded-For"}}
@@ -219,11 +211,15 @@ func (rs *responder) via(r *http.Request) []string {
 	return []string{via(r, rs.node())}
 }
 
-// setMirrorHeaders sets the CORS headers, Mirror-Dataset, Mirror-Region, Mirror-Nearest and the link to the nearest
-// region.
+// setMirrorHeaders sets the headers of a response that this node has written itself.
 func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, ex *exchange) {
-	ex.dataset.nameIn(h)
 	rs.allowWebsites(h, ex)
+	rs.setRegionHeaders(h, r, ex)
+}
+
+// setRegionHeaders sets Mirror-Dataset, Mirror-Region, Mirror-Nearest and the link to the nearest region.
+func (rs *responder) setRegionHeaders(h http.Header, r *http.Request, ex *exchange) {
+	ex.dataset.nameIn(h)
 	d := &ex.decision
 	h["Mirror-Region"] = rs.fixed.region
 	if d.Region != "" && d.Region != rs.region() {

@@ -31,14 +31,18 @@ func adaptHeader(a *fetch.Answer, now time.Time) {
 	}
 }
 
+// addCookies adds the cookies that a source has set for the exchange's client to h, after the network's own.
+func (ex *exchange) addCookies(h http.Header, r *http.Request, cookies http.Header) {
+	for name, values := range ex.withPrefix(cookies) {
+		h[name] = slices.Concat(h[name], ex.dataset.localCookies(r, values))
+	}
+}
+
 // localCookies removes a Domain attribute that covers an origin but not the requested host. A browser would
 // reject such a cookie (RFC 6265 §5.3).
-func (ds *dataset) localCookies(r *http.Request, cookies []string) (local []string, changed bool) {
-	if len(cookies) == 0 {
-		return nil, false
-	}
+func (ds *dataset) localCookies(r *http.Request, cookies []string) []string {
 	client := (&url.URL{Host: r.Host}).Hostname()
-	local = slices.Clone(cookies)
+	local := slices.Clone(cookies)
 	for i, cookie := range cookies {
 		parts := strings.Split(cookie, ";")
 		kept := slices.DeleteFunc(parts[1:], func(part string) bool {
@@ -47,11 +51,9 @@ func (ds *dataset) localCookies(r *http.Request, cookies []string) (local []stri
 			return strings.EqualFold(strings.Trim(name, " \t"), "domain") && domain != "" && !covers(domain, client) &&
 				coversOrigin(domain, ds.topology.Sources())
 		})
-		if len(kept) < strings.Count(cookie, ";") {
-			local[i], changed = strings.Join(parts[:1+len(kept)], ";"), true
-		}
+		local[i] = strings.Join(parts[:1+len(kept)], ";")
 	}
-	return local, changed
+	return local
 }
 
 // coversOrigin reports whether domain covers the host in an origin's URL or Host header.

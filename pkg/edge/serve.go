@@ -93,6 +93,7 @@ func (srv *apiServer) serveByKey(w http.ResponseWriter, r *http.Request, ex *exc
 
 	ex.hasFile = p.hasFile(stored)
 	if unchanged := srv.confirmCopy(r, ex, p, stored); unchanged != nil {
+		srv.askSiteForCORS(r, ex, p, unchanged.Response.StatusCode, unchanged.Response.Header)
 		interim.end()
 		srv.responder.relay(w, r, ex, unchanged, "uri-miss", nil)
 		return
@@ -118,12 +119,14 @@ func (srv *apiServer) serveByKey(w http.ResponseWriter, r *http.Request, ex *exc
 		return
 	}
 
-	interim.end()
 	if err != nil {
+		interim.end()
 		srv.responder.fail(w, r, err)
 		return
 	}
-
 	defer res.Close()
+
+	srv.askSiteForCORS(r, ex, p, res.Entry.Status, res.Entry.Header)
+	interim.end()
 	srv.responder.write(w, r, ex, p, res)
 }

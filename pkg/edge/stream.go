@@ -200,8 +200,8 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange,
 	for name, v := range ex.withPrefix(resp.Header) {
 		h[name] = append(h[name], v...)
 	}
-	if cookies, changed := ex.dataset.localCookies(r, h["Set-Cookie"]); changed {
-		h["Set-Cookie"] = cookies
+	if cookies := h["Set-Cookie"]; len(cookies) > 0 {
+		h["Set-Cookie"] = ex.dataset.localCookies(r, cookies)
 	}
 	from := ""
 	if a.Source.Kind.Edge() { // remove the headers that the other edge wrote for its own client
@@ -213,10 +213,8 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange,
 	if !rs.limitsClients() && resp.StatusCode != http.StatusTooManyRequests {
 		fetch.DropRateLimits(h)
 	}
-	if rs.mode().opensCORS() {
-		h.Del("Access-Control-Allow-Credentials") // not allowed with "*"
-	}
-	rs.setMirrorHeaders(h, r, ex)
+	rs.setSourceCORS(h, w, ex, resp.Header)
+	rs.setRegionHeaders(h, r, ex)
 	if from != "" {
 		h.Set("Mirror-Region", from)
 	}

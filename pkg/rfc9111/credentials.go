@@ -50,15 +50,45 @@ func (d responseDirectives) clientSpecificHeader(req Request, resp Response, lif
 	if explicit && lifetime > 0 && !d.noCache {
 		return ""
 	}
-	for _, name := range [...]string{"Set-Cookie", "Set-Cookie2"} {
-		if len(resp.Header[name]) > 0 && !slices.Contains(d.hidden, name) {
-			return name
-		}
+	if name := d.cookieField(resp.Header); name != "" {
+		return name
 	}
 	if p.Anonymous {
 		return ""
 	}
 	return CredentialField(req.Header)
+}
+
+// unsharedKey returns the alphabetically first header of req that holds a key for which resp may have been made, or "".
+// vary lists the headers that resp varies by.
+func (d responseDirectives) unsharedKey(req Request, vary []string) (found string) {
+	// The origin has addressed shared caches.
+	if d.public || d.sMaxAge.set {
+		return ""
+	}
+
+	for name, values := range req.Header {
+		// With Vary, only clients that have the same key get the response.
+		isUnshared := len(values) > 0 && isKey(name) && !slices.Contains(vary, name)
+		if isUnshared && (found == "" || name < found) {
+			found = name
+		}
+	}
+	return found
+}
+
+// isKey reports whether a request header with this name is a key to an API.
+func isKey(name string) bool {
+	// §3.5 has its own rule for Authorization. Browsers send their cookies also for pages that are the same for all.
+	if name == "Authorization" || name == "Cookie" {
+		return false
+	}
+
+	// A proxy in front adds a header such as X-Forwarded-Client-Cert to each request, and the origin never gets it.
+	if strings.HasPrefix(name, "X-Forwarded-") {
+		return false
+	}
+	return IsCredential(name)
 }
 
 // StatesLifetime reports whether resp has an explicit, positive lifetime and may be reused without validation.

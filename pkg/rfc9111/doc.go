@@ -2,8 +2,8 @@
 // (§4.1), freshness (§4.2), validation (§4.3) and invalidation (§4.4). It also covers Cache-Status (RFC 9211),
 // CDN-Cache-Control (RFC 9213), and stale-while-revalidate and stale-if-error (RFC 5861).
 //
-// The package does no I/O, reads no clock and keeps no state. Only [RemoveHopByHop] modifies its argument, so
-// goroutines may share stored responses.
+// The package does no I/O, reads no clock and keeps no state. Only [RemoveHopByHop] and [RemoveCookies] modify
+// their argument, so goroutines may share stored responses.
 //
 // A cache selects a stored response with [VaryKey] and calls [Evaluate] to decide how it may be used. To validate the
 // response, it sends [ConditionalHeader] and applies a 304 with [Updates] and [Update]. It stores any other response
@@ -18,6 +18,9 @@
 //
 // A response without freshness, a validator or a stale window is not stored. §3 allows storing it, but it could never
 // be used.
+//
+// Set-Cookie is not stored, although §7.3 allows that. A balancer adds it to pages that their application has made for
+// everybody, so all visitors would share one session. The caller gives [Cookies] to the client that caused the fetch.
 //
 // Responses to HEAD are not stored, because an entry without a body must never satisfy a GET.
 //
@@ -59,8 +62,11 @@ type Policy struct {
 	StaleIfError, StaleWhileRevalidate time.Duration
 	// StoreUnsafe treats POST as a query, whose response may be stored if it has explicit freshness.
 	StoreUnsafe bool
-	// AllowSetCookie allows storing responses with Set-Cookie, including that header.
+	// AllowSetCookie allows storing a response that sets a cookie. The cookie itself is never stored.
 	AllowSetCookie bool
+	// GuardKeys treats a header such as X-Api-Key like Authorization. The response to a request that has one is stored
+	// only with public, s-maxage, or a Vary that names the header.
+	GuardKeys bool
 	// Anonymous means that the client's credentials are not sent to the origin, so they cannot affect the response.
 	Anonymous bool
 	// StoreParts allows storing a 206 as an incomplete response (§3.3). The caller combines the parts.

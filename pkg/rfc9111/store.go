@@ -47,15 +47,23 @@ func Storable(req Request, resp Response, p Policy) (ok bool, why string) {
 		!d.public && !d.mustRevalidate && !d.sMaxAge.set {
 		return false, "Authorization without public, must-revalidate or s-maxage"
 	}
-	if _, any := VaryFields(resp.Header); any {
+
+	vary, variesByAll := VaryFields(resp.Header)
+	if variesByAll {
 		return false, "Vary: *"
 	}
-	if !p.AllowSetCookie {
-		for _, name := range []string{"Set-Cookie", "Set-Cookie2"} {
-			if len(resp.Header[name]) > 0 && !slices.Contains(d.hidden, name) {
-				return false, name
-			}
+	if p.GuardKeys {
+		if name := d.unsharedKey(req, vary); name != "" {
+			return false, name + " without public, s-maxage or Vary"
 		}
+	}
+
+	cookie := d.cookieField(resp.Header)
+	if cookie != "" && !p.AllowSetCookie {
+		return false, cookie
+	}
+	if cookie != "" && BeginsSession(resp.Header) {
+		return false, cookie + " with Vary: Cookie"
 	}
 	if name := d.clientSpecificHeader(req, resp, lifetime, explicit, p); name != "" {
 		return false, name + " without explicit freshness"
@@ -99,8 +107,8 @@ func understood(status int) bool {
 }
 
 // StoredHeader returns a copy of the header for storing. It omits hop-by-hop headers, rate-limit headers and the
-// headers listed in no-cache="…" and private="…" (§5.2.2.4, §5.2.2.7). It also omits Set-Cookie and CORS headers unless
-// p allows them.
+// headers listed in no-cache="…" and private="…" (§5.2.2.4, §5.2.2.7). It also omits cookies, and CORS headers unless p
+// allows them.
 func StoredHeader(resp Response, p Policy) http.Header {
 	drop := append(connectionOptions(resp.Header), parseResponse(resp.Header).hidden...)
 	out := make(http.Header, len(resp.Header))
@@ -117,13 +125,14 @@ func StoredHeader(resp Response, p Policy) http.Header {
 	return out
 }
 
+// IsCORS reports whether a response header with this canonical name tells browsers what websites may read.
+func IsCORS(name string) bool { return strings.HasPrefix(name, "Access-Control-") }
+
 func neverStored(name string, p Policy) bool {
 	switch {
-	case name == "Set-Cookie", name == "Set-Cookie2":
-		return !p.AllowSetCookie
-	case name == "Ratelimit":
+	case slices.Contains(cookieFields[:], name), name == "Ratelimit":
 		return true
-	case strings.HasPrefix(name, "Access-Control-"):
+	case IsCORS(name):
 		return !p.StoreCORS
 	}
 	for _, prefix := range []string{"X-Ratelimit-", "X-Rate-Limit-", "Ratelimit-"} {

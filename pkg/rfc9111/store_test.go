@@ -145,8 +145,8 @@ func TestStoredHeader_RFC9111_3_1(t *testing.T) {
 	if diff := cmp.Diff(before, in); diff != "" {
 		t.Error("the input changed:", diff)
 	}
-	if got := StoredHeader(Response{Header: in}, Policy{AllowSetCookie: true}); got.Get("Set-Cookie") != "a=b" {
-		t.Error("Set-Cookie was removed despite AllowSetCookie")
+	if got := StoredHeader(Response{Header: in}, Policy{AllowSetCookie: true}); Cookies(got) != nil {
+		t.Error("AllowSetCookie has stored the cookie with its response")
 	}
 }
 

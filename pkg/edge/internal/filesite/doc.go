@@ -8,6 +8,7 @@
 //	faults.go     tells the operator of a site that delivers no file
 //	download.go   splits and resumes a body
 //	messages.go   filters the headers
+//	websites.go   opens the files of a public site to all websites
 //	clients.go    keeps a client from joining two versions of a file
 //
 // # Decisions

@@ -28,6 +28,9 @@ var (
 		"Content-Range", "Content-Type", "Date", "Etag", "Last-Modified", "Location", "Retry-After", "Via"}
 )
 
+// siteFields may reach a site. [Anonymous] drops a client's Origin, so only the edge's question about a website has it.
+var siteFields = append([]string{"Origin"}, requestFields...)
+
 func only(h http.Header, names []string) http.Header {
 	kept := http.Header{}
 	for _, name := range names {

@@ -3,6 +3,7 @@ package filesite
 import (
 	"cmp"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/url"
 	"strings"
@@ -24,7 +25,11 @@ type Transport struct {
 	Budget      *budget.Budget // with a Limit; the ranges that wait for their turn take up to half of it
 	Connections int            // the most for one download
 	Places      int            // the most requests that one site gets at once, besides extraPlaces
-	Logger      *slog.Logger   // the only field that may be left out
+	Logger      *slog.Logger   // may be nil
+
+	// Open has the CORS headers for the responses of a site at a public address. Any other site keeps its own, because
+	// a web page could otherwise read an intranet's files through its visitor's browser.
+	Open http.Header
 
 	splits   atomic.Int64
 	sites    sync.Map // *site by host
@@ -83,13 +88,14 @@ func (o *origin) urlOf(target string) *url.URL {
 
 // RoundTrip implements [http.RoundTripper].
 func (o *origin) RoundTrip(r *http.Request) (*http.Response, error) {
-	r = r.WithContext(r.Context())
-	r.Header = only(r.Header, requestFields)
+	var peer peer
+	r = r.WithContext(peer.watch(r.Context()))
+	r.Header = only(r.Header, siteFields)
 	target := o.targetOf(r.URL)
 
 	p, err := o.placeFor(r)
 	if err == errAllTaken {
-		return unavailable(r, "all connections to the site are in use; try again"), nil
+		return o.opened(unavailable(r, "all connections to the site are in use; try again")), nil
 	}
 	if err != nil {
 		return nil, err
@@ -108,14 +114,21 @@ func (o *origin) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	if judged == httpcache.Outage {
 		resp.Body.Close()
-		return outageResponse(r, resp), nil
+		return o.opened(outageResponse(r, resp)), nil
 	}
 
 	if d := o.newDownload(r, resp); d != nil {
 		o.takeTurns(p, resp)
 		resp.Body = d
 	}
+
+	own := CORS(resp.Header)
 	resp.Header = mirroredHeader(target, resp, judged)
+	if peer.isPublic(r.URL, resp) {
+		return o.opened(resp), nil
+	}
+
+	maps.Copy(resp.Header, own)
 	return resp, nil
 }
 

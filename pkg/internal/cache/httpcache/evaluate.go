@@ -1,6 +1,7 @@
 package httpcache
 
 import (
+	"maps"
 	"net/http"
 	"slices"
 
@@ -23,9 +24,6 @@ type incoming struct {
 	isGzip    bool         // the source sends the body as gzip; after a 304, it only serves noteCoding
 	tags      []string
 	transient bool // see [Buffered.Transient]
-
-	cookies        []string // that a 304 has set
-	privateCookies bool     // that 304 states no lifetime, so its cookies may be meant for one client
 }
 
 // newResponse evaluates the header of a source's answer. isGzip means that the body is the gzip of what the header
@@ -43,6 +41,7 @@ func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzi
 	lifetimeFromCatalogue := DefaultFreshness(req.Endpoint, a.Response)
 
 	resp.alwaysShared = l.isSharedError(req, resp.FwdStatus, lifetimeFromCatalogue)
+	resp.Cookies = rfc9111.Cookies(header)
 	if l.LimitsClients() {
 		resp.RateLimits = fetch.RateLimits(header)
 	}
@@ -54,7 +53,7 @@ func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzi
 
 	if resp.FwdStatus == http.StatusNotModified && lookup.Found() {
 		a.Response.Body.Close()
-		got.takeStored(lookup.response, req.Policy)
+		got.takeStored(req, lookup.response)
 	} else {
 		got.takeBody(a.Response, unpackedLength, l.Config)
 	}
@@ -85,20 +84,20 @@ func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzi
 
 // takeStored replaces a 304 by the stored response that it confirms (RFC 9111 §4.3.4). The stored tags are not taken
 // over, so the response has only those of the request.
-func (got *incoming) takeStored(stored *store.Response, policy rfc9111.Policy) {
-	notModified := got.Response
+func (got *incoming) takeStored(req *Request, stored *store.Response) {
+	before := ForRules(stored)
 
-	got.Response = rfc9111.Update(ForRules(stored), notModified, policy)
+	// A mirrored site that closes a file to websites just omits these headers, and an update would keep them for ever.
+	if req.Public {
+		before.Header = maps.Clone(before.Header)
+		maps.DeleteFunc(before.Header, func(name string, _ []string) bool { return rfc9111.IsCORS(name) })
+	}
+
+	got.Response = rfc9111.Update(before, got.Response, req.Policy)
 	got.body = stored.Body
 
 	// A 304 does not show whether the source compresses. This value makes noteCoding keep what the stored Vary says.
 	got.isGzip = variesByEncoding(stored.Header)
-
-	got.cookies = notModified.Header["Set-Cookie"]
-	if len(got.cookies) > 0 {
-		got.privateCookies = !rfc9111.StatesLifetime(
-			rfc9111.Response{Status: got.Status, Header: notModified.Header, ResponseTime: notModified.ResponseTime})
-	}
 }
 
 // takeBody takes a complete body from a source's response, or makes an empty stream for a body that has yet to be read.
@@ -139,29 +138,19 @@ func (l *loader) setEntry(req *Request, resp *Response, got *incoming) {
 		resp.answersOthers = req.sharesWithWaiters(got.Response)
 		resp.Entry.Header = rfc9111.StoredHeader(got.Response, req.Policy)
 	} else {
-		resp.Entry.Header = resp.unstoredHeader(got.Header, got.cookies)
+		resp.Entry.Header = resp.unstoredHeader(got.Header)
 	}
 	l.dropOwnHeaders(resp.Entry.Header)
 }
 
-// unstoredHeader edits h for a response that is delivered but not stored, and returns h. cookies are those of a 304.
-func (resp *Response) unstoredHeader(h http.Header, cookies []string) http.Header {
+// unstoredHeader edits h for a response that is delivered but not stored, and returns h.
+func (resp *Response) unstoredHeader(h http.Header) http.Header {
 	rfc9111.RemoveHopByHop(h)
+	rfc9111.RemoveCookies(h) // resp.Cookies has them
 
 	// The source's rate limit headers stay only in a 429, where they tell the client how long to wait.
 	if resp.FwdStatus != http.StatusTooManyRequests {
 		fetch.DropRateLimits(h)
-	}
-
-	// Several clients may receive the response, and they must not get the same cookie.
-	if resp.alwaysShared {
-		delete(h, "Set-Cookie")
-		return h
-	}
-
-	// The update of the stored header may have left out the cookies of the 304, but this one client must get them.
-	if len(cookies) > 0 {
-		h["Set-Cookie"] = cookies
 	}
 	return h
 }

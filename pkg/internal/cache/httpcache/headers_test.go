@@ -102,13 +102,14 @@ func TestHeadersOfAnUnstoredResponse(t *testing.T) {
 		status int
 		shared bool
 		want   string
-	}{{503, false, cookie}, {503, true, ""}, {429, false, limit + "|" + cookie}, {429, true, limit}} {
+	}{{503, false, ""}, {503, true, ""}, {429, false, limit}, {429, true, limit}} {
 		withRig(t, func(r *rig) {
 			p := r.request("")
 			p.ShareErrors, r.OwnHeaders = c.shared, []string{"Own"}
 
 			res, _ := r.fetch(p, reply(c.status, limit+"|"+cookie+"|Keep-Alive: 1|Own: 1", ""))
 			r.expect("header", res.Entry.Header, header(c.want))
+			r.expect("cookies", res.Cookies, header(cookie))
 			r.expect("limits one client", r.ClientLimited(c.status), false)
 		})
 	}

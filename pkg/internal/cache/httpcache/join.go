@@ -2,7 +2,6 @@ package httpcache
 
 import (
 	"context"
-	"net/http"
 	"time"
 
 	"mirrornet/pkg/fetch"
@@ -231,11 +230,6 @@ func (req *Request) isWithdrawnBy(resp *Response) bool {
 	}
 
 	if resp.storable || resp.Hit || resp.isFailure() {
-		return false
-	}
-
-	// The source has confirmed the copy, and has only set a cookie for this client.
-	if resp.FwdStatus == http.StatusNotModified && resp.Entry.Header["Set-Cookie"] != nil {
 		return false
 	}
 

@@ -175,6 +175,7 @@ func (c *Cache) Complete(ctx context.Context, req *Request, a *fetch.Answer) *Re
 	resp.FwdStatus = http.StatusPartialContent
 	resp.Fwd = "partial"
 	resp.Source = a.Source.Name
+	resp.Cookies = rfc9111.Cookies(a.Response.Header)
 
 	return resp
 }

@@ -129,7 +129,7 @@ func TestHeadUpdatesTheStoredResponse(t *testing.T) {
 		{200, false, tagged + "|Content-Length: 9|Content-Encoding: gzip", "fresh 200 body"},
 		{200, false, tagged + "|Set-Cookie: a=1", "fresh 200 body"},
 		{200, false, tagged + "|Content-Length: 9", "none"},
-		{200, false, `Etag: "1"|Set-Cookie: a=1`, "stale 200 body"},
+		{200, false, `Etag: "1"|Set-Cookie: a=1`, "fresh 200 body"},
 		{200, false, "Cache-Control: max-age=60, private", "stale 200 body"},
 		{200, true, tagged, "stale 200 body"},
 		{404, false, tagged, "stale 404 body"},

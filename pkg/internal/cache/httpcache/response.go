@@ -34,6 +34,7 @@ type Response struct {
 	Detail      string
 	Err         error       // the fetch error that this stale response hides, if any
 	RateLimits  http.Header // the origin's rate limit headers for the client that caused the fetch
+	Cookies     http.Header // the cookies that the source has set for that client; Entry never has any
 	EarlierHops http.Header // Via, Cache-Status and Server-Timing as received
 	Hit         bool
 	FromStore   bool // a hit, or a stale response after a failed fetch
@@ -111,7 +112,7 @@ func (r Result) withBody(body store.Body) Result {
 	resp := r.Response
 	r.Response = &Response{Entry: &entry, Reuse: resp.Reuse, Source: resp.Source, Fwd: resp.Fwd,
 		FwdStatus: resp.FwdStatus, Detail: resp.Detail, RateLimits: resp.RateLimits, EarlierHops: resp.EarlierHops,
-		Stored: resp.Stored, OtherData: resp.OtherData}
+		Cookies: resp.Cookies, Stored: resp.Stored, OtherData: resp.OtherData}
 	return r
 }
 

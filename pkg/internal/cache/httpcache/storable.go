@@ -13,14 +13,14 @@ import (
 //	storable  answersOthers  alwaysShared  example                            is stored  the other waiters
 //	yes       yes            any           a 200 with max-age                 yes        get it
 //	yes       no             no            a 200 with no-cache, under ByVary  yes        fetch their own
-//	no        no             yes           a catalogue endpoint's 500         no         get it, without its cookies
+//	no        no             yes           a catalogue endpoint's 500         no         get it
 //	no        no             no            a 200 with "private"               no         fetch their own
 //
 // Four kinds of response are alwaysShared even if they say "private": a 5xx or 429 under [Request.ShareErrors], a
 // transient response, a mirrored site's denial, and a catalogue endpoint's response with other data.
 //
 // prepareDownload clears the first two fields if a body is too long for memory and gets no body file. Finally, each
-// waiter decides for itself, in canShare (request.go).
+// waiter decides for itself, in canShare (request.go). None of them gets the cookies; see [Response.Cookies].
 
 // tooLong is a detail in Cache-Status.
 const tooLong = "too long to store"
@@ -28,12 +28,6 @@ const tooLong = "too long to store"
 // decideStorable sets resp.storable. For a response that is not storable, it puts the reason into resp.Detail, and sets
 // resp.alwaysShared if the waiters may have it nevertheless.
 func (l *loader) decideStorable(req *Request, lookup Lookup, resp *Response, got *incoming) {
-	// The updated response would have the lifetime of the stored one, and hand one client's cookie to later clients.
-	if got.privateCookies {
-		resp.Detail = "Set-Cookie in a 304 without explicit freshness"
-		return
-	}
-
 	// The sender has made the response for the waiting requests only, such as a batch with stale elements.
 	if got.transient {
 		resp.alwaysShared = true

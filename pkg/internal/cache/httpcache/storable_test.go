@@ -164,7 +164,7 @@ func TestValidationKeepsTheLifetimeAndGivesItsCookie(t *testing.T) {
 
 		res, _ := r.fetch(r.edited(inCatalogue), reply(304, "Set-Cookie: a=1", ""))
 		r.expect("Cache-Control", res.Entry.Header.Get("Cache-Control"), "max-age=60")
-		r.expect("Set-Cookie", res.Entry.Header.Get("Set-Cookie"), "a=1")
+		r.expect("Set-Cookie", res.Cookies.Get("Set-Cookie"), "a=1")
 	})
 }
 

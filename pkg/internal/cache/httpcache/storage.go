@@ -99,7 +99,23 @@ func (req *Request) lookUpIn(ctx context.Context, from store.Store, key string, 
 	if !req.mayUse(stored) {
 		return Lookup{}
 	}
+
+	// Versions up to 0.10.0 have stored a page with the cookie of the client that fetched it.
+	if rfc9111.Cookies(stored.Header) != nil {
+		if rfc9111.BeginsSession(stored.Header) {
+			return Lookup{}
+		}
+		stored = withoutCookies(stored)
+	}
 	return req.evaluateStored(stored, tier, now)
+}
+
+// withoutCookies returns a copy of a stored response that sets no cookie.
+func withoutCookies(stored *store.Response) *store.Response {
+	page := *stored
+	page.Header = stored.Header.Clone()
+	rfc9111.RemoveCookies(page.Header)
+	return &page
 }
 
 // variantKey includes the time of the variant index, so that deleting the index invalidates all variants.

@@ -58,13 +58,14 @@ func TestCatalogueSuppliesMissingFreshness(t *testing.T) {
 }
 
 func TestCookieOfAValidation(t *testing.T) {
-	for lines, want := range map[string]string{minute: "fresh 200 body", "": "stale 200 body"} {
+	for _, lines := range []string{minute, ""} {
 		withRig(t, func(r *rig) {
 			r.fetch(r.request(""), reply(200, tagged, "body"))
 			time.Sleep(time.Minute)
 
-			r.fetch(r.request(""), reply(304, lines+"|Set-Cookie: a=1", ""))
-			r.expect("a 304 with "+lines, r.stored(""), want)
+			res, _ := r.fetch(r.request(""), reply(304, lines+"|Set-Cookie: a=1", ""))
+			r.expect("a 304 with "+lines, r.stored(""), "fresh 200 body")
+			r.expect("the shared cookie", res.Entry.Header.Get("Set-Cookie"), "")
 		})
 	}
 }

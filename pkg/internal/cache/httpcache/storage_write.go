@@ -208,11 +208,6 @@ func (s *storage) updateByHEAD(ctx context.Context, req *Request, got rfc9111.Re
 		return
 	}
 
-	// A cookie without a lifetime may be meant for one client, and later clients must not get it.
-	if len(got.Header["Set-Cookie"]) > 0 && !rfc9111.StatesLifetime(got) {
-		return
-	}
-
 	updated := rfc9111.Update(ForRules(stored), got, req.Policy)
 	storable, _ := rfc9111.Storable(get.rules(), updated, req.Policy)
 	if storable {

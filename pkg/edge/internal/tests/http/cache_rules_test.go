@@ -125,7 +125,7 @@ func TestWhichHitsBecomeAliases(t *testing.T) {
 		{name: "plain", want: 1},
 		{name: "too long", body: strings.Repeat("a", 9<<10), want: 0},
 		{name: "too long, but only its head", body: strings.Repeat("a", 9<<10), heads: true, want: 1},
-		{name: "a cookie", response: []string{"Set-Cookie", "a=1"}, want: 0},
+		{name: "a page without its cookie", response: []string{"Set-Cookie", "a=1"}, want: 1},
 		{name: "a control character", response: []string{"X-A", "a\x01"}, want: 0},
 		{name: "the last second", wait: 59 * time.Second, want: 1},
 		{name: "less than a second", wait: 59*time.Second + 1, want: 0},

@@ -33,10 +33,15 @@ func TestURLsOfTheOrigin(t *testing.T) {
 			})
 			for i, method := range []string{"GET", "GET", "HEAD", "PUT"} {
 				h := e.Do(method, "/old", "").Header
-				if got, want := h.Get(tc.field), strings.ReplaceAll(tc.client, "HOST", "origin"); got != want {
+				wantHit, want := i == 1 || i == 2, strings.ReplaceAll(tc.client, "HOST", "origin")
+				if wantHit && tc.field == "Set-Cookie" {
+					want = ""
+				}
+
+				if got := h.Get(tc.field); got != want {
 					t.Errorf("%s: %s %q, want %q", method, tc.field, got, want)
 				}
-				if hit := strings.Contains(h.Get("Cache-Status"), "; hit"); hit != (i == 1 || i == 2) {
+				if hit := strings.Contains(h.Get("Cache-Status"), "; hit"); hit != wantHit {
 					t.Errorf("%s: Cache-Status %q", method, h.Get("Cache-Status"))
 				}
 			}

@@ -112,7 +112,7 @@ func TestAuthorization_RFC9111_3_5(t *testing.T) {
 	}
 }
 
-// Set-Cookie is stored only without a catalogue and with an explicit lifetime (.7.3).
+// A response that sets a cookie is stored only without a catalogue and with an explicit lifetime. A hit has no cookie.
 func TestSetCookie(t *testing.T) {
 	for _, c := range []struct {
 		name, field, value string
@@ -131,7 +131,7 @@ func TestSetCookie(t *testing.T) {
 			})
 			e.Get("/other")
 			w := e.Get("/other")
-			if hit := w.IsHit(); hit != c.hit || w.Header.Get("Set-Cookie") != "a=b" {
+			if hit := w.IsHit(); hit != c.hit || (w.Header.Get("Set-Cookie") == "a=b") == hit {
 				t.Errorf("%s: %v", c.name, w.Header)
 			}
 		})

@@ -42,7 +42,7 @@ var users = []user{
 type cachedPage struct {
 	fields string // "Name: value" lines
 	// lifetime: the API states a shared lifetime. authorized: it also applies to requests with Authorization
-	// (RFC 9111 .3.5). personal: the API forbids sharing or sets a cookie without a lifetime.
+	// or a key. personal: the API forbids sharing or sets a cookie without a lifetime.
 	lifetime, authorized, personal bool
 	vary                           string
 }
@@ -87,6 +87,8 @@ func mayShare(p cachedPage, made, given user) bool {
 	case p.personal, value(made) != value(given):
 		return false
 	case made.field == "Authorization" && !p.authorized:
+		return false
+	case strings.HasPrefix(made.field, "X-") && !p.authorized: // an API key
 		return false
 	}
 	return p.lifetime || !credentials(made) && !credentials(given)
