@@ -174,7 +174,7 @@ edge/internal/assemble: edge/internal/leader apispec fetch internal/cache/elemen
 	internal/cache/httpcache internal/transport/packed store
 edge/internal/costs: internal/limit/turns
 edge/internal/filesite: internal/limit/budget internal/transport/ranges internal/transport/refusal
-	internal/collection/ttlmap internal/limit/wake rfc9111 internal/cache/httpcache
+	internal/collection/ttlmap internal/limit/wake rfc9111 internal/cache/httpcache internal/transport/siteproxy
 edge/internal/leader: internal/page/offer apispec cachekey collapse internal/collection/ttlmap fetch status
 	writefile internal/limit/wake internal/transport/author internal/transport/packed respond
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch
