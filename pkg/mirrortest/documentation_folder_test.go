@@ -223,8 +223,9 @@ func (f folder) checkSingleEdge() {
 		"/network?mirror-region=local": "Location: /network",
 		"/.well-known/mirrors.json":    `"nearest": "local"`,
 	} {
-		f.expect(browser+"-L --max-redirs 1 'http://127.0.0.2:8080"+path+"'", want)
+		f.expect(browser+"-L --max-redirs 1 'http://127.0.0.1:8080"+path+"'", want)
 	}
+	f.expect("curl -s http://127.0.0.2:8080/ || echo closed at other addresses", "closed at other addresses")
 	f.expect("edge healthcheck; edge members", "web-1.example.org")
 	f.expect("edge route 192.0.2.1 --navigate -o json", `"action": "serve"`)
 }
