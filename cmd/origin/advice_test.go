@@ -85,7 +85,9 @@ var adviceCases = []adviceCase{
 
 	{name: "replica", serve: "--db copy/", get: knownVariant, says: "replica", gives: "mappings",
 		before: loadHuman + "core && " + publishAndPull, then: publishAndPull},
-	{name: "sample", serve: " ", get: "/vep/mouse/region/6:43812-43812:1/A?refseq=1", says: "core,otherfeatures",
+	{name: "no source", covers: "AddSource", serve: " ", get: "/lookup/id/ENSG00000157764", says: "--sample",
+		values: map[string]string{"SPECIES": "human", "NUMBER": "115"}, gives: "BRAF"},
+	{name: "sample", serve: "--sample", get: "/vep/mouse/region/6:43812-43812:1/A?refseq=1", says: "core,otherfeatures",
 		gives: "6_43812"},
 
 	{name: "GTF and variants", covers: "NoVariants", before: loadGTF, get: "/variation/homo_sapiens/rs1",

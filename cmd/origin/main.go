@@ -51,7 +51,7 @@ func rootCommand() *cobra.Command {
 	root := cli.NewRoot("origin", "Serve the Ensembl REST API as the origin of a mirror network", cli.Version(version))
 	root.Long = `Serve the Ensembl REST API, by itself or as the origin of a mirror network.
 
-"origin serve" alone serves a made-up sample genome. For real data, mirror another
+"origin serve --sample" serves a made-up genome. For real data, mirror another
 server, load a genome, or pull a data folder that someone has published.`
 	root.Example = `  # Answer a script's requests to Ensembl on this machine.
   origin run --download -- Rscript analysis.R

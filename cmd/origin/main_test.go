@@ -55,7 +55,7 @@ func thriftyVariables() []string {
 //	tabix FORMAT FILE       write FILE.gz and its index; FORMAT is vcf, bed, gff or tsv
 //
 // $VEPCACHES is a folder with small VEP caches, and $TABLES one with a table of scores. $GENOME holds the genome of
-// the golden answers. $SAMPLE is the sample genome, which origin serve would otherwise generate at each start.
+// the golden answers. $SAMPLE is the sample genome, which origin serve --sample would generate at each start.
 func TestScripts(t *testing.T) {
 	tables, sampleGenome := t.TempDir(), sampleFile(t)
 	tabixtest.Write(t, filepath.Join(tables, "cadd.tsv.gz"),

@@ -27,8 +27,9 @@ x-origin: &origin
   volumes: ["./secrets:/run/secrets:ro"]
   depends_on: &needs-keys
     keys: {condition: service_completed_successfully}
-  command:                    # compose.db.yaml repeats it
+  command:                    # compose.db.yaml repeats it, with real data
     - serve
+    - --sample
     - --listen=0.0.0.0:8000
     - --site=${MIRROR_SITE:-http://127.0.0.1:8081}
     - --edges=${MIRROR_SUBNET:-172.31.84.0/24}

@@ -114,7 +114,7 @@ run_demo() {
 members_with_version() { edge members --admin 127.0.0.1:9081 | grep -c " $version\$"; }
 
 run_origin() {
-  origin serve >origin.log 2>&1 &
+  origin serve --sample >origin.log 2>&1 &
   local server=$!
 
   expect '"display_name":"BRAF"' get http://127.0.0.1:8000$lookup

@@ -32,6 +32,9 @@ not() { ! "$@"; }
 get() { curl -sSf --noproxy '*' --max-time 30 "$@"; }
 lookup() { get -i "http://127.0.0.1:$port/lookup/id/ENSG00000157764" | grep -zP '(?s)Cache-Status.*"BRAF"'; }
 loaded_data() { get -i "http://127.0.0.1:$port/info/species" | grep -zv 'Ensembl-Data: sample'; }
+has_no_source() { curl -si --noproxy '*' --max-time 30 http://127.0.0.1:8000/info/ping | grep -zP '(?s) 503 .*--sample'; }
+choose_sample() { run "sed -i '/--sample/s/^#ORIGIN/ORIGIN/' /etc/mirrornet/origin.env"; }
+serve_sample() { choose_sample; step 'systemctl restart origin'; }
 pid_of() { run "systemctl show --property=MainPID --value $1"; }
 listeners_are() { ss -Hltun | awk '{print $5}' | sort | xargs | tee /dev/stderr | grep -xF "$1"; }
 
@@ -53,6 +56,7 @@ under_requests() {
 without_systemd() {
   step 'cd dist && sha256sum -c SHA256SUMS'
   step 'dpkg -i dist/*.deb' || exit 1
+  choose_sample
   local program command
   for program in origin edge; do
     command=$(sed -n 's/^ExecStart=//p' "$system/usr/lib/systemd/system/$program.service")
@@ -97,7 +101,10 @@ documents() { # PREFIX
 first_installation() {
   step 'apt-get install -y ./dist/mirrornet_*.deb' || exit 1
   documents /usr
-  check "the edge serves a lookup" lookup
+  check "the origin says how to get a source" has_no_source
+  step 'systemctl reload origin; sleep 1; systemctl is-active origin'
+  serve_sample
+  check "the edge serves a lookup" eventually lookup
   check "all listeners are on loopback" listeners_are '127.0.0.1:8000 127.0.0.1:8080 127.0.0.1:9080'
   step 'systemctl status edge.socket edge origin'
   step 'journalctl -u edge -u origin'
@@ -129,6 +136,7 @@ reloads() {
 
 # first_node turns the running service into the first node of a network, and then restores the package's state.
 first_node() {
+  serve_sample
   step 'umask 077; edge init --dir /etc/mirrornet --origins http://127.0.0.1:8000 --node europe-1 --region europe \
     --country GB --url http://europe.example.test:8080 --gossip-listen 127.0.0.1:7946'
   step 'systemctl restart origin edge'
@@ -143,6 +151,7 @@ first_node() {
   step 'edge invite --region asia | grep -o "mnjoin[^ ]*" | edge join - --dir asia --country SG --cache-memcached none \
     --url http://asia.example.test --listen-http :8082 --admin-listen "" --gossip-listen 127.0.0.1:7948'
   step 'dpkg --purge mirrornet; test ! -e /etc/systemd/system/edge.socket.d; rm -r /etc/mirrornet; dpkg -i dist/*.deb'
+  serve_sample
 }
 
 # other_region starts region europe and its publisher beside the installed services.
@@ -168,7 +177,7 @@ shows_pull() { get "http://127.0.0.1:$port/network" | grep -o 'serial 1: [0-9]*%
 # region_with_replica takes three commands from the invitation to a replica, and then restores the package's state.
 region_with_replica() {
   check "another region serves a published genome" other_region
-  run "sed -i '/^ORIGIN/s/--listen/--bandwidth 10KB &/' /etc/mirrornet/origin.env" # the pull must last to be seen
+  run "sed -i '/^ORIGIN.*--sample/d; /^ORIGIN/s/--listen/--bandwidth 10KB &/' /etc/mirrornet/origin.env" # the pull must last to be seen
 
   step 'edge invite --config europe/edge.yaml --region asia --replica human --public-key europe/publish.pub'
   check "the printed edge join" run "$(sed -n 's|URL --country CODE|http://asia.localhost:8080 --country SG|p' "$work/output")"
@@ -277,6 +286,7 @@ archive() {
   port=8080
   step 'tar -xf dist/mirrornet_*.tar.gz && mirrornet/install.sh'
   documents /usr/local
+  choose_sample
   step 'systemctl enable --now origin edge'
   check "the archive's edge serves a lookup" eventually lookup
   under_requests 'mirrornet/install.sh; systemctl kill --kill-who=main --signal=USR2 edge

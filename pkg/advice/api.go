@@ -110,6 +110,17 @@ func (d Data) NoDumps(owner, kind string) Lack {
 	return lack
 }
 
+// AddSource tells how to give data to an origin that has none.
+func AddSource() string {
+	db := placeholder(dataFolder)
+
+	return recommend("Its operator can start it with --db, --dsn or --upstream, or with --sample for a made-up genome. "+
+		"This loads and serves a species of Ensembl",
+		command{"load", "--from", ensemblSite, "--release", placeholder("NUMBER"), "--species", placeholder("SPECIES"),
+			"--kinds", "core", "--db", db},
+		command{"serve", "--db", db})
+}
+
 func replaceSample(load command) string {
 	return recommend("It serves a made-up sample. Its operator can load and serve real data", load,
 		command{"serve", "--db", placeholder(dataFolder)})
@@ -234,7 +245,9 @@ func (d Data) serveWith(lead, flag string, value placeholder) string {
 	switch {
 	case d.OnServer:
 		serve = append(serve, "--dsn", placeholder("DSN"), "--release", strconv.Itoa(d.Release))
-	case !d.Sample:
+	case d.Sample:
+		serve = append(serve, "--sample")
+	default:
 		serve = append(serve, "--db", placeholder(dataFolder))
 	}
 	return recommend(lead, append(serve, flag, value))

@@ -78,7 +78,7 @@ func (r *rig) startSQLite(ctx context.Context, dumps string) (list []backend, er
 		names = append(names, baselineName)
 	}
 	for _, name := range names {
-		var args []string
+		args := []string{"--sample"}
 		if dumps != "" {
 			file := filepath.Join(r.dir, name+".sqlite")
 			if err := testproc.Do(ctx, r.binary(name), "load", "--from", dumps, "--db", file); err != nil {

@@ -43,6 +43,7 @@ func (r *rig) startRealOrigin(ctx context.Context) error {
 	args := []string{r.o.origin, "serve"}
 	if _, err := os.Stat(r.o.genomes); err != nil {
 		o.data = "the made-up sample genome, because there is no folder " + r.o.genomes
+		args = append(args, "--sample")
 	} else {
 		folder, err := r.loadGenomes(ctx)
 		if err != nil {

@@ -69,7 +69,7 @@ func TestEmptyFolder(t *testing.T) {
 // checkDemoOptions adds a region to a demo with an upstream. It then restarts that edge and closes its terminal.
 func (f folder) checkDemoOptions() {
 	const lookup = "/lookup/id/ENSG00000157764"
-	f.serve("origin serve")
+	f.serve("origin serve --sample")
 	f.expect("curl -s http://127.0.0.1:8000"+lookup, "BRAF")
 	f.serve("edge demo --offset 20000 --upstream http://127.0.0.1:8000 >output")
 	f.expect("cat output", "Install memcached\n edge demo --region brazil --offset 20000 &\nready")

@@ -51,7 +51,7 @@ func module(t *testing.T, root, text string) {
 		t.Errorf("pkg/ensembl/README.md: the module does not build: %v\n%s", err, out)
 		return
 	}
-	serve := exec.Command(program, "serve", "--listen", "127.0.0.1:0")
+	serve := exec.Command(program, "serve", "--sample", "--listen", "127.0.0.1:0")
 	out, err := serve.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

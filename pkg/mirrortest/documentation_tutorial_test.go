@@ -180,7 +180,7 @@ type publicServers struct {
 }
 
 func startPublicServers(f folder, root string) publicServers {
-	f.serve("origin serve --listen 127.0.0.1:7000")
+	f.serve("origin serve --sample --listen 127.0.0.1:7000")
 	f.run(`origin load --from "$1/pkg/origin/testdata/dump" --db ensembl/
 		origin publish --db ensembl/ --key-file publisher.key | tail -n 1 >publisher.pub`, root)
 	f.expect("curl -s http://127.0.0.1:7000/info/ping", "ping")

@@ -35,7 +35,7 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 				-addext subjectAltName=DNS:localhost -keyout key.pem -out cert.pem`)
 
 			limited := fmt.Sprintf(`/bin/sh -c 'ulimit -n %d; exec "$@" --fast-path=%t' sh `, fileLimit, fastPath)
-			f.serve(limited + "origin serve --admin 127.0.0.1:9000")
+			f.serve(limited + "origin serve --sample --admin 127.0.0.1:9000")
 			f.serve(limited + "edge serve --origins http://127.0.0.1:8000 --listen-https-listen 127.0.0.1:8443 " +
 				"--listen-https-cert-file cert.pem --listen-https-key-file key.pem")
 			f.expect("curl -sf http://127.0.0.1:8080/lookup/id/ENSG00000157764", "BRAF")

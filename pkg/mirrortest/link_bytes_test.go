@@ -101,7 +101,7 @@ func TestBytesOnEachLink(t *testing.T) {
 	}
 
 	bin := buildPrograms(t)
-	origin := startOrigin(t, bin)
+	origin := startOrigin(t, bin, "--sample")
 
 	cases := map[bool][]linkCase{}
 	for _, c := range linkCases(t, newLink(t, "direct", origin.url)) {

@@ -124,7 +124,7 @@ func (c chain) writeCertificate() {
 func (c chain) start(collector string) (traceID string) {
 	common := []string{"serve", "--tracing-endpoint", collector, "--tracing-sample-ratio", "0",
 		"--tracing-trusted", "127.0.0.1", "--tracing-headers-file", c.write("headers", "Authorization: Bearer token")}
-	c.Process(filepath.Join(c.Bin, "origin"), append(common, "--listen", c.addr(chainUpstream))...)
+	c.Process(filepath.Join(c.Bin, "origin"), append(common, "--sample", "--listen", c.addr(chainUpstream))...)
 	c.await(chainUpstream, "/-/healthz", 200)
 	c.Process(filepath.Join(c.Bin, "origin"), append(common, "--listen", c.addr(origin),
 		"--admin", c.addr(chainOriginAdmin), "--upstream", "http://"+c.addr(chainUpstream))...)

@@ -24,7 +24,7 @@ func TestLabSeesAnOutage(t *testing.T) {
 	folder := filepath.Join(c.Dir, "mirror")
 	const stored, absent = "/lookup/id/ENSG00000157764?content-type=application/json", "/lookup/id/ENSG00000000001"
 
-	c.Process(filepath.Join(bin, "origin"), "serve", "--listen", c.addr(chainUpstream))
+	c.Process(filepath.Join(bin, "origin"), "serve", "--sample", "--listen", c.addr(chainUpstream))
 	c.await(chainUpstream, "/-/healthz", 200)
 	server := standin.Start(standin.Config{Origin: standin.Proxy("http://" + c.addr(chainUpstream))})
 	t.Cleanup(server.Close)

@@ -48,7 +48,7 @@ const (
 // A trial is one network to measure.
 type trial struct {
 	release  string // empty for this version
-	programs string // folder of edge and origin
+	programs string // folder of the edge
 	nodes    int
 }
 

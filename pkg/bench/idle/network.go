@@ -98,18 +98,19 @@ func (n *network) start(ctx context.Context, t trial) error {
 	}
 
 	serve := func(program, log, url string, flags ...string) (*testproc.Process, error) {
-		args := append([]string{filepath.Join(t.programs, program), "serve"}, flags...)
+		args := append([]string{program, "serve"}, flags...)
 		command := testproc.Command{Args: args, Env: []string{"TMPDIR=" + n.dir}, Log: filepath.Join(n.dir, log)}
 		return n.processes.Start(ctx, command, testproc.Answers(url+"/-/healthz"))
 	}
-	_, err := serve("origin", "origin", "http://"+originAddress, "--listen", originAddress)
+	origin, edge := filepath.Join(*programs, "origin"), filepath.Join(t.programs, "edge") // only edges are measured
+	_, err := serve(origin, "origin", "http://"+originAddress, "--sample", "--listen", originAddress)
 	if err != nil {
 		return err
 	}
 
 	join := ""
 	for i, node := range n.nodes {
-		n.nodes[i].process, err = serve("edge", node.region, node.url(), n.flagsOf(node, join)...)
+		n.nodes[i].process, err = serve(edge, node.region, node.url(), n.flagsOf(node, join)...)
 		if err != nil {
 			return err
 		}

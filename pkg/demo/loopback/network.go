@@ -203,6 +203,9 @@ func (d *demo) startOrigin() error {
 	if d.Upstream != "" {
 		args = append(args, "--upstream", d.Upstream)
 	}
+	if d.DB == "" && d.Upstream == "" {
+		args = append(args, "--sample")
+	}
 
 	program := d.Origin
 	return d.processes.start(&process{

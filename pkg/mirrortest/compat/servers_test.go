@@ -114,7 +114,12 @@ func startServers(t *testing.T, v version) servers {
 	m := newNode(t)
 	listeners := map[string]string{"edge": m.edge, "edge-admin": m.admin, "origin": m.origin,
 		"origin-admin": freeAddress(t)}
-	m.startOrigin(v, "--admin", listeners["origin-admin"])
+
+	originFlags := []string{"--admin", listeners["origin-admin"]}
+	if strings.Contains(m.execute(v.origin, "serve", "--help"), "--sample") { // without that flag, it is the default
+		originFlags = append(originFlags, "--sample")
+	}
+	m.startOrigin(v, originFlags...)
 
 	m.putSecrets()
 	flags := []string{"--listen-dns-listen", freeAddress(t), "--addresses=127.0.0.1",

@@ -31,6 +31,7 @@ func TestKubernetes(t *testing.T) {
 	}
 
 	check(t, os.CopyFS(home("deploy/kubernetes"), os.DirFS(filepath.Join(mirrortest.Root(t), "deploy/kubernetes"))))
+	shell(t, `sed -i 's/^\( *\)- serve$/&\n\1- --sample/' deploy/kubernetes/origin/statefulset.yaml`) // it has no source
 	startNetwork(t)
 	images := buildImages(t)
 	api := startControlPlane(t)

@@ -49,7 +49,7 @@ func (w *World) allOrigins() []*host {
 	return all
 }
 
-func (w *World) startOrigin(i int) { w.serveAPI(w.origins[i]) }
+func (w *World) startOrigin(i int) { w.serveAPI(w.origins[i], "--sample") }
 
 // serveAPI starts an origin on a host.
 func (w *World) serveAPI(h *host, flags ...string) {

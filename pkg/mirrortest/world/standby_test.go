@@ -64,7 +64,7 @@ func standbyHasOtherData(r *round) {
 // replaceStandby restarts the second origin with the sample after an SQL statement, or with the plain sample. It waits
 // until every node knows the standby's role.
 func (r *round) replaceStandby(statement string, role status.Role) {
-	var flags []string
+	flags := []string{"--sample"}
 	if statement != "" {
 		flags = []string{"--db", editedsample.File(r.World.t, statement)}
 	}

@@ -37,7 +37,7 @@ var (
 	// These find the parts of origin.env.
 	commentLine = regexp.MustCompile(`(?m)^\s*[#;].*$`)
 	listenFlag  = regexp.MustCompile(`(?s).*--listen[=\s\\]+([^\s"'\\]+)`) // the last one counts
-	dataFlag    = regexp.MustCompile(`--(db|dsn|upstream|offline|follow|host|species|public-key)([=\s"']|$)`)
+	dataFlag    = regexp.MustCompile(`--(db|dsn|sample|upstream|offline|follow|host|species|public-key)([=\s"']|$)`)
 )
 
 // replicaFlags describe the replica that edge invite and edge join give a new node.
@@ -110,7 +110,7 @@ func (s *setup) placeReplica() error {
 	return nil
 }
 
-// installedOriginAddress reads origin.env. It fails if the origin serves anything but the sample.
+// installedOriginAddress reads origin.env. It fails if the origin has a source of data already.
 func installedOriginAddress(file string) (string, error) {
 	text, err := textfile.Read(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

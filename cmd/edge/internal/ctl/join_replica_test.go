@@ -109,6 +109,7 @@ func TestInstalledOriginMustBeFreeForAReplica(t *testing.T) {
 		"ORIGIN_FLAGS='--bandwidth 1MB \\\n--listen=:83 --kinds core'":                 ":83",
 		`ORIGIN_FLAGS="--listen :81 --db ensembl/"`:                                    "",
 		"ORIGIN_FLAGS=--upstream=http://other.test":                                    "",
+		"ORIGIN_FLAGS=--sample":                                                        "",
 		"ORIGIN_FLAGS=--offline":                                                       "",
 	} {
 		file := filepath.Join(t.TempDir(), originSettingsFile)

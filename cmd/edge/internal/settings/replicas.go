@@ -63,8 +63,8 @@ func (c Config) ForNewcomer(name region.Name, m *region.Map, states []status.Ori
 	return c, omitted
 }
 
-// isOwnReplica reports whether a later origin serves only this machine. On another one, the package runs the sample at
-// that address. If the first origin is on loopback too, the nodes share a machine, and may share a plain standby.
+// isOwnReplica reports whether a later origin serves only this machine. On another one, that address has no data.
+// If the first origin is on loopback too, the nodes share a machine, and may share a plain standby.
 func isOwnReplica(origins []region.Origin, states []status.Origin, i int) bool {
 	onLoopback := func(o region.Origin) bool {
 		return o.URL.Hostname() == "localhost" || net.ParseIP(o.URL.Hostname()).IsLoopback()

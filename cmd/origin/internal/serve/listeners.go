@@ -11,7 +11,7 @@ import (
 // listeners opens the server's sockets when its data is open, or earlier if a replica must pull that first.
 type listeners struct {
 	config   origin.ServeConfig
-	early    *origin.FirstPull
+	early    *origin.NoData
 	progress atomic.Pointer[func() apispec.Pull] // several sources pull one after another
 }
 

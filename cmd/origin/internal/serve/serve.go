@@ -20,6 +20,7 @@ import (
 	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/cmd/origin/internal/memlimit"
 	"mirrornet/cmd/origin/internal/source"
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/observe"
@@ -45,7 +46,7 @@ type config struct {
 
 // flagGroups orders the help by what the user wants to do, the usual things first.
 var flagGroups = []flaggroup.Group{
-	{Title: "Serve your data", Flags: "db listen memory site host"},
+	{Title: "Serve your data", Flags: "db sample listen memory site host"},
 	{Title: "Mirror another server", Flags: "upstream cache-dir cache-size offline release no-forward"},
 	{Title: "Read a MySQL or MariaDB server", Flags: "dsn dsn-password-file dsn-connections"},
 	{Title: "Add data files", Flags: "vep-cache fasta scores variant-files ga4gh-references"},
@@ -70,9 +71,10 @@ func Command() *cobra.Command {
   --db        a data folder or genome file written by origin load
   --dsn       Ensembl's databases on a MySQL or MariaDB server
   --upstream  another server of the same API
+  --sample    a small made-up genome, for a trial
 
-Without a source, the origin serves a made-up sample genome. With --upstream
-beside --db or --dsn, it forwards only what its own data cannot answer completely.
+Without a source, the origin answers 503. With --upstream beside --db or --dsn,
+it forwards only what its own data cannot answer completely.
 With --follow, it pulls each new publication into --db, as "origin pull" does.
 
 New data needs no restart. The origin follows each change of a data folder, a
@@ -83,10 +85,10 @@ To serve several sources, write --host before each further one. The first source
 also serves all other hostnames. These flags belong to the --host before them:
 --db, --dsn…, --release, --upstream…, --cache-dir, --cache-size, --offline,
 --no-forward, --vep-cache, --fasta, --scores, --variant-files, --ga4gh-references,
---offer, --site, and --follow with its flags.
+--offer, --site, --sample, and --follow with its flags.
 
 SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.`,
-		Example: `  origin serve
+		Example: `  origin serve --sample
   origin serve --db data/ --listen 0.0.0.0:8000
   origin serve --db data/ --follow https://data.example.org/ensembl/ --public-key RWQ…
   origin serve --dsn 'anonymous@tcp(ensembldb.ensembl.org:3306)/' --release 115
@@ -98,7 +100,7 @@ SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.
 	cfg.addFlags(c.Flags())
 	flaggroup.Set(c, flagGroups)
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 3,
-		Flags: "db listen memory upstream cache-dir offline release dsn follow public-key access-log"})
+		Flags: "db sample listen memory upstream cache-dir offline release dsn follow public-key access-log"})
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		cfg.stdout, cfg.stderr = c.OutOrStdout(), c.ErrOrStderr()
@@ -218,6 +220,9 @@ func serve(ctx context.Context, cfg config) (err error) {
 	sockets := &listeners{config: origin.ServeConfig{Listen: cfg.listen, Admin: cfg.admin, Logger: logger,
 		Notice: cfg.notice, Drain: cfg.drain, Systemd: true, NoFastPath: !cfg.fastPath, NoBBR: !cfg.bbr}}
 	defer sockets.close()
+	if !cfg.sources.Given() {
+		return cfg.refuseAll(ctx, sockets.config)
+	}
 	cfg.sources.OnFirstPull = sockets.reportFirstPull
 
 	sources, err := cfg.sources.Open(ctx, common, cfg.memory.Bytes())
@@ -258,6 +263,22 @@ func (cfg config) listenAndServe(ctx context.Context, sources []*source.Source, 
 		each.Follow(ctx, g)
 	}
 	return g.Wait()
+}
+
+// refuseAll answers 503 until ctx ends. An origin without a source stays up, because a package or a cluster starts it
+// before the operator has loaded any data.
+func (cfg config) refuseAll(ctx context.Context, sockets origin.ServeConfig) error {
+	server, err := origin.ListenWithoutSource(sockets)
+	if err != nil {
+		return explainListen(err)
+	}
+	defer server.Close()
+
+	sockets.Logger.Warn("this origin has no source of data, so it answers 503. " + advice.AddSource())
+	fmt.Fprintf(cfg.stdout, "serving http://%s\n", reachable(server.Addr()))
+
+	<-ctx.Done()
+	return nil
 }
 
 // reachable returns an address that local clients can connect to: it replaces a wildcard address with loopback.

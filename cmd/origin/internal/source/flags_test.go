@@ -39,6 +39,9 @@ func TestFlagsThatGoTogether(t *testing.T) {
 	for _, c := range [][2]string{ // a command line, and a part of its refusal
 		{"--offline --cache-dir d --release 115 --cache-size 4MiB", ""},
 		{"--dsn u@tcp(h)/ --release 115 --dsn-connections 2 --dsn-password-file f", ""},
+		{"--db d --host a.test --sample", ""},
+		{"--sample --db d", "--sample excludes real data"},
+		{mirror + "--sample", "--sample excludes real data"},
 		{"--offline", "--offline needs --cache-dir"},
 		{mirror + "--cache-size 1GiB", "--cache-size needs"},
 		{"--cache-dir d", "--cache-dir needs"},

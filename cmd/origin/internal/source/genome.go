@@ -82,8 +82,8 @@ type genome struct {
 	reload  chan struct{}
 }
 
-// openGenome opens the data folder, the genome file or the database server. If none is given, it writes the sample
-// genome to a temporary folder.
+// openGenome opens the data folder, the genome file or the database server. For --sample, it writes the sample genome
+// to a temporary folder.
 func (cfg Flags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome, err error) {
 	g := &genome{hangup: make(chan os.Signal, 1), reload: make(chan struct{}, 1)}
 
@@ -114,9 +114,9 @@ func (cfg Flags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome
 		if g.Follower, err = genomedb.OpenFollower(ctx, c); err != nil {
 			return nil, cfg.explainOpen(err)
 		}
-	default:
+	case cfg.sample:
 		logger.Warn("serving the sample genome: its genes have real names and ids, but invented sequences and positions. " +
-			"To serve Ensembl's data, give --db, --dsn or --upstream")
+			"To serve Ensembl's data, give --db, --dsn or --upstream in place of --sample")
 		if g.tempDir, err = os.MkdirTemp("", "mirrornet-origin-"); err != nil {
 			return nil, err
 		}
@@ -127,6 +127,8 @@ func (cfg Flags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome
 		if g.Follower, err = genomedb.OpenFollower(ctx, c); err != nil {
 			return nil, fmt.Errorf("sample genome: %w", err)
 		}
+	default:
+		return nil, errors.New("the flags name no genome")
 	}
 
 	signal.Notify(g.hangup, syscall.SIGHUP)
