@@ -160,6 +160,8 @@ var adviceCases = []adviceCase{
 		fails: "printf X | dd of=$(ls data/databases/*) conv=notrunc && origin publish --db data/ --key-file secret"},
 	{name: "VCF file beside a dump", covers: "RemoveVariants", before: loadHuman + "core,variation", gives: "Added to",
 		fails: `tr G N <$FILES/known.vcf >n.vcf && origin load --variants n.vcf --db data/`},
+	{name: "samples in an older folder", covers: "DropSamples", setUp: unpackOlderCohort, gives: "samples",
+		fails: "origin publish --db data/ --key-file secret"},
 	{name: "single file", covers: "Convert", before: loadGTF + " --db 'one file'",
 		fails: "origin data list --db 'one file'", then: "origin data list --db new/", gives: "homo_sapiens"},
 	{name: "single file with a slash", before: loadGTF + " --db one", fails: loadGTF + " --db one/",

@@ -41,6 +41,21 @@ func Verify(db string) string {
 	return recommend("list the damaged files", verify)
 }
 
+// VariantFile is a VCF file that was loaded for a species.
+type VariantFile struct{ Species, Path string }
+
+// DropSamples tells how to make the data folder db hold copies of some files, which lack their samples.
+func DropSamples(files []VariantFile, db string) string {
+	var loads []command
+	for i, f := range files {
+		if i == 0 || f.Species != files[i-1].Species {
+			loads = append(loads, command{"load", "--species", f.Species, "--db", db, "--variants"})
+		}
+		loads[len(loads)-1] = append(loads[len(loads)-1], f.Path)
+	}
+	return recommend("load the variants again, which copies them without the samples", loads...)
+}
+
 // SearchGenomes tells how to search a site's genomes for a query, which may be empty. So is site for Ensembl's.
 func SearchGenomes(site, query string) string {
 	search := command{"genomes"}

@@ -59,6 +59,9 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 	if cores := load.IncompleteIn(ctx, c.Dir); len(cores) > 0 {
 		return PublishReport{}, fmt.Errorf("%s cannot be published while %s", c.Dir, cores[0])
 	}
+	if err := checkNoSamples(ctx, w, c.Dir); err != nil {
+		return PublishReport{}, err
+	}
 
 	key, created, err := loadKey(c.KeyFile)
 	if err != nil {
@@ -82,6 +85,17 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 
 	report.PublicKey = publicHalf(key).String()
 	return report, signManifest(ctx, w, key, c)
+}
+
+// checkNoSamples refuses a folder whose publication would hand out the names and genotypes of samples.
+func checkNoSamples(ctx context.Context, w *folder.Writer, dir string) error {
+	files, err := load.FilesWithSamples(ctx, w)
+	if err != nil || len(files) == 0 {
+		return err
+	}
+
+	return fmt.Errorf("%s cannot be published, because anyone could then download the samples in %s; %s", dir,
+		files[0].Path, advice.DropSamples(files, dir))
 }
 
 // isInside reports whether a path lies in or below a folder.

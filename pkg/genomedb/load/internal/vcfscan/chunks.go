@@ -78,7 +78,7 @@ func (c *chunker) add(line []byte, offset, sequence int64, variants []vcfstore.V
 			return nil
 		}
 		if c.open.ID == vcfstore.MaxChunk {
-			return errors.New("the VCF file is too large: remove its genotypes with bcftools view -G")
+			return errors.New("the VCF file is too large: remove INFO fields with bcftools annotate -x")
 		}
 		c.open = chunkRow{ID: c.open.ID + 1, Sequence: sequence, First: math.MaxInt64, Offset: offset}
 	}

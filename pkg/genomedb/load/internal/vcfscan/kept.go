@@ -211,7 +211,7 @@ func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile) e
 	f.shift = idx.open.ID + 1 - f.firstChunk
 	idx.open.ID = f.lastChunk + f.shift
 	if idx.open.ID >= vcfstore.MaxChunk {
-		return errors.New("the VCF files are too large together: remove their genotypes with bcftools view -G")
+		return errors.New("the VCF files are too large together: remove INFO fields with bcftools annotate -x")
 	}
 
 	kept := f.File

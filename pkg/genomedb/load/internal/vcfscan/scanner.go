@@ -57,6 +57,11 @@ func (s *scanner) indexInPlace(ctx context.Context) error {
 	sequence, position := int64(-1), 0
 
 	return bgzipLines(s.Path, func(line []byte, offset int64) error {
+		// A file that is read in place is published whole.
+		if hasSamples(line) {
+			return errSamples
+		}
+
 		usable, err := s.next(ctx, line, offset>>16)
 		if err != nil {
 			return err
@@ -110,19 +115,6 @@ func (s *scanner) copySorted(ctx context.Context) error {
 	})
 }
 
-// withoutSamples returns the columns from CHROM to INFO.
-func withoutSamples(line []byte) []byte {
-	end := 0
-	for range 8 {
-		i := bytes.IndexByte(line[end:], '\t')
-		if i < 0 {
-			return line
-		}
-		end += i + 1
-	}
-	return line[:end-1]
-}
-
 // next checks and counts a line. It reports whether the line is a record on a sequence of the genome.
 func (s *scanner) next(ctx context.Context, line []byte, fileBytes int64) (usable bool, err error) {
 	s.line++
@@ -135,7 +127,7 @@ func (s *scanner) next(ctx context.Context, line []byte, fileBytes int64) (usabl
 		}
 	}
 
-	text := bytes.TrimSpace(bytes.TrimPrefix(line, []byte("\uFEFF")))
+	text := trimLine(line)
 	switch {
 	case len(text) == 0:
 	case text[0] == '#':

@@ -1,7 +1,7 @@
 // Package vcfscan checks VCF files against a genome and builds the chunks and name keys of package vcfstore.
 //
-// A sorted bgzip file is indexed in place. Of any other file, the first eight columns are sorted and copied. Memory
-// does not grow with the file, because all rows wait in sorters that spill to disk.
+// A sorted bgzip file without samples is indexed in place. Of any other file, the first eight columns of the records are
+// sorted and copied. Memory does not grow with the file, because all rows wait in sorters that spill to disk.
 package vcfscan
 
 import (
@@ -127,7 +127,7 @@ func (idx *Index) addFile(ctx context.Context, c Config, path string) error {
 	}
 
 	summary, err := idx.scan(ctx, c, path, true)
-	if errors.Is(err, errNotBgzip) || errors.Is(err, errUnsorted) {
+	if errors.Is(err, errNotBgzip) || errors.Is(err, errUnsorted) || errors.Is(err, errSamples) {
 		reason := err.Error()
 		idx.dropFile()
 		summary, err = idx.scan(ctx, c, path, false)

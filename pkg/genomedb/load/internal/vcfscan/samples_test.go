@@ -1,0 +1,65 @@
+package vcfscan
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestOnlyFilesWithoutSamplesStayInPlace(t *testing.T) {
+	const records = first + second
+	withColumns := func(text, columns string) string { return strings.ReplaceAll(text, "\n", columns+"\n") }
+
+	for name, c := range map[string]struct {
+		text       string
+		hasSamples bool
+	}{
+		"sites":              {header + records, false},
+		"empty last columns": {withColumns(header+records, "   \r"), false},
+		"FORMAT alone":       {withColumns(header, " FORMAT") + withColumns(records, " GT"), false},
+		"a count of samples": {"##INFO=<ID=NS,Description=\"Samples\">\n##sampleCount=3\n" + header + records, false},
+		"genotypes":          {withColumns(header, " FORMAT P1") + withColumns(records, " GT 0/1"), true},
+		"names alone":        {"\uFEFF" + withColumns(strings.ToLower(header), " FORMAT P1") + records, true},
+		"genotypes alone":    {header + "\n" + withColumns(records, " GT 0/1"), true},
+		"##SAMPLE":           {"##SAMPLE=<ID=P1>\n" + header + records, true},
+		"##PEDIGREE":         {"##PEDIGREE=<ID=P1,Father=P2>\n" + header + records, true},
+		"Mutect":             {"##tumor_sample=P1\n" + header + records, true},
+	} {
+		data := compress(t, c.text, true)
+		got, err := summarize(t, data)
+		if err != nil || got.Short != 2 || (got.Copied != "") != c.hasSamples {
+			t.Errorf("%s: %+v, %v; want a copy: %t", name, got, err, c.hasSamples)
+		}
+
+		path := filepath.Join(t.TempDir(), "v.vcf.gz")
+		if err := os.WriteFile(path, data, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if found, err := HasSamples(path); err != nil || found != c.hasSamples {
+			t.Errorf("%s: HasSamples gives %t, %v", name, found, err)
+		}
+	}
+}
+
+func TestGenotypesOfALaterRecordAreCopied(t *testing.T) {
+	got, err := summarize(t, compress(t, header+first+"22 2 b C G . . . GT 0/1\n", true))
+	if err != nil || got.Short != 2 || got.Copied == "" {
+		t.Errorf("got %+v, %v; want a copy of two variants", got, err)
+	}
+}
+
+func TestCommandsThatNameSamples(t *testing.T) {
+	for command, want := range map[string]bool{
+		"view -G -s P1,P2 all.vcf.gz":      true,
+		"view -Gs P1 all.vcf.gz":           true,
+		"view --samples=P1 -G all.vcf.gz":  true,
+		"view -G -S names.txt all.vcf.gz":  false,
+		"view --samples-file names.txt -G": false,
+		"view -G -v snps -Oz all.vcf.gz":   false,
+	} {
+		if got := hasSamples([]byte("##bcftools_viewCommand=" + command)); got != want {
+			t.Errorf("%s: got %t, want %t", command, got, want)
+		}
+	}
+}
