@@ -1,7 +1,8 @@
 // Decides what is sent of one line. The server interprets it.
 //
 // Of a VCF record, only the position, the alleles and the extent of a structural variant are sent. Of another line,
-// only the cells that state a variant are sent, because the others may name a patient.
+// only the cells that state a variant are sent, because the others may name a patient. If those cells are in no known
+// notation, annotate-consent.js asks the visitor.
 import {cutRow} from './tables-rows.js';
 
 export const fixedColumns = ['#CHROM', 'POS', 'ID', 'REF', 'ALT', 'QUAL', 'FILTER', 'INFO'];
@@ -127,27 +128,35 @@ export function variantOf(line) {
   return cells.slice(0, hasStrand ? 5 : 4).join('\t');
 }
 
+export const proteinChange = /^[\w.-]+[\s:]+[A-Z](?:[a-z]{2})?\d+[A-Za-z*=]+$/; // BRAF V600E
+
 // These patterns are loose, because the server knows more spellings, and explains a faulty one.
 const variantPatterns = [
   /[ACGT]\s*>\s*[ACGT]/i, // a substitution
   /\d[\s:_][ACGTN-]+\/[ACGTN-]/i, // alleles after a position
   /(?:\b|\d)[cgmnp]\.\s*[\d(*A-Z-]/, // HGVS
-  /^[\w.-]+[\s:]+[A-Z](?:[a-z]{2})?\d+[A-Za-z*=]+$/, // a gene and a change of its protein
+  proteinChange,
   /:\d+:\w*:\w*$/, // SPDI
   /^[A-Za-z]\w*_\w+$/, // the name of a known variant
 ];
 
-// resemblesVariant tells a variant from other text, which must not be sent.
-export function resemblesVariant(sent) {
-  const text = sent
+export const withPlainSigns = (text) =>
+  text
     .normalize('NFKC')
     .replace(/[\p{Pd}−]/gu, '-')
     .replaceAll('→', '>');
-  const [first, second = '', , fourth = ''] = text.split(/\s+/);
 
-  const hasAlleles = bases.test(fourth.replaceAll(',', '')) || allelesOrType.test(fourth);
-  if (position.test(second) && hasAlleles) return true;
-  return isWholeVariant(first) || isWholeVariant(text) || variantPatterns.some((pattern) => pattern.test(text));
+export function hasPositionAndAlleles([, second = '', , fourth = '']) {
+  return position.test(second) && (bases.test(fourth.replaceAll(',', '')) || allelesOrType.test(fourth));
+}
+
+// resemblesVariant tells a variant from other text, which must not be sent.
+export function resemblesVariant(sent) {
+  const text = withPlainSigns(sent);
+  const words = text.split(/\s+/);
+
+  if (hasPositionAndAlleles(words)) return true;
+  return isWholeVariant(words[0]) || isWholeVariant(text) || variantPatterns.some((pattern) => pattern.test(text));
 }
 
 // One of laterWords matches each word of a variant but the first.

@@ -77,8 +77,9 @@ class Job {
 
   // Only file is required. text is the Blob of its sheet. stated is the assembly that the visitor has chosen, and
   // proposed one that they have accepted. awaitsSheet tells that they have not yet confirmed one of several sheets.
-  constructor({file, sheet, text, preview, choice, stated, proposed, awaitsSheet}) {
-    Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet});
+  // consent is their answer about the lines in no known notation: 'send', 'keep', or none yet.
+  constructor({file, sheet, text, preview, choice, stated, proposed, awaitsSheet, consent}) {
+    Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, consent});
     menu.show(this);
     this.liftFrom = menu.liftFrom;
   }
@@ -119,7 +120,7 @@ class Job {
     // The button does what it says, even if the menu is changed for another input meanwhile.
     let offered;
     this.updateChooser = showChooser(this.preview, (this.choice ?? this.preview).roles, {
-      accept: (choice) => this.restart({choice, awaitsSheet: false, ...offered}),
+      accept: (choice) => this.restart({choice, awaitsSheet: false, consent: '', ...offered}),
       liftOf(choice) {
         const mayLift = menu.proposeFor(choice);
         if (mayLift) $('genome-fields').hidden = false;
@@ -241,6 +242,15 @@ class Job {
       return;
     }
 
+    // A line that is no record may be the name of a patient.
+    if (this.input.variants.some(({site}) => !site)) {
+      const {askOrWithhold} = await import('./annotate-consent.js');
+      signal.throwIfAborted();
+
+      this.question = askOrWithhold(this);
+      if (this.question) return;
+    }
+
     const chosen = species;
     this.service = await findService(chosen.name, signal, this.input.variants, this.liftFrom);
     showDestination(this.service);
@@ -346,6 +356,7 @@ class Job {
 
   openQuestion() {
     if (this.awaitsSheet) return 'Which sheet holds the variants?';
+    if (this.question) return this.question;
     return this.titleDoubt && 'Which assembly are your positions of?';
   }
 
@@ -442,7 +453,7 @@ function changeAssembly() {
     return;
   }
 
-  // The page asks about a sheet or an upstream server above the open form, so the menu concerns that input.
+  // The page asks about a sheet, names or an upstream server above the open form, so the menu concerns that input.
   const isAsking = $('job').dataset.state === 'asking' && !job.view && !job.titleDoubt;
   if (isAsking) job.restart({stated: menu.stated});
   else menu.isForNextInput = true;

@@ -37,6 +37,7 @@ func testAnnotate(t *testing.T, c *chromium) {
 		{"other species", testAnnotateOtherSpecies},
 		{"samples", testAnnotateSamples},
 		{"list", testAnnotateList},
+		{"consent", testAnnotateConsent},
 		{"colons", testAnnotateColons},
 		{"commands", testAnnotateCommands},
 		{"failures", testAnnotateFailures},
@@ -305,6 +306,9 @@ func testAnnotateList(t *testing.T, c *chromium) {
 	p := openAnnotate(t, c, sampleData, "human")
 	p.fill("#variants", strings.ReplaceAll(list, "\n", kb.Enter))
 	p.keys(kb.Tab + kb.Enter)
+	p.shows("#job-action", "Send them too")
+	p.tabTo("#job-action")
+	p.keys(kb.Enter)
 
 	p.annotated("of 4 variants")
 	p.shows("#notes-title", "1 variant not annotated")
