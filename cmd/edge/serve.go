@@ -108,7 +108,7 @@ SIGUSR2 hands the sockets to a new process; see edge restart.`,
 		}
 		logs := observe.OpenLogs(os.Stderr, os.Stdout, cli.IsTerminal(os.Stderr), level)
 		defer logs.Close()
-		slog.SetDefault(logs.Events) // for packages that use the default logger
+		observe.SetDefault(logs.Events)
 
 		for _, text := range cfg.Warnings(m, os.Environ(), time.Now()) {
 			logs.Events.Warn("configuration", "warning", text)

@@ -12,4 +12,3 @@ gossip:
   listen: 0.0.0.0:7946
   join: [edge-europe:7946, edge-asia:7946, edge-useast:7946]   # one reachable node is enough
   key_file: /run/secrets/gossip.key
-access_log: true

@@ -13,6 +13,7 @@ x-edge: &edge
     EDGE_LISTEN_PROXY_PROTOCOL: 172.31.84.1/32
     EDGE_TRACING_ENDPOINT: http://172.31.84.1:4318
     EDGE_TRACING_SAMPLE_RATIO: "1"
+    EDGE_ACCESS_LOG: "true"
     EDGE_ACCESS_LOG_FILE: /proof/access.log
     EDGE_ACCESS_LOG_FORMAT: combined
   volumes: ["./proof:/proof"]

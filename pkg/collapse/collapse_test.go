@@ -169,7 +169,7 @@ func TestPanicAndGoexit(t *testing.T) {
 		"value": {func() { panic("boom") }, func(err error) bool {
 			var p *PanicError
 			return errors.As(err, &p) && p.Value == "boom" && strings.Contains(string(p.Stack), "collapse_test.go") &&
-				err.Error() == "collapse: panic: boom"
+				!strings.Contains(err.Error(), "boom")
 		}},
 		"error":  {func() { panic(fmt.Errorf("x: %w", io.EOF)) }, func(err error) bool { return errors.Is(err, io.EOF) }},
 		"nil":    {func() { panic(nil) }, func(err error) bool { var p *runtime.PanicNilError; return errors.As(err, &p) }},

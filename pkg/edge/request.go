@@ -3,7 +3,6 @@ package edge
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -25,6 +24,7 @@ import (
 	"mirrornet/pkg/internal/transport/packed"
 	"mirrornet/pkg/internal/transport/urlpath"
 	"mirrornet/pkg/observe"
+	"mirrornet/pkg/redact"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/tracing"
@@ -261,7 +261,7 @@ func (dp *dispatcher) recoverPanic(ex *exchange, r *http.Request) {
 	if ex.meter.status != 0 {
 		panic(http.ErrAbortHandler) // the response has started and must not look complete
 	}
-	dp.logger().Error("panic while serving a request", "target", r.URL.RequestURI(), "panic", fmt.Sprint(v), "stack",
+	dp.logger().Error("panic while serving a request", "endpoint", ex.outcome.Endpoint, "panic", redact.Panic(v), "stack",
 		string(debug.Stack()))
 	http.Error(&ex.meter, `{"error":"internal error"}`, http.StatusInternalServerError)
 }

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/internal/limit/spill"
+	"mirrornet/pkg/redact"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
@@ -121,11 +122,11 @@ func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, ex *excha
 	switch {
 	case err != nil && status == 0: // the stored body cannot be decoded; nothing was written
 		ex.dataset.cache.Settings().Store.Delete(r.Context(), resp.Entry.Key)
-		rs.logger().Warn("a stored response is damaged", "target", r.URL.RequestURI(), "error", err)
+		rs.logger().Warn("a stored response is damaged", "endpoint", ex.outcome.Endpoint, "error", redact.Cause(err))
 		rs.fail(w, r, &failure{status: http.StatusServiceUnavailable,
 			message: "the cached response was damaged and has been deleted; try again", retryAfter: 1})
 	case err != nil && r.Context().Err() == nil:
-		rs.logger().Debug("cannot write the response", "target", r.URL.RequestURI(), "error", err)
+		rs.logger().Debug("cannot write the response", "endpoint", ex.outcome.Endpoint, "error", redact.Cause(err))
 	case err == nil && record != nil:
 		rs.aliases.addHit(record, ex, p, resp, key, now)
 	case err == nil && len(resp.Trailer) > 0 && status == resp.Entry.Status && p.callback == "":

@@ -329,6 +329,18 @@ func TestAddChangeAndRemoveTargets(t *testing.T) {
 	}, edge("a"))
 }
 
+// A target's error is logged and shown to the public. net/http quotes a malformed response, which may repeat a variant.
+func TestFailedRequestLeavesNoVariant(t *testing.T) {
+	run(t, Config{}, func(f *fixture) {
+		f.until("a", Serving, 2*time.Second)
+		f.ReportFailure("a", errors.New(`malformed HTTP response "/vep/human/id/rs699"`))
+
+		if got := f.View().Status["a"].Err; !strings.Contains(got, "malformed") || strings.Contains(got, "rs699") {
+			t.Errorf("got the error %q, want its cause without the variant", got)
+		}
+	}, edge("a"))
+}
+
 func TestBadTargets(t *testing.T) {
 	for _, url := range []string{"", "a:8080", "/healthz", "http://", "ftp://a/", "http://a b/", "http://[::1/"} {
 		for _, connect := range []bool{false, true} {

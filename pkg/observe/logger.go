@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"log"
 	"log/slog"
 	"net/url"
 	"os"
 	"os/signal"
 	"reflect"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -41,6 +43,20 @@ func hideSecrets(_ []string, a slog.Attr) slog.Attr {
 		}
 	}
 	return a
+}
+
+// SetDefault gives a logger to the packages that use the default one of log/slog or of log.
+func SetDefault(logger *slog.Logger) {
+	slog.SetDefault(logger)
+	log.SetOutput(libraryLog{logger})
+}
+
+// libraryLog takes the lines of package log. net/http quotes there what a server sends after the end of its response.
+type libraryLog struct{ logger *slog.Logger }
+
+func (l libraryLog) Write(line []byte) (int, error) {
+	l.logger.Info(redact.Quotations(strings.TrimSpace(string(line))))
+	return len(line), nil
 }
 
 // Logs holds a server's event log and access log. Logging never blocks on the output; see [Buffer].

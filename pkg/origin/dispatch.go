@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/origin/internal/render"
+	"mirrornet/pkg/redact"
 	"mirrornet/pkg/spool"
 )
 
@@ -92,8 +93,7 @@ func (d *dispatcher) serve(
 		if errors.Is(err, errClient) || r.Context().Err() != nil {
 			level = slog.LevelDebug
 		}
-		d.cfg.Logger.Log(r.Context(), level, "response aborted", "endpoint", req.Endpoint.ID, "target", r.RequestURI,
-			"err", err)
+		d.cfg.Logger.Log(r.Context(), level, "response aborted", "endpoint", req.Endpoint.ID, "err", causeOf(err))
 		panic(http.ErrAbortHandler) // a truncated body must not look complete
 	case res.begun: // execute has sent the response
 	case err != nil:
@@ -231,6 +231,15 @@ var errUnsupported = &ensembl.Error{
 // errCallback is always sent as JSON, and before any refusal for missing data, as the edges send it.
 var errCallback = ensembl.BadRequest(apispec.BadCallback)
 
+// causeOf returns the text of a request's error for the log.
+func causeOf(err error) string {
+	// A refusal is written for the client, and may repeat its variant.
+	if refusal, isRefusal := errors.AsType[*ensembl.Error](err); isRefusal {
+		return fmt.Sprintf("refused with status %d", refusal.Status)
+	}
+	return redact.Cause(err)
+}
+
 // fail maps err to a status and writes the error response.
 func (d *dispatcher) fail(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, err error) {
 	absent, isAbsent := errors.AsType[*genomedb.AbsentError](err)
@@ -250,12 +259,12 @@ func (d *dispatcher) fail(w http.ResponseWriter, r *http.Request, s *state, req 
 			Status: http.StatusServiceUnavailable, Message: "The request took too long. Request less data at a time.",
 		}
 	case errors.Is(err, genomedb.ErrUnavailable):
-		d.cfg.Logger.Warn("request failed", "endpoint", req.Endpoint.ID, "target", r.RequestURI, "err", err)
+		d.cfg.Logger.Warn("request failed", "endpoint", req.Endpoint.ID, "err", causeOf(err))
 		w.Header().Set("Retry-After", "5")
 		e = &ensembl.Error{Status: http.StatusServiceUnavailable,
 			Message: "The database cannot be reached at the moment. Try again in a few seconds."}
 	default:
-		d.cfg.Logger.Error("request failed", "endpoint", req.Endpoint.ID, "target", r.RequestURI, "err", err)
+		d.cfg.Logger.Error("request failed", "endpoint", req.Endpoint.ID, "err", causeOf(err))
 		e = &ensembl.Error{Status: http.StatusInternalServerError, Message: internalMessage}
 	}
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"runtime/debug"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/origin/internal/render"
+	"mirrornet/pkg/redact"
 )
 
 // lineBuffers holds output buffers for all batches.
@@ -37,7 +37,7 @@ type worker struct {
 func (w *worker) finish(err *error) {
 	w.pause()
 	if v := recover(); v != nil {
-		w.cfg.Logger.Error("panic while processing a line", "endpoint", w.endpoint, "panic", fmt.Sprint(v),
+		w.cfg.Logger.Error("panic while processing a line", "endpoint", w.endpoint, "panic", redact.Panic(v),
 			"stack", string(debug.Stack()))
 		*err = errors.New("panic")
 	}

@@ -45,7 +45,7 @@ func (h *Handler) servePublishedFile(w http.ResponseWriter, r *http.Request) {
 		writeOwnError(rec, r, ensembl.NotFound("No such file is published here. To copy the data, give origin pull "+
 			"the URL that ends in %s", offerPrefix))
 	case err != nil:
-		h.cfg.Logger.Error("cannot offer a published file", "target", r.RequestURI, "err", err)
+		h.cfg.Logger.Error("cannot offer a published file", "err", causeOf(err))
 		writeOwnError(rec, r, &ensembl.Error{Status: http.StatusInternalServerError, Message: internalMessage})
 	}
 }

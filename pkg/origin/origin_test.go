@@ -318,7 +318,7 @@ func TestPanicIsLogged(t *testing.T) {
 		})
 		request(h, "GET", "/thing/panic", "")
 		request(h, "GET", "/thing/a", "")
-		for _, want := range []string{"oh no", "testModule", "endpoint=thing status=200", "endpoint=thing status=500"} {
+		for _, want := range []string{"panic while", "testModule", "endpoint=thing status=200", "endpoint=thing status=500"} {
 			if !strings.Contains(log.String(), want) {
 				t.Errorf("log has no %q:\n%s", want, log.String())
 			}

@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/internal/transport/noproxy"
 	"mirrornet/pkg/internal/transport/urlpath"
 	"mirrornet/pkg/origin/internal/render"
+	"mirrornet/pkg/redact"
 )
 
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -280,7 +281,7 @@ func (h *Handler) recoverPanics(next http.Handler) http.Handler {
 			if v == http.ErrAbortHandler { // a deliberate abort
 				panic(v)
 			}
-			h.cfg.Logger.Error("panic while serving a request", "method", r.Method, "target", r.RequestURI, "panic", v,
+			h.cfg.Logger.Error("panic while serving a request", "method", r.Method, "panic", redact.Panic(v),
 				"stack", string(debug.Stack()))
 			if rec.status != 0 { // the header has been sent, so abort the response
 				panic(http.ErrAbortHandler)

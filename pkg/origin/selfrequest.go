@@ -3,9 +3,11 @@ package origin
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"net/http"
+	"runtime/debug"
+
+	"mirrornet/pkg/redact"
 )
 
 // canary returns the status of a GET for target in state s.
@@ -35,7 +37,7 @@ func (d *dispatcher) selfRequest(
 			v := recover()
 			stoppedReading := v == http.ErrAbortHandler && a.truncated
 			if v != nil && !stoppedReading {
-				d.cfg.Logger.Error("panic in an internal request", "target", target, "panic", fmt.Sprint(v))
+				d.cfg.Logger.Error("panic in an internal request", "panic", redact.Panic(v), "stack", string(debug.Stack()))
 				rec.status = http.StatusInternalServerError
 			}
 		}()

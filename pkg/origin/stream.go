@@ -256,7 +256,7 @@ func (d *dispatcher) writeStream(w http.ResponseWriter, r *http.Request, s *stat
 		err = body.Close()
 	}
 	if err != nil {
-		d.cfg.Logger.Debug("response aborted", "endpoint", req.Endpoint.ID, "err", err)
+		d.cfg.Logger.Debug("response aborted", "endpoint", req.Endpoint.ID, "err", causeOf(err))
 		panic(http.ErrAbortHandler) // a truncated body must not look complete
 	}
 }

@@ -2,7 +2,6 @@ package purge
 
 import (
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/http"
 )
@@ -29,7 +28,8 @@ func (r Receipt) Missing() (nodes []string) {
 	return nodes
 }
 
-// Audit logs a purge with its client, the interface that the client used, and the first items of each list.
+// Audit logs a purge with its client, the interface that the client used, and the length of each list. The items are
+// left out, because a purge may be meant to erase the very variant that it names.
 func Audit(logger *slog.Logger, client, via string, r Request, receipt Receipt) {
 	items, _ := r.size()
 	if r.Dataset != "" {
@@ -37,13 +37,6 @@ func Audit(logger *slog.Logger, client, via string, r Request, receipt Receipt) 
 	}
 
 	logger.Info("purge requested", "id", receipt.ID, "client", client, "via", via, "all", r.All, "soft", r.Soft,
-		"items", items, "urls", excerpt(r.URLs), "tags", excerpt(r.Tags), "prefixes", excerpt(r.Prefixes),
-		"nodes", len(receipt.Nodes), "unconfirmed", receipt.Missing(), "warnings", receipt.Warnings)
-}
-
-func excerpt(items []string) (first []string) {
-	for _, item := range items[:min(len(items), 10)] {
-		first = append(first, fmt.Sprintf("%.200s", item))
-	}
-	return first
+		"items", items, "urls", len(r.URLs), "tags", len(r.Tags), "prefixes", len(r.Prefixes),
+		"nodes", len(receipt.Nodes), "unconfirmed", receipt.Missing(), "warnings", len(receipt.Warnings))
 }

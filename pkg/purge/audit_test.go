@@ -20,7 +20,7 @@ func TestOnlyAConfirmationCompletesAReceipt(t *testing.T) {
 	}
 }
 
-func TestAuditNamesWhatWasPurged(t *testing.T) {
+func TestAuditCountsTheItemsAndNamesNone(t *testing.T) {
 	request := purge.Request{URLs: []string{"/a"}, Tags: strings.Fields("0 1 2 3 4 5 6 7 8 9 10"),
 		Prefixes: []string{"/p"}, Soft: true, Dataset: "old"}
 	receipt := purge.Receipt{ID: "x-1", Nodes: []purge.NodeResult{{Node: "a"}}, Warnings: []string{"w"}}
@@ -28,8 +28,8 @@ func TestAuditNamesWhatWasPurged(t *testing.T) {
 	var line strings.Builder
 	purge.Audit(slog.New(slog.NewTextHandler(&line, nil)), "192.0.2.1", "admin", request, receipt)
 
-	const want = `dataset=old id=x-1 client=192.0.2.1 via=admin all=false soft=true items=13 urls=[/a] ` +
-		`tags="[0 1 2 3 4 5 6 7 8 9]" prefixes=[/p] nodes=1 unconfirmed=[a] warnings=[w]` + "\n"
+	const want = `dataset=old id=x-1 client=192.0.2.1 via=admin all=false soft=true items=13 urls=1 ` +
+		`tags=11 prefixes=1 nodes=1 unconfirmed=[a] warnings=1` + "\n"
 	if !strings.HasSuffix(line.String(), want) {
 		t.Errorf("got %s", &line)
 	}

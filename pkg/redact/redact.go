@@ -1,4 +1,6 @@
-// Package redact removes secrets from messages. The event log and the errors of all commands pass through [Text].
+// Package redact removes secrets and variants from messages.
+//
+// The event log and the errors of all commands pass through [Text].
 package redact
 
 import (

@@ -41,7 +41,7 @@ func (resp *response) sendPieces(status int, pieces ...piece) (int, int64, error
 			_, err = store.CopyBlocks(to, blocks, int64(p.start), int64(p.length))
 		}
 		if err != nil {
-			return status, to.n, fmt.Errorf("respond: body of %s: %w", resp.r.URL.Path, err)
+			return status, to.n, fmt.Errorf("respond: body: %w", err)
 		}
 	}
 	return status, to.n, nil

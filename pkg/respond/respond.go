@@ -259,7 +259,7 @@ func (resp *response) send(status int, body []byte) (int, int64, error) {
 
 	n, err := resp.w.Write(body)
 	if err != nil {
-		err = fmt.Errorf("respond: body of %s: %w", resp.r.URL.Path, err)
+		err = fmt.Errorf("respond: body: %w", err)
 	}
 	return status, int64(n), err
 }

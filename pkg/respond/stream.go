@@ -33,7 +33,7 @@ func (resp *response) stream(coded bool) (status int, written int64, err error) 
 		_, err = resp.body.WriteTo(to)
 	}
 	if err != nil {
-		err = fmt.Errorf("respond: body of %s: %w", resp.r.URL.Path, err)
+		err = fmt.Errorf("respond: body: %w", err)
 	}
 	return resp.status, to.n, err
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"path"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/internal/cache/httpcache"
@@ -101,7 +103,7 @@ func (o outcome) reason() string {
 	case o.verdict == verdict.DatabaseError:
 		return "its database fails"
 	case o.verdict == verdict.Redirected:
-		return "it redirects to " + redirectTarget(o.resp)
+		return "it redirects to " + publicRedirectTarget(o.resp)
 	case o.verdict == verdict.WrongFormat:
 		return "it sends something else than was asked for, with " + author.Describe(o.resp).What()
 	case o.verdict == verdict.Foreign:
@@ -155,4 +157,19 @@ func redirectTarget(resp *http.Response) string {
 	}
 
 	return fmt.Sprintf("%.200s", &url.URL{Scheme: target.Scheme, Host: target.Host, Path: target.Path})
+}
+
+// publicRedirectTarget is like redirectTarget, for the log and the status. A page such as /help/archives tells the
+// operator most. But a path that has a digit or repeats the request may hold a client's variant, and is left out.
+func publicRedirectTarget(resp *http.Response) string {
+	target, err := resp.Location()
+	if err != nil {
+		return redirectTarget(resp)
+	}
+
+	repeatsRequest := resp.Request != nil && strings.Contains(target.Path, path.Base(resp.Request.URL.Path))
+	if repeatsRequest || strings.ContainsAny(target.Path, "0123456789") {
+		return fmt.Sprintf("%.200s", &url.URL{Scheme: target.Scheme, Host: target.Host})
+	}
+	return redirectTarget(resp)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -141,4 +142,15 @@ func TestPermanentRedirectAfterATemporaryOneExpires(t *testing.T) {
 			t.Errorf("302 and then 301: a later request goes to %s, want old.test", host)
 		}
 	})
+}
+
+func TestReasonForAnOutageHasNoVariant(t *testing.T) {
+	for _, location := range []string{"/login/lookup/id/lab_variant/x", "/login/5946del"} {
+		resp := &http.Response{Header: http.Header{"Location": {"https://a.test" + location}},
+			Request: &http.Request{URL: &url.URL{Path: "/lookup/id/lab_variant"}}}
+
+		if got := publicRedirectTarget(resp); got != "https://a.test" {
+			t.Errorf("%s: got %s, want only the site", location, got)
+		}
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/redact"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
@@ -175,9 +176,18 @@ func (t *Transport) serve(r *http.Request, c *call) (*http.Response, error) {
 	}
 	if res.Err != nil && t.sender.monitor.State() == apispec.UpstreamUp { // otherwise the monitor has said why
 		t.logger.Warn("upstream failed; serving a stale response",
-			"target", c.request.URL.RequestURI(), "error", res.Err)
+			"endpoint", t.endpointOf(r), "error", redact.Cause(res.Err))
 	}
 	return t.reply(r, c, res), nil
+}
+
+// endpointOf names a request in the log. It returns "" if the catalogue lacks the endpoint.
+func (t *Transport) endpointOf(r *http.Request) string {
+	resolved, _, ok := t.sender.index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
+	if !ok {
+		return ""
+	}
+	return resolved.Endpoint.ID
 }
 
 // pass forwards an uncacheable request.

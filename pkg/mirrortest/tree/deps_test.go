@@ -43,8 +43,8 @@ MODULES: ensembl/...
 const policy = `
 words:
 collapse: internal/cache/flights
-internal/cache/flights:
-internal/limit/ahead:
+internal/cache/flights: redact
+internal/limit/ahead: redact
 internal/transport/author: apispec
 internal/collection/boolean:
 internal/limit/budget: internal/limit/spill internal/limit/turns
@@ -68,7 +68,7 @@ internal/transport/ranges: internal/limit/wake golang.org/x/sync
 internal/transport/rawio:
 internal/genomics/refseq:
 internal/transport/refusal:
-internal/limit/spill: internal/limit/wake
+internal/limit/spill: internal/limit/wake redact
 internal/testkit/pools:
 internal/testkit/race:
 internal/testkit/rig: apispec edge fetch geo health internal/testkit/logtest internal/testkit/simnet
@@ -78,7 +78,7 @@ internal/testkit/simnet:
 internal/page/shellquote:
 advice: internal/page/shellquote
 internal/transport/signature:
-internal/transport/siteproxy: internal/limit/wake golang.org/x/net/http/httpproxy
+internal/transport/siteproxy: internal/limit/wake golang.org/x/net/http/httpproxy redact
 internal/genomics/sqlwatch:
 internal/testkit/testconn:
 internal/testkit/testproc: internal/testkit/logtest golang.org/x/sys
@@ -122,6 +122,7 @@ gossip/internal/statements:
 gossip: gossip/internal/statements region sockets github.com/hashicorp/memberlist github.com/hashicorp/serf
 	internal/limit/wake
 health: apispec status internal/transport/author region rendezvous internal/transport/siteproxy internal/limit/wake
+	redact
 h3: sockets github.com/quic-go/quic-go golang.org/x/net/ipv4 golang.org/x/sys/unix internal/limit/wake
 proxied: github.com/pires/go-proxyproto
 rtt: region
@@ -152,13 +153,13 @@ internal/cache/fanout: internal/limit/budget store
 internal/cache/httpcache: internal/transport/author purge tracing apispec fetch internal/cache/fanout
 	internal/cache/flights internal/collection/ttlmap respond rfc9111 store internal/limit/budget
 	internal/transport/packed internal/cache/parts internal/transport/htslib internal/limit/spill internal/limit/turns
-	internal/limit/wake
+	internal/limit/wake redact
 internal/cache/gather: internal/cache/flights fetch apispec cachekey internal/limit/budget internal/cache/elements
 	internal/cache/httpcache rfc9111 store
 upstream: advice tracing apispec cachekey fetch internal/cache/httpcache internal/limit/turns rfc9111 store respond
 	internal/limit/budget internal/cache/elements internal/cache/fanout internal/cache/flights internal/cache/gather
 	internal/transport/packed internal/transport/urlpath internal/transport/author upstream/internal/...
-	golang.org/x/sys internal/limit/wake
+	golang.org/x/sys internal/limit/wake redact
 upstream/internal/ensembltest: apispec internal/testkit/sharedtest
 upstream/internal/...: internal/transport/author apispec internal/cache/elements internal/limit/turns rfc9111
 	upstream/internal/...
@@ -191,7 +192,7 @@ edge: edge/internal/... apispec cachekey fetch geo health internal/cache/fanout 
 	internal/transport/packed internal/limit/spill internal/limit/turns internal/transport/urlpath ratelimit purge
 	internal/cache/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 	internal/cache/gather internal/cache/parts internal/transport/htslib internal/transport/noproxy internal/limit/wake
-	drain internal/transport/siteproxy
+	drain internal/transport/siteproxy redact
 
 genome:
 cigar:
@@ -225,7 +226,7 @@ MODULES: VEP HELPERS READERS internal/genomics/coregroup internal/genomics/datak
 	ensembl/vep apispec effect genome hgvs linkage phylo spdi textfile internal/collection/boolean
 	internal/genomics/edit internal/genomics/iditem internal/genomics/idlist internal/collection/lists
 	internal/genomics/martquery internal/genomics/refseq internal/genomics/typedcase internal/genomics/vcffreq
-	internal/genomics/knownspecies internal/genomics/columntitles
+	internal/genomics/knownspecies internal/genomics/columntitles redact
 ensembl/all: MODULES ensembl genomedb/scores
 genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo internal/collection/boolean
 
@@ -241,7 +242,7 @@ origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/c
 	internal/limit/ahead internal/limit/budget internal/cache/elements internal/limit/spill internal/limit/turns
 	internal/transport/urlpath internal/page/docpages genomedb/fingerprint internal/genomics/martquery
 	internal/transport/noproxy fetch lane observe ratelimit sockets spool textfile tracing vouch respond store
-	github.com/go-chi/chi/v5 golang.org/x/sync internal/limit/wake
+	github.com/go-chi/chi/v5 golang.org/x/sync internal/limit/wake redact
 
 cmd/internal/duration: github.com/spf13
 cmd/internal/bytesize:

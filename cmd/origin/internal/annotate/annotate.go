@@ -191,7 +191,7 @@ func (cfg *config) run(ctx context.Context) error {
 
 	logs := observe.OpenLogs(cfg.stderr, cfg.stderr, true, slog.LevelWarn)
 	defer logs.Close()
-	slog.SetDefault(logs.Events) // for packages that use the default logger
+	observe.SetDefault(logs.Events)
 
 	data := &source.Source{Config: origin.Config{Modules: all.Modules(), Logger: logs.Events,
 		ProgramVersion: cfg.version}}

@@ -193,7 +193,7 @@ func serve(ctx context.Context, cfg config) (err error) {
 	logs := observe.OpenLogs(cfg.stderr, cfg.stderr, cli.IsTerminal(cfg.stderr), level)
 	defer logs.Close()
 	logger := logs.Events
-	slog.SetDefault(logger) // for packages that use the default logger
+	observe.SetDefault(logger)
 
 	common := cfg.common(governor, logger)
 	governor.Publish(common.Metrics)

@@ -20,6 +20,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/redact"
 )
 
 var (
@@ -40,7 +42,7 @@ type PanicError struct {
 }
 
 // Error returns the panic value without the stack.
-func (e *PanicError) Error() string { return fmt.Sprintf("collapse: panic: %v", e.Value) }
+func (e *PanicError) Error() string { return fmt.Sprintf("collapse: panic: %v", redact.Panic(e.Value)) }
 
 // Unwrap returns the panic value if it is an error.
 func (e *PanicError) Unwrap() error {

@@ -2,7 +2,6 @@ package httpcache
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"net/http"
 	"runtime/debug"
@@ -11,6 +10,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/limit/spill"
+	"mirrornet/pkg/redact"
 	"mirrornet/pkg/store"
 )
 
@@ -204,8 +204,7 @@ func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) 
 
 		cause := recover()
 		if cause != nil {
-			cfg.Logger.Error("panic while fetching", "target", req.Target, "panic", fmt.Sprint(cause),
-				"stack", string(debug.Stack()))
+			cfg.Logger.Error("panic while fetching", "panic", redact.Panic(cause), "stack", string(debug.Stack()))
 			ending = fanout.ErrTruncated
 		}
 

@@ -157,7 +157,8 @@ func TestPanicInADownloadIsLoggedAndEndsItsReaders(t *testing.T) {
 		res, _ := r.fetch(r.request(""), resp)
 		_, err := r.readAll(res)
 		r.expect("error", err, fanout.ErrTruncated)
-		r.expect("logged", strings.Contains(log.String(), "a fault"), true)
+		r.expect("logged", strings.Contains(log.String(), "panicking"), true)
+		r.expect("its text is logged", strings.Contains(log.String(), "a fault"), false)
 	})
 }
 

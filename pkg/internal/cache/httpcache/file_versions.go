@@ -245,7 +245,7 @@ func (c *Cache) noteChange(ctx context.Context, req *Request, change versionChan
 	if change == conflict && !c.passesRanges(req) {
 		c.withoutParts.Add(req.collapseKey(), passRangesFor, c.Settings().Now())
 		c.Settings().Logger.Warn("passing on the ranges of a file whose versions conflict; "+
-			"the site's machines may have different ETags", "target", req.Target, "for", passRangesFor.String())
+			"the site's machines may have different ETags", "dataset", req.Dataset, "for", passRangesFor.String())
 	}
 
 	// During an outage, htslib would otherwise get an old index for the new file, and read at the wrong offsets.

@@ -11,9 +11,10 @@ package ahead
 
 import (
 	"context"
-	"fmt"
 	"runtime/debug"
 	"sync"
+
+	"mirrornet/pkg/redact"
 )
 
 const (
@@ -37,7 +38,7 @@ func Each[In, Out any](ctx context.Context, inputs []In, work func(context.Conte
 
 	for range inputs {
 		next := l.awaitOldest()
-		if next.panicked != nil {
+		if next.panicked != "" {
 			panic(next.panicked)
 		}
 		if next.err != nil {
@@ -71,7 +72,7 @@ type task[In, Out any] struct {
 	done     chan struct{} // closed when the fields below are set
 	result   Out
 	err      error
-	panicked error
+	panicked redact.Recovered
 }
 
 // awaitOldest works until the oldest task is done, and returns that task.
@@ -138,7 +139,7 @@ func (l *loop[In, Out]) run(t *task[In, Out]) {
 	defer func() {
 		// The caller's stack will not show where the panic began.
 		if cause := recover(); cause != nil {
-			t.panicked = fmt.Errorf("%v\n\n%s", cause, debug.Stack())
+			t.panicked = redact.Panic(cause) + "\n\n" + redact.Recovered(debug.Stack())
 		}
 	}()
 

@@ -161,8 +161,8 @@ func panicAtOne(_ context.Context, n int) (int, error) {
 func TestPanicOfAHelperReachesTheCaller(t *testing.T) {
 	defer func() {
 		got := fmt.Sprint(recover())
-		if !strings.Contains(got, "broken") || !strings.Contains(got, "panicAtOne") {
-			t.Errorf("got %s, want the panic with its stack", got)
+		if strings.Contains(got, "broken") || !strings.Contains(got, "panicAtOne") {
+			t.Errorf("got %s, want the panic's stack without its text", got)
 		}
 	}()
 	Each(withIdle(t, 1), numbers(20), panicAtOne, discard)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/limit/wake"
+	"mirrornet/pkg/redact"
 )
 
 const (
@@ -235,7 +236,7 @@ func (w *Writer) send() {
 	// net/http recovers only its own goroutines, and a ResponseWriter may abort with a panic.
 	defer func() {
 		if v := recover(); v != nil {
-			w.err = fmt.Errorf("spill: panic while sending: %v", v)
+			w.err = fmt.Errorf("spill: panic while sending: %v", redact.Panic(v))
 		}
 	}()
 

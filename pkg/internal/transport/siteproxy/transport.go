@@ -23,6 +23,8 @@ import (
 	"net/url"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/redact"
 )
 
 // retryEvery is how often a proxy that is bypassed gets a trial. It is also the timeout of that trial.
@@ -157,7 +159,7 @@ func (t *Transport) blame(site *url.URL, failure error) {
 
 	b.isLogged = true
 	t.logger.Warn("files: the site is asked directly until the proxy works; mend the proxy, or add the site to NO_PROXY",
-		"site", siteOf(site), "err", failure)
+		"site", siteOf(site), "err", redact.Cause(failure))
 }
 
 // warnOfFailure logs a failure of the proxy that the direct way has not made good, at most once in retryEvery. Where a
@@ -171,7 +173,8 @@ func (t *Transport) warnOfFailure(site *url.URL, failure error) {
 	}
 
 	t.warned = time.Now()
-	t.logger.Warn("files: a request has failed at the proxy, and directly too", "site", siteOf(site), "err", failure)
+	t.logger.Warn("files: a request has failed at the proxy, and directly too", "site", siteOf(site),
+		"err", redact.Cause(failure))
 }
 
 // bypassOf reports whether a site is asked directly. It reports a trial as due only once.

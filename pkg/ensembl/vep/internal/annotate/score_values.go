@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/ensembl/vep/internal/result"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/scores"
+	"mirrornet/pkg/redact"
 )
 
 // loadRows reads the rows of an allele in each source.
@@ -55,7 +56,7 @@ func unreadable(ctx context.Context, name string, err error) error {
 		return err
 	}
 
-	slog.Error("scores cannot be read", "source", name, "err", err)
+	slog.Error("scores cannot be read", "source", name, "err", redact.Cause(err))
 	return &ensembl.Error{Status: http.StatusServiceUnavailable, Message: "The scores of " + name +
 		" cannot be read at the moment. The error is logged. Retry without the " + name + " parameter."}
 }
