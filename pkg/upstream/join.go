@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/advice"
@@ -56,7 +57,12 @@ func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (
 		return separately(r, results), nil
 	}
 
+	// The header is that of a result, whose lifetime would let the next cache keep a false null for a day.
 	h, _ := results.Header()
+	if slices.ContainsFunc(results.Elements, func(e gather.Element) bool { return e.Length == 0 }) {
+		c.limitToNotFound(h)
+	}
+
 	if long != nil {
 		return withStatus(c.streamed(r, h, long), results), nil
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/upstream/internal/batches"
 	"mirrornet/pkg/upstream/internal/verdict"
 )
@@ -30,7 +31,8 @@ var (
 //
 //   - An element that has a stored answer keeps it, whatever a batch says. After a purge, or if an origin has answered
 //     the batch, its own GET decides.
-//   - The absence of other elements is believed if the GET of one of them agrees.
+//   - The absence of other elements is believed if the GET of one of them agrees. It is fresh only as long as "not
+//     found", and so is a batch that has it.
 //
 // Combined GETs follow from this: one without a result is sent alone.
 //
@@ -77,18 +79,28 @@ func (c *mirrorCall) limitEmptyAnswer(o outcome) {
 		return
 	}
 
-	// Without a lifetime for "not found", a true empty answer would not be stored for outages.
+	// A lifetime that the server has stated stays, as it does for "not found".
+	if o.resp.Header.Get("Cache-Control") != c.endpoint.Freshness.CacheControl(http.StatusOK) {
+		return
+	}
+	c.limitToNotFound(o.resp.Header)
+}
+
+// limitToNotFound makes a 200 fresh only as long as "not found". It may still serve in an outage.
+func (c *mirrorCall) limitToNotFound(h http.Header) {
+	// Without a lifetime for "not found", a true absence would not be stored for outages.
 	freshness := c.endpoint.Freshness
 	if freshness.Negative == 0 {
 		return
 	}
 
-	// A lifetime that the server has stated stays, as it does for "not found".
-	if o.resp.Header.Get("Cache-Control") != freshness.CacheControl(http.StatusOK) {
+	// A shorter lifetime stays, and so does no-store.
+	lifetime, _ := rfc9111.FreshnessLifetime(rfc9111.Response{Status: http.StatusOK, Header: h})
+	if lifetime <= time.Duration(freshness.Negative)*time.Second {
 		return
 	}
 
-	freshness.MaxAge = min(freshness.MaxAge, freshness.Negative)
+	freshness.MaxAge = freshness.Negative
 	freshness.StaleWhileRevalidate = 0
-	o.resp.Header.Set("Cache-Control", freshness.CacheControl(http.StatusOK))
+	h.Set("Cache-Control", freshness.CacheControl(http.StatusOK))
 }

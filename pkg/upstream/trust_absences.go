@@ -52,6 +52,12 @@ func (c *mirrorCall) checkAbsences(ctx context.Context, rule *batches.Rule, o ou
 	}
 	check.sortElements(ctx, rule)
 
+	// A response that is stored whole would keep a false null as long as its results.
+	isStoredWhole := c.part == nil || !check.isExact
+	if isStoredWhole && !check.isUnread && rule.HasGaps(check.portions, o.body) {
+		c.limitToNotFound(o.resp.Header)
+	}
+
 	// A result is true even if the database has failed since.
 	check.store(ctx, check.found)
 	if len(check.found) > 0 {

@@ -223,6 +223,44 @@ func TestEmptyAnswerIsFreshAsLongAsNotFound(t *testing.T) {
 	}
 }
 
+func TestNullInABatchIsFreshAsLongAsNotFound(t *testing.T) {
+	const withNull = `{"A":{"id":"A"},"B":null}`
+
+	// An undeclared option makes the mirror store the batch as one response.
+	for _, body := range []string{`{"ids":["A","B"]}`, `{"ids":["A","B"],"undeclared":1}`} {
+		var isFailing atomic.Bool
+		isFailing.Store(true)
+
+		hook := func(r standin.Request) *standin.Fault {
+			switch {
+			case isFailing.Load() && r.Method == http.MethodPost:
+				return &standin.Fault{Status: 200, ContentType: apispec.JSON, Body: withNull}
+			case isFailing.Load() && strings.Contains(r.Target, "/lookup/id/"):
+				return &standin.Fault{Status: 400, ContentType: apispec.JSON, Body: idNotFound.body}
+			}
+			return nil
+		}
+
+		withMirror(t, standin.Config{Hook: hook}, nil, func(m *mirrored) {
+			expect := func(hasNull bool, lifetime string) {
+				m.Helper()
+				w := m.send(m.Context(), http.MethodPost, "/lookup/id", body, "Accept", apispec.JSON)
+				stated := w.Header().Get("Cache-Control")
+				if strings.Contains(w.Body.String(), "null") != hasNull || !strings.Contains(stated, lifetime) {
+					m.Errorf("%s: got %s with %q, want a null: %t, with %q", body, w.Body, stated, hasNull, lifetime)
+				}
+			}
+
+			expect(true, "max-age=300, stale-if-error")
+			isFailing.Store(false)
+			time.Sleep(4 * time.Minute)
+			expect(true, "max-age=300, stale-if-error")
+			time.Sleep(2 * time.Minute)
+			expect(false, "max-age=86400")
+		})
+	}
+}
+
 func TestEmptyAnswerServesInAnOutage(t *testing.T) {
 	server := new(fickle)
 	server.before(t, func(m *mirrored, expire func()) {

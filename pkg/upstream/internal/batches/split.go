@@ -58,6 +58,21 @@ func (rule *Rule) Split(ids []string, status int, text []byte) (portions []Porti
 	return rule.splitList(ids, text)
 }
 
+// HasGaps reports whether a response, which [Rule.Split] has divided into portions, lacks the result of an element.
+func (rule *Rule) HasGaps(portions []Portion, text []byte) bool {
+	gap := slices.IndexFunc(portions, func(p Portion) bool { return len(p.Body) == 0 })
+	if gap < 0 {
+		return false
+	}
+
+	// A list may have that result under another spelling, unless it is too short.
+	var items []json.RawMessage
+	if portions[gap].Guessed && json.Unmarshal(text, &items) == nil {
+		return len(items) < len(portions)
+	}
+	return true
+}
+
 func (rule *Rule) splitList(ids []string, text []byte) (portions []Portion, exact bool) {
 	var items []json.RawMessage
 	if json.Unmarshal(text, &items) != nil {
