@@ -99,6 +99,51 @@ func TestSeveralVariantFiles(t *testing.T) {
 	expectParts(t, g.serve(), "/variation/homo_sapiens/rs1", 503, "dbsnp.vcf.gz")
 }
 
+func TestLaterClinVarCounts(t *testing.T) {
+	g := newVCFGenome(t, vcfRecords())
+	g.MoreVariants = []string{
+		g.write("old.vcf.gz", "##fileDate=20250106\n##source=ClinVar\n",
+			"22 1010 501 G A . . CLNSIG=Pathogenic;RS=7", "22 1010 502 G T . . CLNSIG=Likely_pathogenic;RS=7",
+			"22 1016 503 G GA . . CLNSIG=Pathogenic;RS=11", "22 1019 504 G A . . CLNSIG=Pathogenic;RS=12"),
+		g.write("new.vcf", "##source=ClinVar\n##fileDate=2026-11-02\n",
+			"22 1010 501 G A . . CLNSIG=Benign;RS=7", "22 1022 505 G A . . CLNSIG=Benign;RS=13"),
+		g.write("same_day.vcf", "##source=ClinVar\n##fileDate=2026-11-02\n", "22 1022 505 G A . . CLNSIG=Other;RS=13"),
+		g.write("panel.vcf", "##source=ClinVar\n##fileDate=2026-12-07\n", "22 1016 503 G GA . . CLNSIG=Benign;RS=11"),
+		g.write("lab.vcf", "##source=HaplotypeCaller\n##fileDate=2027-01-01\n", "22 1019 rs12 G A . . CLNSIG=Benign"),
+	}
+
+	for range 2 { // the order of the load does not matter
+		g.DB = filepath.Join(t.TempDir(), "data") + "/"
+		slices.Reverse(g.MoreVariants)
+		g.load()
+		h := g.serve()
+
+		for name, want := range map[string]string{
+			"501": "benign", "502": "likely pathogenic", "rs7": "benign, likely pathogenic", "rs11": "benign",
+			"rs12": "benign, pathogenic", "rs13": "benign, other",
+		} {
+			var v struct {
+				Significance []string `json:"clinical_significance"`
+			}
+			g.must(json.Unmarshal(goldentest.Get(h, "/variation/homo_sapiens/"+name).Body.Bytes(), &v))
+
+			slices.Sort(v.Significance)
+			if got := strings.Join(v.Significance, ", "); got != want {
+				t.Errorf("%s is %q, want %q", name, got, want)
+			}
+		}
+
+		for _, target := range []string{
+			"/vep/homo_sapiens/region/22:1010/A", "/overlap/region/homo_sapiens/22:1010-1017?feature=variation",
+		} {
+			got := goldentest.Get(h, target).Body.String()
+			if !strings.Contains(got, `"benign"`) || strings.Contains(got, `"pathogenic"`) {
+				t.Errorf("%s: want benign and not pathogenic, got %s", target, got)
+			}
+		}
+	}
+}
+
 func TestRecordsOfOneRsIDAreJoined(t *testing.T) {
 	g := newVCFGenome(t, vcfRecords())
 	g.MoreVariants = []string{g.write("clinvar.vcf", "",

@@ -276,7 +276,8 @@ func TestNotesOnTheHeadersOfAddedVariants(t *testing.T) {
 		{"##source=ensembl;version=99;url=x", "one base", true},
 		{"##fileDate=2024-01-07\n##source=ClinVar", "warning", false},
 		{"##source=ClinVar\n##fileDate=2024-01-07", "warning", false},
-		{"##fileDate=2025-01-06\n##source=ClinVar", "origin data remove my_species", true},
+		{"##fileDate=2025-01-06\n##source=ClinVar", "warning", false},
+		{"##source=ClinVar", "origin data remove my_species", true},
 	} {
 		name := fmt.Sprintf("%d.vcf", i)
 		text := step.header + "\n" + strings.ReplaceAll(vcfHeader+"1|5|rs2|A|G|.|.|.\n", "|", "\t")

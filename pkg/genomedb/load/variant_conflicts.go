@@ -102,7 +102,8 @@ func (g *genomeLoader) warnOfVersions(species string, files []vcfscan.File) {
 	const remedy = "To serve only one, load the wanted files again after you "
 
 	var clinVar []string
-	dates, keptNames := map[string]bool{}, map[string]bool{}
+	lacksDate := false
+	keptNames := map[string]bool{}
 
 	for _, f := range files {
 		isKept := f.Kept != nil
@@ -111,7 +112,7 @@ func (g *genomeLoader) warnOfVersions(species string, files []vcfscan.File) {
 		// Not every version of the loader records the traits.
 		if f.Traits.ClinVar || (isKept && strings.HasPrefix(strings.ToLower(f.Name()), "clinvar")) {
 			clinVar = append(clinVar, f.Name())
-			dates[f.Traits.Date] = true
+			lacksDate = lacksDate || f.Traits.ClinVarDate().IsZero()
 		}
 	}
 
@@ -122,9 +123,9 @@ func (g *genomeLoader) warnOfVersions(species string, files []vcfscan.File) {
 		}
 	}
 
-	areOneRelease := len(dates) == 1 && !dates[""]
-	if len(clinVar) > 1 && !areOneRelease {
-		g.note("warning: several versions of ClinVar are served (%s), so a reclassified variant also keeps its old "+
-			"significance. %s", strings.Join(clinVar, ", "), remedy+g.howToDropVariants(species))
+	// Only the dates tell which file counts for a shared variant.
+	if len(clinVar) > 1 && lacksDate {
+		g.note("warning: not all files of ClinVar (%s) have a known ##fileDate, so a reclassified variant may also keep "+
+			"its old significance. %s", strings.Join(clinVar, ", "), remedy+g.howToDropVariants(species))
 	}
 }

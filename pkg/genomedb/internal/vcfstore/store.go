@@ -31,6 +31,8 @@ type File struct {
 	lastChunk int64
 	traits    Traits
 	project   Project // empty in the data of 0.3.0 and older, whose index lacks the names in RS
+
+	successors []*File // the later files of ClinVar, if this is one
 }
 
 // Holds reports whether db was loaded from a VCF file. db may be nil.
@@ -75,6 +77,7 @@ func readFiles(ctx context.Context, db *genomedb.Database) (files []File, err er
 	for i := range files {
 		files[i].Source, files[i].traits = sources[i], traits[i]
 	}
+	findSuccessors(files)
 	return files, nil
 }
 
@@ -85,12 +88,20 @@ func (s *Store) fileOf(ctx context.Context, chunk int64) (*File, error) {
 		return nil, err
 	}
 
+	file := fileAmong(files, chunk)
+	if file == nil {
+		return nil, fmt.Errorf("%s has no VCF file for chunk %d", s.db.Name, chunk)
+	}
+	return file, nil
+}
+
+func fileAmong(files []File, chunk int64) *File {
 	for i := range files {
 		if chunk <= files[i].lastChunk {
-			return &files[i], nil
+			return &files[i]
 		}
 	}
-	return nil, fmt.Errorf("%s has no VCF file for chunk %d", s.db.Name, chunk)
+	return nil
 }
 
 // Description describes a file as a source of variants.
@@ -158,17 +169,12 @@ func (s *Store) Each(ctx context.Context, on *assembly.Sequence, start, end int6
 	// Chunks overlap, so a variant waits until no later chunk can have one that precedes it.
 	var waiting []*Variant
 	for i, chunk := range chunks {
-		all, err := s.read(ctx, chunk.id)
+		touching, err := s.readCurrent(ctx, chunk.id, func(v *Variant) bool { return v.touches(start, end) })
 		if err != nil {
 			return err
 		}
 
-		for j := range all {
-			v := &all[j]
-			if min(v.Start, v.End) <= end && max(v.Start, v.End) >= start {
-				waiting = append(waiting, v)
-			}
-		}
+		waiting = append(waiting, touching...)
 		slices.SortFunc(waiting, func(a, b *Variant) int {
 			return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.ID, b.ID))
 		})
@@ -196,15 +202,13 @@ func (s *Store) Named(ctx context.Context, name string) (found []Variant, err er
 	}
 
 	for _, chunk := range chunks {
-		all, err := s.read(ctx, chunk)
+		named, err := s.readCurrent(ctx, chunk, func(v *Variant) bool { return lists.ContainsFold(v.Names, name) })
 		if err != nil {
 			return nil, err
 		}
 
-		for _, v := range all {
-			if lists.ContainsFold(v.Names, name) {
-				found = append(found, v)
-			}
+		for _, v := range named {
+			found = append(found, *v)
 		}
 		if len(found) > maxPlaces {
 			return nil, genomedb.Refuse("More than %d variants have the ID '%s'. Request them by location", maxPlaces, name)
@@ -234,20 +238,21 @@ const chunkVariants = 2 * ChunkLines
 
 // WithIDs returns the variants for IDs that this store has given out.
 func (s *Store) WithIDs(ctx context.Context, ids []int64) (found []Variant, err error) {
-	var all []Variant
+	var all []*Variant
 	current := int64(0)
+	every := func(*Variant) bool { return true }
 
 	for _, id := range ids {
 		if id/chunkVariants != current {
 			current = id / chunkVariants
-			if all, err = s.read(ctx, current); err != nil {
+			if all, err = s.readCurrent(ctx, current, every); err != nil {
 				return nil, err
 			}
 		}
 
-		i := slices.IndexFunc(all, func(v Variant) bool { return v.ID == id })
+		i := slices.IndexFunc(all, func(v *Variant) bool { return v.ID == id })
 		if i >= 0 {
-			found = append(found, all[i])
+			found = append(found, *all[i])
 		}
 	}
 	return found, nil

@@ -17,7 +17,13 @@ func (s *Store) CountWithin(ctx context.Context, on *assembly.Sequence, start, e
 	}
 
 	for _, chunk := range chunks {
-		if chunk.first > start && chunk.last < end { // no record needs parsing
+		file, err := s.fileOf(ctx, chunk.id)
+		if err != nil {
+			return 0, err
+		}
+
+		allCount := chunk.first > start && chunk.last < end && len(file.successors) == 0
+		if allCount { // no record needs parsing
 			text, _, _, err := s.lines(ctx, chunk.id)
 			if err != nil {
 				return 0, err
@@ -26,17 +32,14 @@ func (s *Store) CountWithin(ctx context.Context, on *assembly.Sequence, start, e
 			continue
 		}
 
-		all, err := s.read(ctx, chunk.id)
+		counted, err := s.readCurrent(ctx, chunk.id, func(v *Variant) bool {
+			inside := v.Start >= start && v.End <= end
+			return inside && !v.Structural() && v.Failed == ""
+		})
 		if err != nil {
 			return 0, err
 		}
-		for i := range all {
-			v := &all[i]
-			inside := v.Start >= start && v.End <= end
-			if inside && !v.Structural() && v.Failed == "" {
-				count++
-			}
-		}
+		count += len(counted)
 	}
 	return count, nil
 }

@@ -34,6 +34,11 @@ type Variant struct {
 // Structural reports whether the variant has symbolic alleles or breakends.
 func (v *Variant) Structural() bool { return v.Alleles == nil }
 
+// touches reports whether the variant has a base in an interval. An insertion touches both flanking bases.
+func (v *Variant) touches(start, end int64) bool {
+	return min(v.Start, v.End) <= end && max(v.Start, v.End) >= start
+}
+
 // AlleleString returns the alleles as a variation database stores them.
 func (v *Variant) AlleleString() string { return strings.Join(v.Alleles, "/") }
 

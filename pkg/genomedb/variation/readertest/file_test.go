@@ -25,12 +25,13 @@ type placed struct {
 	start, end int64
 }
 
-// interleavedFiles loads two VCF files of several chunks, whose records alternate on a sequence of 1,300 bases. It
-// also returns the short variants that passed their filters, by start.
+// interleavedFiles loads two VCF files of several chunks, whose records alternate on a sequence of 1,300 bases, and
+// an earlier ClinVar that both supersede. It also returns the short variants that passed their filters, by start.
 func interleavedFiles(t *testing.T, dir string) (*variation.Reader, *assembly.Sequence, []placed) {
-	const header = "##fileformat=VCFv4.2\n#CHROM POS ID REF ALT QUAL FILTER INFO\n"
+	const header = "##fileformat=VCFv4.2\n##source=ClinVar\n##fileDate=2026-01-05\n" +
+		"#CHROM POS ID REF ALT QUAL FILTER INFO\n"
 
-	files := map[string]string{"0.vcf": header, "1.vcf": header,
+	files := map[string]string{"0.vcf": header, "1.vcf": header, "old.vcf": strings.Replace(header, "2026", "2025", 1),
 		"g.gff3": "##gff-version 3\n1 x gene 1 9 . + . ID=g\n1 x lnc_RNA 1 9 . + . ID=t;Parent=g\n" +
 			"1 x exon 1 9 . + . Parent=t\n##FASTA\n>1\n" + strings.Repeat("A", 1300) + "\n"}
 	var all []placed
@@ -50,6 +51,7 @@ func interleavedFiles(t *testing.T, dir string) (*variation.Reader, *assembly.Se
 			all = append(all, placed{name, at, at})
 		}
 		files[fmt.Sprint(at%2, ".vcf")] += fmt.Sprintf("1 %d %s %s\n", at, name, columns)
+		files["old.vcf"] += fmt.Sprintf("1 %d old%d %s\n", at, at, columns)
 	}
 
 	for name, text := range files {
@@ -67,7 +69,7 @@ func interleavedFiles(t *testing.T, dir string) (*variation.Reader, *assembly.Se
 	}
 
 	config := load.GenomeConfig{DB: dir + "/g.sqlite", Species: "avis_ficta", Assembly: "v1",
-		Annotation: dir + "/g.gff3", Variants: dir + "/0.vcf", MoreVariants: []string{dir + "/1.vcf.gz"}}
+		Annotation: dir + "/g.gff3", Variants: dir + "/0.vcf", MoreVariants: []string{dir + "/old.vcf", dir + "/1.vcf.gz"}}
 	if _, err := load.Genome(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
