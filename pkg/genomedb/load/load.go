@@ -37,7 +37,7 @@ type Config struct {
 	Kinds []string
 	// Release selects an Ensembl release. The default is any.
 	Release int
-	// AllowMissing loads tables without a file as empty tables.
+	// AllowMissing loads tables without a file as empty tables, and a dump that lacks genes, transcripts or proteins.
 	// A user can thus leave out a large table, such as genomic_align.
 	AllowMissing bool
 	// SkipTranscriptVariation leaves out the stored consequences of variants, which are most of a variation database.

@@ -65,6 +65,58 @@ func TestDamagedCore(t *testing.T) {
 	}
 }
 
+func TestDumpThatLacksManyRowsFails(t *testing.T) {
+	const core = "ape_core_115_1"
+
+	// Each gene has one transcript and one protein of its own ID. The cases give the IDs that a table lacks.
+	type span struct{ first, last int }
+	for _, c := range []struct {
+		name, dir string
+		genes     int
+		lacks     map[string]span
+		fails     bool
+	}{
+		{"five", core, 20, map[string]span{"transcript": {1, 5}}, false},
+		{"six transcripts", core, 20, map[string]span{"transcript": {1, 6}}, true},
+		{"six genes", core, 20, map[string]span{"gene": {1, 6}}, true},
+		{"six proteins", core, 20, map[string]span{"translation": {1, 6}}, true},
+		{"one percent", core, 600, map[string]span{"translation": {1, 6}}, false},
+		{"over one percent", core, 599, map[string]span{"translation": {1, 6}}, true},
+		{"three and three", core, 20, map[string]span{"gene": {1, 3}, "translation": {4, 6}}, true},
+		{"the same three", core, 20, map[string]span{"gene": {1, 3}, "translation": {1, 3}}, false},
+		{"other features", "ape_otherfeatures_115_1", 20, map[string]span{"transcript": {1, 6}}, true},
+		{"an excerpt", "ape/core", 20, map[string]span{"transcript": {1, 10}}, false},
+	} {
+		files := map[string]string{}
+		for table, columns := range map[string]string{
+			"gene":        "gene_id int, canonical_transcript_id int",
+			"transcript":  "transcript_id int, gene_id int, canonical_translation_id int",
+			"translation": "translation_id int",
+		} {
+			files[c.dir+"/table.sql"] += fmt.Sprintf("CREATE TABLE %s (%s);\n", table, columns)
+			for id := 1; id <= c.genes; id++ {
+				if id < c.lacks[table].first || id > c.lacks[table].last {
+					row := fmt.Sprint(id) + strings.Repeat(fmt.Sprint("\t", id), strings.Count(columns, ","))
+					files[c.dir+"/"+table+".txt"] += row + "\n"
+				}
+			}
+		}
+
+		for _, target := range []string{"/data/", "/g.db"} {
+			config := load.Config{From: tree(t, files), DB: t.TempDir() + target}
+			_, err := load.Run(t.Context(), config)
+			if (err != nil) != c.fails || (c.fails && !strings.Contains(err.Error(), "--allow-missing-tables")) {
+				t.Errorf("%s into %s: got %v, want a failure: %t", c.name, target, err, c.fails)
+			}
+
+			config.AllowMissing = true
+			if _, err := load.Run(t.Context(), config); err != nil {
+				t.Errorf("%s into %s, with the flag: %v", c.name, target, err)
+			}
+		}
+	}
+}
+
 func TestTwoCoresOfOneSpecies(t *testing.T) {
 	files := map[string]string{}
 	for _, name := range []string{"homo_sapiens_core_112_37", "homo_sapiens_core_112_38", "ape_core_112_1",

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/internal/genomics/coregroup"
 )
 
@@ -37,7 +38,8 @@ func (l *loader) summarize(planned plannedDump, want selection, owners productio
 		hasFile := func(p plannedTable) bool { return p.Name == t.Table && p.has }
 		emptyFile := t.Rows == 0 && slices.ContainsFunc(planned.tables, hasFile)
 		mayBeEmpty := t.Table == "assembly" // a genome may store its chromosomes whole
-		if needsRows && emptyFile && !mayBeEmpty && slices.Contains(requiredTables["core"], strings.ToLower(t.Table)) {
+		isRequired := slices.Contains(loadlog.RequiredTables["core"], strings.ToLower(t.Table))
+		if needsRows && emptyFile && !mayBeEmpty && isRequired {
 			l.note("%s: table %s has no rows; fetch its file again if it should have some", t.Database, t.Table)
 		}
 	}

@@ -61,7 +61,7 @@ func addDumpFlags(c *cobra.Command, cfg *load.Config) {
 	c.Flags().StringSliceVar(&cfg.Kinds, "kinds", nil,
 		"load only these kinds: core, variation, funcgen, compara, ontology, stable_ids …; homologies only if named")
 	c.Flags().BoolVar(&cfg.AllowMissing, "allow-missing-tables", false,
-		"leave a table empty if its file is missing, instead of failing")
+		"load a dump that lacks a table's file, or many genes, transcripts or proteins, instead of failing")
 	c.Flags().BoolVar(&cfg.SkipTracks, "skip-tracks", false,
 		"leave repeats, alignments and predicted transcripts out of a data folder; BioMart needs none of them")
 	c.Flags().BoolVar(&cfg.SkipTranscriptVariation, "skip-transcript-variation", false,

@@ -21,3 +21,14 @@ const (
 	RecordLacksSQL = `INSERT OR REPLACE INTO ` + quotedLacks + ` (core, kinds) VALUES (?, ?)`
 	SelectLacksSQL = `SELECT coalesce(max(kinds), '') FROM ` + quotedLacks + ` WHERE core = ?`
 )
+
+// RequiredTables are the tables that the API needs for correct responses. A dump in a species/kind folder needs only
+// these, because Ensembl's test databases lack files for newer tables.
+var RequiredTables = map[string][]string{
+	"core": {"meta", "coord_system", "seq_region", "assembly", "gene", "transcript", "exon", "exon_transcript",
+		"translation", "analysis", "xref", "object_xref", "external_db", "attrib_type"},
+	"variation": {"variation", "variation_feature", "source", "attrib"},
+	"funcgen":   {"regulatory_feature", "feature_type"},
+	"compara":   {"genome_db", "method_link", "method_link_species_set"},
+	"ontology":  {"ontology", "term", "relation", "closure"},
+}
