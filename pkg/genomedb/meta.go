@@ -89,6 +89,11 @@ func (d *Database) applySchemaVersion() {
 	}
 }
 
+// productionNames returns the distinct names of the species in a database.
+func (d *Database) productionNames() []string {
+	return slices.Compact(slices.Sorted(slices.Values(d.Meta("species.production_name"))))
+}
+
 // applyMeta sets each database's schema version and production name from the meta tables. It drops databases that hold
 // several species.
 func applyMeta(list []*Database, logger *slog.Logger) []*Database {
@@ -99,7 +104,7 @@ func applyMeta(list []*Database, logger *slog.Logger) []*Database {
 		if d.Kind != "core" || d.Owner == ancestral {
 			continue
 		}
-		names := slices.Compact(slices.Sorted(slices.Values(d.Meta("species.production_name"))))
+		names := d.productionNames()
 		switch {
 		case len(names) > 1:
 			logger.Warn("skipped a database that holds several species", "database", d.Name, "species", len(names))

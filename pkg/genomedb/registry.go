@@ -25,7 +25,8 @@ type Config struct {
 	DSN string
 	// Password is the password of the DSN's user. Prefer it to a password in the DSN.
 	Password string
-	// Release selects one of a server's releases. The default is the highest release with a core database.
+	// Release selects one of a server's releases. The default is the highest release with a core database,
+	// unless its import is evidently unfinished.
 	Release int
 	// Connections limits the connections to the server. The default is 16.
 	Connections int

@@ -240,15 +240,24 @@ func causeOf(err error) string {
 	return redact.Cause(err)
 }
 
+// unfinishedImport returns the response to a request that needs an unfilled table.
+func unfinishedImport(cause *genomedb.UnfilledError) *ensembl.Error {
+	return &ensembl.Error{Status: http.StatusServiceUnavailable,
+		Message: "This server's database is incomplete. The cause is that " + cause.Error() + "."}
+}
+
 // fail maps err to a status and writes the error response.
 func (d *dispatcher) fail(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, err error) {
 	absent, isAbsent := errors.AsType[*genomedb.AbsentError](err)
+	unfilled, isUnfilled := errors.AsType[*genomedb.UnfilledError](err)
 	refusal, isRefusal := errors.AsType[*ensembl.Error](err)
 
 	var e *ensembl.Error
 	switch {
 	case isAbsent:
 		e = misdirected(absent)
+	case isUnfilled:
+		e = unfinishedImport(unfilled)
 	case isRefusal:
 		e = refusal
 	case r.Context().Err() == context.Canceled:

@@ -249,12 +249,15 @@ func (l *lineWriter) copy(q *queue) error {
 // lastLine returns the error line that ends an aborted response.
 func lastLine(format ensembl.LineFormat, err error) []byte {
 	absent, isAbsent := errors.AsType[*genomedb.AbsentError](err)
+	unfilled, isUnfilled := errors.AsType[*genomedb.UnfilledError](err)
 	refusal, isRefusal := errors.AsType[*ensembl.Error](err)
 
 	message := internalMessage
 	switch {
 	case isAbsent:
 		message = misdirected(absent).Message
+	case isUnfilled:
+		message = unfinishedImport(unfilled).Message
 	case isRefusal:
 		message = refusal.Message
 	case errors.Is(err, genomedb.ErrUnavailable), errors.Is(err, context.DeadlineExceeded):

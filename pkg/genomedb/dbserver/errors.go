@@ -29,6 +29,7 @@ const (
 	badField            = 1054
 	noSuchTable         = 1146
 	tooManyOfUser       = 1203
+	lockWaitTimeout     = 1205
 	limitReached        = 1226
 	illegalMix2         = 1267
 	illegalMix3         = 1270
@@ -64,6 +65,12 @@ func classify(ctx context.Context, err error) error {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
 	return err
+}
+
+// IsLockTimeout reports whether the server has given up waiting for a locked table.
+func IsLockTimeout(err error) bool {
+	server, ok := errors.AsType[*mysql.MySQLError](err)
+	return ok && server.Number == lockWaitTimeout
 }
 
 // tooManyAtOnce reports whether the server has refused a connection because too many are open.

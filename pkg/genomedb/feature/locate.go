@@ -138,8 +138,15 @@ func searchSpecies(ctx context.Context, reg *genomedb.Registry, ids []string, f 
 
 	unloaded := map[string]Location{}
 	setAside := false
+	var unsearched error // of the first table that may get the IDs by an import
 
 	search := func(db *genomedb.Database, ids []string) error {
+		for _, t := range types {
+			if f.Type == "" || strings.EqualFold(f.Type, t.name) {
+				unsearched = cmp.Or(unsearched, db.CheckFilled(t.table))
+			}
+		}
+
 		if db.FromAnnotation() && !setAside {
 			setAsideUnloaded(reg, out, unloaded)
 			setAside = true
@@ -159,6 +166,11 @@ func searchSpecies(ctx context.Context, reg *genomedb.Registry, ids []string, f 
 		if _, found := out[id]; !found {
 			out[id] = l
 		}
+	}
+
+	// An ID that another table or species has needs no unfilled table. Any other cannot be called unknown.
+	if err == nil && len(missing(ids, out)) > 0 {
+		return unsearched
 	}
 	return err
 }
@@ -284,7 +296,8 @@ func searchDatabase(ctx context.Context, db *genomedb.Database, ids []string, f 
 
 		otherType := f.Type != "" && !strings.EqualFold(f.Type, t.name)
 		isInVain := db.Defers(t.table) && !needsExons(ctx, db, keys, f)
-		if otherType || isInVain || !db.HasColumn(t.table, "stable_id") {
+		isUnfilled := db.CheckFilled(t.table) != nil // searchSpecies reports it
+		if otherType || isInVain || isUnfilled || !db.HasColumn(t.table, "stable_id") {
 			continue
 		}
 

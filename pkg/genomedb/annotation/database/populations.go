@@ -74,6 +74,11 @@ func dumpPopulations(ctx context.Context, db *genomedb.Database) (list populatio
 
 // hasMinorFrequency reports whether one of the first variants, which have these IDs, has a minor allele's frequency.
 func (l *lookups) hasMinorFrequency(ctx context.Context, db *genomedb.Database, ids []int64) (found bool, err error) {
+	// The known variants of an interval need no row of this table, so its lack must not fail them.
+	if db.CheckFilled("variation") != nil {
+		return false, nil
+	}
+
 	if l.store.Variants == nil && db.HasColumn("variation", "minor_allele_freq") {
 		const query = "SELECT COUNT(x.f) > 0 FROM (SELECT minor_allele_freq f FROM {variation} LIMIT ?) x"
 		err = db.QueryRow(ctx, query, sampledAlleles).Scan(&found)
