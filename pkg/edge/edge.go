@@ -26,13 +26,14 @@ type Edge struct {
 	started time.Time
 
 	// State that outlives a request.
-	fetcher  *fetch.Client
-	topology *topology.Tracker
-	datasets *datasets
-	cache    *httpcache.Cache
-	bodies   budget.Budget // memory for clients
-	files    fileMirror
-	warmer   warmer
+	fetcher    *fetch.Client
+	topology   *topology.Tracker
+	datasets   *datasets
+	cache      *httpcache.Cache
+	bodies     budget.Budget // memory for clients
+	files      fileMirror
+	warmer     warmer
+	linkFaults linkFaults
 
 	// The request path, in call order.
 	handler    http.Handler
@@ -183,6 +184,7 @@ func (e *Edge) Run(ctx context.Context) error {
 	e.mu.Unlock()
 	var wg sync.WaitGroup
 	wg.Go(func() { e.keepCatalogues(ctx) })
+	wg.Go(func() { e.keepLinks(ctx) })
 	wg.Go(func() { wake.Every(ctx, filesite.RecheckEvery, func() { e.recheckSites(ctx) }) })
 	wg.Go(func() { e.keepErasing(ctx) })
 	e.topology.Run(ctx)

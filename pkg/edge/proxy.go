@@ -51,15 +51,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange
 		return
 	}
 
-	// Credentials never travel unencrypted to another region. Without them, the client would get the response for an
-	// anonymous user.
-	header := srv.planner.forwardedHeader(r, ex)
-	if srv.losesCredentials(header, nodes) {
-		srv.serveLocally(w, r, ex)
-		return
-	}
-
-	srv.askRegion(w, r, ex, nodes, fetch.WithoutCredentials(header, nodes))
+	srv.askRegion(w, r, ex, nodes)
 }
 
 // nodesToAsk returns the nodes of the chosen region that may get the request, nearest first.
@@ -94,22 +86,8 @@ func (srv *apiServer) isRepeatable(r *http.Request, ex *exchange) bool {
 	return srv.isReadOnly(r, ex)
 }
 
-// losesCredentials reports whether a request with this header would reach the nodes without its credentials.
-func (srv *apiServer) losesCredentials(header http.Header, nodes []fetch.Source) bool {
-	if !fetch.KeepsAuthorization(header, nodes) {
-		return true
-	}
-
-	// An API with a catalogue does not depend on cookies. Any other API may keep a login in them.
-	if srv.mode() != None {
-		return false
-	}
-	return len(fetch.WithoutCredentials(header, nodes)["Cookie"]) != len(header["Cookie"])
-}
-
-// askRegion sends the request with the given header to the nodes of another region, and responds to the client.
-func (srv *apiServer) askRegion(w http.ResponseWriter, r *http.Request, ex *exchange, nodes []fetch.Source,
-	header http.Header) {
+// askRegion sends the request to the nodes of another region, and responds to the client.
+func (srv *apiServer) askRegion(w http.ResponseWriter, r *http.Request, ex *exchange, nodes []fetch.Source) {
 	interim := &interim{w: w}
 	defer interim.end()
 
@@ -118,6 +96,7 @@ func (srv *apiServer) askRegion(w http.ResponseWriter, r *http.Request, ex *exch
 		srv.planner.admission.beginCost(ex, resolved.Endpoint.ID)
 	}
 
+	header := srv.planner.forwardedHeader(r, ex)
 	req := srv.proxiedRequest(r, ex, header)
 	req.Long = isLong(r, resolved)
 	req.ForData = author.AsksForData(resolved, r.URL, header)

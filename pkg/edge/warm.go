@@ -168,7 +168,7 @@ func (j *warmJob) pull(ctx context.Context, d topology.Donor, bandwidth int64, k
 		}
 	}
 	err := warm.Pull{Limits: limits, URL: d.URL.String(), Host: d.Host, Token: d.Token, Keys: keys, Now: e.Now,
-		Transport: e.fetcher.Transport(), Receive: receive}.Run(ctx)
+		Transport: e.fetcher.ToNodes(), Receive: receive}.Run(ctx)
 	if err != nil && ctx.Err() == nil {
 		e.Logger.Warn("copying a node's cache ended early", "from", d.Name, "error", err)
 	}

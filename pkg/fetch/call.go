@@ -53,7 +53,8 @@ func (c *Client) newCall(ctx context.Context, a *attempt, req Request, body *bod
 	}
 
 	next.http1 = req.Long || c.withoutHTTP2.Has(a.source.Name, a.began)
-	next.ctx = httptrace.WithClientTrace(withRoute(ctx, a.source, next.http1), next.trace())
+	routed := c.withLinkTo(withRoute(ctx, a.source, next.http1), a.source)
+	next.ctx = httptrace.WithClientTrace(routed, next.trace())
 	next.out, next.buildErr = next.buildRequest()
 	return next
 }

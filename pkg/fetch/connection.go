@@ -25,10 +25,11 @@ const (
 // connection is a TCP connection to a source.
 type connection struct {
 	net.Conn
-	socket   io.ReadWriter        // reads and writes Conn
-	user     atomic.Pointer[call] // the current request; nil while idle
-	written  atomic.Int64         // bytes written for the current request
-	outdated atomic.Bool          // the hostname no longer resolves to this address
+	socket   io.ReadWriter         // reads and writes Conn, on a link through TLS
+	links    atomic.Pointer[links] // counts it among the open links; nil for a plain connection
+	user     atomic.Pointer[call]  // the current request; nil while idle
+	written  atomic.Int64          // bytes written for the current request
+	outdated atomic.Bool           // the hostname no longer resolves to this address
 	close    sync.Once
 	onClose  func() // called on Close
 }
@@ -53,6 +54,9 @@ func (c *connection) Write(p []byte) (int, error) {
 
 func (c *connection) Close() error {
 	c.close.Do(c.onClose)
+	if l := c.links.Swap(nil); l != nil {
+		l.open.Add(-1)
+	}
 	return c.Conn.Close()
 }
 
@@ -88,6 +92,14 @@ func newDialer(timeout time.Duration) *dialer {
 }
 
 func (d *dialer) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	c, err := d.connect(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+func (d *dialer) connect(ctx context.Context, network, address string) (*connection, error) {
 	if d.timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, d.timeout)

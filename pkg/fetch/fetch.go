@@ -30,6 +30,9 @@
 // body, which streams, or other headers, which a proxy may change. Replays within [HopWindow] are not detected.
 // A signature only names the client and grants nothing, so a replay merely repeats that client's request.
 //
+// A [Pool] encrypts each request to an http URL that leaves the machine (link.go). A node that refuses the link gets
+// nothing, so callers need no rule about secrets. An origin that refuses it gets plain HTTP.
+//
 // Without gossip keys, hops are unsigned. The receiver decides whether to trust them.
 package fetch
 
@@ -196,8 +199,8 @@ type Config struct {
 	HeaderTimeout time.Duration
 	// UnsafeTimeout is the same for other requests, which reach at most one source. The default is 60 s.
 	UnsafeTimeout time.Duration
-	// HopKeys returns the current keys for signing requests to other edges. If HopKeys is nil, no Mirror-Hop
-	// header is sent.
+	// HopKeys returns the current keys for signing and encrypting requests to other edges. If HopKeys is nil, no
+	// Mirror-Hop header is sent.
 	HopKeys func() *HopKeys
 	// ClientKeys returns the current keys for signing the client's address for origins. Without keys, no
 	// Mirror-Client header is sent.
@@ -263,6 +266,9 @@ func New(c Config) *Client {
 	client.SetTimeouts(c.HeaderTimeout, c.UnsafeTimeout)
 	return client
 }
+
+// ToNodes returns the transport for a request to another node that does not pass [Client.Do].
+func (c *Client) ToNodes() http.RoundTripper { return ToNodes(c.transport, c.hopKeys) }
 
 // Transport returns [Config.Transport] or its default.
 func (c *Client) Transport() http.RoundTripper { return c.transport }

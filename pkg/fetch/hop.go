@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/transport/signature"
+	"mirrornet/pkg/link"
 	"mirrornet/pkg/words"
 )
 
@@ -48,8 +49,11 @@ type Asked struct {
 // AskedOf returns the signed parts of an incoming request.
 func AskedOf(r *http.Request) Asked { return Asked{r.Method, r.RequestURI, r.Host} }
 
-// HopKeys sign and verify hops. They are immutable and safe for concurrent use. A nil *HopKeys has no keys.
-type HopKeys struct{ keys signature.Keys }
+// HopKeys sign, verify and encrypt hops. They are immutable and safe for concurrent use. A nil *HopKeys has no keys.
+type HopKeys struct {
+	keys signature.Keys
+	link *link.Keys
+}
 
 // NewHopKeys derives hop keys from the gossip keys. The first key signs, and all keys verify. Without keys, hops
 // are unsigned.
@@ -58,7 +62,20 @@ func NewHopKeys(gossip [][]byte) (*HopKeys, error) {
 	if err != nil {
 		return nil, fmt.Errorf("fetch: hop key: %w", err)
 	}
-	return &HopKeys{keys}, nil
+
+	links, err := link.NewKeys(gossip)
+	if err != nil {
+		return nil, fmt.Errorf("fetch: link key: %w", err)
+	}
+	return &HopKeys{keys, links}, nil
+}
+
+// Link returns the keys of the links between nodes.
+func (k *HopKeys) Link() *link.Keys {
+	if k == nil {
+		return nil
+	}
+	return k.link
 }
 
 // None reports that there are no keys.

@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
-	"net/url"
 	"reflect"
 	"strings"
 	"testing"
@@ -128,18 +127,6 @@ func TestResumeAtTheEnds(t *testing.T) {
 
 		if string(got) != c.want {
 			t.Errorf("%+v: got %s", c, got)
-		}
-	}
-}
-
-func TestWhereCredentialsMayGo(t *testing.T) {
-	for address, want := range map[string]bool{
-		"https://192.0.2.1": true, "http://localhost:1": true, "http://[::1]:1": true,
-		"http://192.0.2.1": false, "http://localhost.test": false,
-	} {
-		u, _ := url.Parse(address)
-		if KeepsAuthorization(http.Header{"Authorization": {"x"}}, []Source{{URL: u}}) != want {
-			t.Errorf("%s: want %t", address, want)
 		}
 	}
 }

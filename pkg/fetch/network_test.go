@@ -28,15 +28,20 @@ func dialerOn(n *simnet.Network) *dialer {
 
 func poolOf(d *dialer, roots *x509.CertPool) *Pool {
 	p := NewPool(roots, ConnectTimeout)
-	for _, via := range []route{{}, {http1: true}} {
-		p.transport(via).DialContext = d.DialContext
-	}
+	p.newDialer = func(route) *dialer { return d }
 	return p
 }
 
 func clientOn(n *simnet.Network, c Config) *Client {
-	c.Transport = poolOf(dialerOn(n), nil)
+	c.Transport = withoutLinks{poolOf(dialerOn(n), nil)}
 	return New(c)
+}
+
+// withoutLinks offers no link, so that a test's server gets only the connections of its requests.
+type withoutLinks struct{ *Pool }
+
+func (p withoutLinks) RoundTrip(r *http.Request) (*http.Response, error) {
+	return p.Pool.RoundTrip(r.WithContext(context.WithValue(r.Context(), linkOrderKey{}, nil)))
 }
 
 // madeUpOrigin returns a source whose name no real network has.

@@ -116,11 +116,3 @@ func TestSourcesOwnTimeoutMakesARequestLate(t *testing.T) {
 		}
 	}
 }
-
-func TestCleartextGetsNoCredential(t *testing.T) {
-	h := http.Header{"Authorization": {"a"}, "Cookie": {"a=1"}, "Accept": {"*/*"}}
-
-	if got := WithoutCredentials(h, []Source{madeUpOrigin("a")}); fmt.Sprint(got) != "map[Accept:[*/*]]" || len(h) != 3 {
-		t.Errorf("got %v from %v", got, h)
-	}
-}

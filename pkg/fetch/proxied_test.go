@@ -38,7 +38,6 @@ func TestOnlyDownloadSitesTakeTheProxy(t *testing.T) {
 
 			d := dialerOn(n)
 			pool := poolOf(d, roots)
-			pool.transport(route{proxied: true}).DialContext = d.DialContext
 			ways := map[string]http.RoundTripper{"proxy": siteproxy.New(pool, nil), "client": pool}
 
 			for _, want := range []string{"proxy", "client", "proxy"} {

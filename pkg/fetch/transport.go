@@ -10,20 +10,10 @@ import (
 // ConnectTimeout is the default connect timeout. It allows for a lost SYN, which is resent after a second.
 const ConnectTimeout = 3 * time.Second
 
-// NewTransport returns a transport for a [Client]. It ignores proxy environment variables and uses
-// HTTP/2 where HTTPS offers it. roots are the trusted CAs; nil means the system's.
-func NewTransport(roots *x509.CertPool) *http.Transport {
-	return NewTransportWithin(roots, ConnectTimeout)
-}
-
-// NewTransportWithin is [NewTransport] with a timeout for connecting and, separately, for the TLS handshake.
-func NewTransportWithin(roots *x509.CertPool, connect time.Duration) *http.Transport {
-	return newTransport(roots, newDialer(connect), connect)
-}
-
-func newTransport(roots *x509.CertPool, d *dialer, connect time.Duration) *http.Transport {
+// NewTransport returns a transport with the settings of a [Pool], but without its dialer and its links. It ignores
+// proxy environment variables, and uses HTTP/2 where HTTPS offers it. connect limits the TLS handshake.
+func NewTransport(roots *x509.CertPool, connect time.Duration) *http.Transport {
 	return &http.Transport{
-		DialContext:           d.DialContext,
 		MaxIdleConns:          512,
 		MaxIdleConnsPerHost:   128,
 		IdleConnTimeout:       90 * time.Second,

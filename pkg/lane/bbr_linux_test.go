@@ -29,7 +29,7 @@ func TestOnlyALongResponseSwitchesToBBR(t *testing.T) {
 		t.Skip("BBR is not available: run sudo modprobe tcp_bbr")
 	}
 
-	for _, mode := range []string{"Plain", "OverTLS", "Calling", "CallingOverTLS"} {
+	for _, mode := range []string{"Plain", "OverTLS", "Calling", "CallingOverTLS", "OverLink", "CallingOverLink"} {
 		for _, path := range []string{"whole", "pieces", "file", "hit", "off"} {
 			t.Run(mode+"/"+path, func(t *testing.T) { testSwitchToBBR(t, path) })
 		}

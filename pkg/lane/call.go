@@ -74,7 +74,10 @@ func (c *conn) newHTTP1() *http1.Conn {
 		Closing:    func() bool { return c.l.draining.Load() || c.phase.is(lastResponse) },
 	}
 	if c.tls != nil {
-		h.Stream, h.TLS = c.tls, new(c.tls.ConnectionState())
+		h.Stream, h.Encrypted = c.tls, true
+	}
+	if c.transport == overTLS {
+		h.TLS = new(c.tls.ConnectionState())
 	}
 	return h
 }

@@ -35,9 +35,9 @@ type conn struct {
 	phase        phase
 	lastHit      atomic.Int64
 	transport    transport
-	tls          *tls.Conn     // nil for cleartext
+	tls          *tls.Conn     // nil for cleartext; a link sets it in its first Read
 	socket       *socket       // below tls
-	cleartext    io.ReadWriter // nil for TLS
+	cleartext    io.ReadWriter // nil for HTTPS
 	tuning       tcptune.Conn
 
 	// The fields below are used only in Read and the ConnState hook, which net/http serializes.
@@ -47,6 +47,8 @@ type conn struct {
 	idle    bool // the state was StateIdle rather than StateNew
 	armed   bool // net/http has set the idle deadline since StateIdle
 	full    int  // size of net/http's read buffer; 0: unknown, -1: too small
+
+	mayBeLink bool // nothing has been read, and the listener accepts links
 
 	arriving arrivingHead
 
@@ -110,9 +112,9 @@ func (c *conn) SetReadDeadline(t time.Time) error {
 	return c.TCPConn.SetReadDeadline(t)
 }
 
-// Read serves the requests that it can, and returns all other bytes to net/http. If net/http passes its entire buffer
-// between requests, that buffer is empty and the next byte starts a request.
-func (c *conn) Read(p []byte) (n int, err error) {
+// serveOrRead serves the requests that it can, and returns all other bytes to net/http. If net/http passes its entire
+// buffer between requests, that buffer is empty and the next byte starts a request.
+func (c *conn) serveOrRead(p []byte) (n int, err error) {
 	if !c.between || (c.idle && !c.armed) {
 		return c.readMore(p)
 	}
@@ -159,11 +161,16 @@ func (c *conn) read(p []byte) (int, error) {
 	return c.cleartext.Read(p)
 }
 
-// Write sends net/http's bytes on a cleartext connection.
+// Write sends net/http's bytes on a cleartext connection or a link.
 func (c *conn) Write(p []byte) (int, error) { return c.cleartext.Write(p) }
 
 // ReadFrom lets the kernel send a file.
 func (c *conn) ReadFrom(source io.Reader) (int64, error) {
+	// The kernel would send it past the encryption of a link.
+	if c.tls != nil {
+		return io.Copy(c.tls, source)
+	}
+
 	c.tuning.SendingFrom(source)
 	return c.TCPConn.ReadFrom(source)
 }
@@ -305,7 +312,9 @@ func (c *conn) Close() error {
 		return nil
 	}
 	c.l.forget(c)
-	if c.tls != nil {
+
+	// A link needs no closing alert, because HTTP/1.1 tells where each message ends.
+	if c.transport == overTLS {
 		return c.tls.Close()
 	}
 	return c.closeSocket()

@@ -24,7 +24,8 @@
 //   - For most headers of proxies, too, only their presence is part of the key; see [AppendForwardedKey]. A trusted
 //     proxy's X-Forwarded-For selects the client's class for each request.
 //
-// The key also holds the scheme and the protocol, so an alias crosses neither.
+// The key also holds the scheme and the protocol, so an alias crosses neither. A link ([Config.Link]) is read and
+// written like HTTPS, but its scheme is http.
 //
 // # Calls of the handler
 //

@@ -55,6 +55,8 @@ type Config struct {
 	Spill *spill.Disk
 	// Budget, if not nil, limits the memory of long request heads while they arrive. Edges and origins set it.
 	Budget *budget.Budget
+	// Link, if not nil, lets a cleartext listener accept TLS too. The server gets such requests as cleartext ones.
+	Link *tls.Config
 	// Now is called once for all requests of one read. The default is time.Now. Connection deadlines always use
 	// time.Now.
 	Now func() time.Time
@@ -166,6 +168,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 	switch {
 	case l.https == nil:
 		c.cleartext = c.tuning.Stream(rawio.New(tcp))
+		c.mayBeLink = l.Link != nil
 		return c, nil
 	case Available():
 		return newSecureConn(c), nil

@@ -195,13 +195,15 @@ type server struct {
 	lane   *Listener
 	addr   string
 	secure bool
+	linked bool
 	hits   atomic.Int64
 	sent   atomic.Int64 // body bytes reported to Hit
 	done   chan struct{}
 }
 
 // serve starts a server; setup may change the server and the lane's Config. If the test's name contains
-// OverTLS, the server and its clients use TLS. If it contains Calling, the lane calls the handler.
+// OverTLS, the server and its clients use TLS. With OverLink, they use a link to the lane. If it contains Calling, the
+// lane calls the handler.
 func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *server {
 	t.Helper()
 	needFastPath(t)
@@ -231,6 +233,9 @@ func serveWithAnyGo(t testing.TB, withLane bool, setup func(*http.Server, *Confi
 	wrap := Wrap
 	if s.secure = strings.Contains(t.Name(), "OverTLS"); s.secure {
 		wrap, s.http.TLSConfig = WrapTLS, serverTLS()
+	}
+	if s.linked = withLane && strings.Contains(t.Name(), "OverLink"); s.linked {
+		c.Link = serverTLS()
 	}
 	if setup != nil {
 		setup(s.http, &c)

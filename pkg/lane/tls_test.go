@@ -50,7 +50,7 @@ type stream interface {
 
 func (s *server) stream(t testing.TB, nc net.Conn) stream {
 	limited := testconn.New(nc, testTimeout)
-	if !s.secure {
+	if !s.secure && !s.linked {
 		return limited
 	}
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/lane"
+	"mirrornet/pkg/link"
 	"mirrornet/pkg/sockets"
 )
 
@@ -108,7 +109,7 @@ func (s *Server) attach(h *Handler) (_ *Server, err error) {
 	s.public = s.connections.Pausable(s.public)
 
 	s.lane, err = lane.Wrap(s.public, s.publicServer, lane.Config{CallHandler: true, Disabled: cfg.NoFastPath,
-		BBR: !cfg.NoBBR, Budget: &cfg.Handler.cfg.Budget.memory})
+		BBR: !cfg.NoBBR, Budget: &cfg.Handler.cfg.Budget.memory, Link: link.Server(link.NoKeys)})
 	if err != nil {
 		s.closeListeners()
 		return nil, fmt.Errorf("origin: %w", err)

@@ -143,8 +143,9 @@ store/...: rendezvous writefile internal/limit/budget internal/transport/packed 
 	github.com/klauspost/compress golang.org/x/sys internal/limit/turns internal/limit/wake
 store/storetest: store internal/testkit/testproc
 respond: rfc9111 store apispec internal/transport/packed github.com/klauspost/compress
+link: internal/transport/signature
 fetch: internal/transport/author internal/transport/rawio tracing vouch internal/transport/signature
-	internal/transport/siteproxy internal/collection/ttlmap
+	internal/transport/siteproxy internal/collection/ttlmap link
 lane: internal/limit/budget internal/transport/htslib internal/transport/rawio internal/limit/spill
 	internal/limit/turns lane/internal/http1 rfc9111 internal/transport/tcptune
 lane/internal/http1: internal/transport/tcptune golang.org/x/net/http/httpguts
@@ -192,7 +193,7 @@ edge: edge/internal/... apispec cachekey fetch geo health internal/cache/fanout 
 	internal/transport/packed internal/limit/spill internal/limit/turns internal/transport/urlpath ratelimit purge
 	internal/cache/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 	internal/cache/gather internal/cache/parts internal/transport/htslib internal/transport/noproxy internal/limit/wake
-	drain internal/transport/siteproxy redact
+	drain internal/transport/siteproxy redact link
 
 genome:
 cigar:
@@ -241,7 +242,7 @@ origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/c
 	advice internal/genomics/datakind internal/page/frame internal/genomics/idlist internal/collection/lists
 	internal/limit/ahead internal/limit/budget internal/cache/elements internal/limit/spill internal/limit/turns
 	internal/transport/urlpath internal/page/docpages genomedb/fingerprint internal/genomics/martquery
-	internal/transport/noproxy fetch lane observe ratelimit sockets spool textfile tracing vouch respond store
+	internal/transport/noproxy fetch lane link observe ratelimit sockets spool textfile tracing vouch respond store
 	github.com/go-chi/chi/v5 golang.org/x/sync internal/limit/wake redact
 
 cmd/internal/duration: github.com/spf13

@@ -20,7 +20,7 @@ const longLinkLoss = 0.003
 const headStart = 2 * time.Second
 
 // measureWithLoss makes the second table. Each way has hosts and links of its own, so the ways run side by side.
-// For an export, the edge asks the origin's own port without TLS, and the other ways ask an nginx on the origin's
+// For an export, the edge asks the origin's own port over a link, and the other ways ask an nginx on the origin's
 // host. The load on one connection uses a port without ranges. With CUBIC, the time of a short transfer depends on
 // when its first packet is lost, so each figure is the median of three runs with seeded loss.
 func measureWithLoss(t *testing.T, bin string, chosenJobs []*job, chosenWays []way) (rows []*row) {

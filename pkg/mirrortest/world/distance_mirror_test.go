@@ -19,7 +19,7 @@ datasets:
   ftp: {kind: files, origins: [%q]}
 `
 
-// mirrorEdgeFile leaves advertise at its default, so the nodes ask each other without TLS.
+// mirrorEdgeFile leaves advertise at its default, so the nodes ask each other over links under the gossip key.
 const mirrorEdgeFile = `node: %[1]s-1
 region: %[1]s
 regions: ./regions

@@ -4,6 +4,7 @@ import (
 	"net"
 	"net/netip"
 
+	"mirrornet/pkg/link"
 	"mirrornet/pkg/region"
 )
 
@@ -28,6 +29,8 @@ type Setup struct {
 	Origins    []Origin     `json:"origins"`
 	OriginKey  bool         `json:"origin_key,omitempty"` // requests to origins carry a signature
 	Datasets   []Dataset    `json:"datasets,omitempty"`
+
+	LinkKeys []link.PublicKey `json:"link_keys,omitempty"` // those that the node accepts from other nodes
 }
 
 // Dataset describes one of the datasets that network.yaml declares.

@@ -83,7 +83,7 @@ type checker struct {
 	Config
 	setup  adminapi.Setup
 	region status.Region // the node's own
-	dial   dialFunc      // for the queries of checkDelegation
+	dial   dialFunc      // for links, and the queries of checkDelegation
 
 	sites func() []site
 	peers func() []peer
@@ -102,8 +102,8 @@ func Run(ctx context.Context, cfg Config) []Result {
 	type check func(context.Context) []Result
 	checks := []check{
 		c.checkState, c.checkNames, c.checkDelegation, c.checkFamilies, c.checkURLs, c.checkCertificates,
-		c.checkListeners, c.checkHTTP3, c.checkNameServer, c.checkGossip, c.checkAdvertise, c.checkAdmin,
-		c.checkClock, c.checkBBR, c.checkGo, c.checkMemcached, c.checkDisk, c.checkGeoIP,
+		c.checkListeners, c.checkHTTP3, c.checkNameServer, c.checkGossip, c.checkAdvertise, c.checkOwnLink,
+		c.checkLinks, c.checkAdmin, c.checkClock, c.checkBBR, c.checkGo, c.checkMemcached, c.checkDisk, c.checkGeoIP,
 		c.checkOrigins, c.checkAPI, c.checkDatasets, c.checkWarnings,
 	}
 	results := slices.Concat(each(checks, func(run check) []Result { return run(ctx) })...)

@@ -2,16 +2,16 @@ package node
 
 import (
 	"log/slog"
+	"net/http"
 
 	"mirrornet/cmd/edge/internal/settings"
-	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/history"
 	"mirrornet/pkg/observe"
 )
 
 // newHistory creates the store behind the graphs of the network page.
-func newHistory(c settings.Config, logger *slog.Logger, metrics *observe.Metrics, transport *fetch.Pool,
+func newHistory(c settings.Config, logger *slog.Logger, metrics *observe.Metrics, transport http.RoundTripper,
 	cl *cluster) *history.Store {
 	return history.New(history.Config{
 		Node: c.Node, Region: c.Region, State: c.State,

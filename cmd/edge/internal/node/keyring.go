@@ -9,6 +9,7 @@ import (
 	"mirrornet/cmd/edge/internal/gossipkeys"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/link"
 )
 
 // A keyring holds the keys that a reload or a rotation can replace.
@@ -17,7 +18,7 @@ type keyring struct {
 	restarts *restarts
 
 	gossip atomic.Pointer[[][]byte]
-	hop    atomic.Pointer[fetch.HopKeys] // sign requests between edges
+	hop    atomic.Pointer[fetch.HopKeys] // sign and encrypt requests between edges
 }
 
 // openKeyring loads the keys of gossip.key_file, or the rotated keys that replace them. setKeys gets them first, now
@@ -76,6 +77,8 @@ func (k *keyring) hopKeys() *fetch.HopKeys {
 	k.followSuccessor()
 	return k.hop.Load()
 }
+
+func (k *keyring) linkKeys() *link.Keys { return k.hopKeys().Link() }
 
 // followSuccessor keeps the keys current in a process that has handed over. It gets no steps of a rotation, but may
 // serve its open connections for minutes.

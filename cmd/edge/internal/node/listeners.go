@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/dns"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/lane/h2"
+	"mirrornet/pkg/link"
 	"mirrornet/pkg/sockets"
 )
 
@@ -43,7 +44,9 @@ func (l *listeners) open(n *node) (err error) {
 	if l.http, err = l.openPublic(n, c.HTTP); err != nil {
 		return fmt.Errorf("listen.http: %w", err)
 	}
-	if l.lane, err = lane.Wrap(l.http.socket, l.http.server, laneConfig(n)); err != nil {
+	withLinks := laneConfig(n)
+	withLinks.Link = link.Server(n.keys.linkKeys)
+	if l.lane, err = lane.Wrap(l.http.socket, l.http.server, withLinks); err != nil {
 		return fmt.Errorf("listen.http: %w", err)
 	}
 

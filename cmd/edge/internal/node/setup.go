@@ -8,5 +8,6 @@ func (r *reporter) setup() adminapi.Setup {
 	s := n.config.Setup()
 	s.Origins = n.reloader.current().OriginSetup(n.maps.Map())
 	s.Datasets = n.reloader.current().DatasetSetup(n.maps.Map())
+	s.LinkKeys = n.keys.linkKeys().Public()
 	return s
 }

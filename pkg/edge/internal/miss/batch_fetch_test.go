@@ -179,7 +179,7 @@ func TestWhichNeighboursAreQueried(t *testing.T) {
 		{"a client's directive", parentOrShield, []change{withDirective("no-cache")}, nil},
 		{"only once", parentOrShield, []change{queriedBefore}, nil},
 	} {
-		scene{origins: withCatalogue.origins, nodes: []string{"asia-2", "asia-3"}, plainLinks: true}.run(t, func(s *stage) {
+		scene{origins: withCatalogue.origins, nodes: []string{"asia-2", "asia-3"}}.run(t, func(s *stage) {
 			servers := new(batchServers)
 			s.serve(servers.ServeHTTP)
 			s.post("")

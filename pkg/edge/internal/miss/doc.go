@@ -26,8 +26,7 @@
 // region. After its 421, the walk goes on. A body that cannot be sent twice goes only to a replica that is sure to have
 // the data. A request outside the catalogue skips replicas, so a replica can pull through its own region's edge.
 //
-// A request with Authorization, Cache-Control or Pragma skips the shield. So does one outside the catalogue, if the
-// shield is reached by plain HTTP and the request has credentials or an origin uses HTTPS or loopback.
+// A request with Authorization, Cache-Control or Pragma skips the shield.
 //
 // A miss for a mirror is not hedged, because a second mirror would ask the same server. A 400 or 404 replaces a stored
 // 200 only if a second origin agrees, or the same one a second later.

@@ -28,7 +28,7 @@ type kind struct {
 	validates    bool // the request is conditional on this node's copy, and a denial of that copy needs confirming
 	asksCaches   bool // the step is for edges whose caches this node relies on, so the age of their copies counts
 	asksStores   bool // the origins have failed, and the sources send only what they have stored
-	remote       bool // the sources get no credentials over a plain link, and have their own origins
+	remote       bool // the sources have their own origins
 	usesOwnStore bool // it has no sources
 	servesCopy   bool // it ends the walk if a stale copy is at hand
 }

@@ -3,12 +3,10 @@ package miss
 import (
 	"context"
 	"errors"
-	"net/http"
 	"slices"
 
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/rfc9111"
 )
 
 // This file has the steps of a request that is not [Request.Resendable], such as a form or an upload. Its walk ends
@@ -55,35 +53,17 @@ func (m *miss) nodesWithOrigin() (nodes []fetch.Source) {
 	}
 
 	deputy, hasDeputy := m.Snapshot.Deputy(m.class, m.OwnerKey())
-	if hasDeputy && m.KeepsCredentials(deputy) {
+	if hasDeputy {
 		nodes = append(nodes, deputy)
 	}
 
 	for _, node := range m.Snapshot.RegionSources(m.class, m.OwnerKey()) {
 		// No cache can answer the request, so a node without an origin is of no use.
-		if m.Snapshot.Stalls(node) {
-			continue
-		}
-
-		if m.mayCarryBodyTo(node) {
+		if !m.Snapshot.Stalls(node) {
 			nodes = append(nodes, node)
 		}
 	}
 	return nodes
-}
-
-// mayCarryBodyTo reports whether a form or an upload may cross to a node of another region.
-func (m *miss) mayCarryBodyTo(node fetch.Source) bool {
-	if node.Confidential() {
-		return true
-	}
-
-	// Only the catalogue can tell that a body is a query. Any other body may be a login form with a password.
-	isQuery := m.Method == http.MethodPost && m.Safe
-	if !isQuery {
-		return false
-	}
-	return rfc9111.CredentialField(m.Header) == ""
 }
 
 // sendOnce sends the request to the first node that accepts a connection.

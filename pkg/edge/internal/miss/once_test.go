@@ -14,7 +14,6 @@ func TestSourcesOfARequestThatIsSentOnce(t *testing.T) {
 	get := func(s *stage) { s.Method = "GET" }
 
 	healthy, outage := scene{nodes: everyNode}, scene{nodes: everyNode, origins: allDown}
-	plainOutage := scene{nodes: everyNode, origins: allDown, plainLinks: true}
 
 	for _, c := range []struct {
 		name    string
@@ -32,13 +31,8 @@ func TestSourcesOfARequestThatIsSentOnce(t *testing.T) {
 		{"an outage everywhere", scene{nodes: everyNode, origins: allDown, nodesLackOrigins: true}, nil, []string{"down"}},
 		{"from another edge", outage, []change{forwarded}, []string{"down"}},
 
-		{"a query over HTTP", plainOutage, nil, []string{"asia-2", "europe-1", "down"}},
-		{"a form over HTTP", plainOutage, []change{form}, []string{"asia-2", "down"}},
-		{"a GET with a body over HTTP", plainOutage, []change{get}, []string{"asia-2", "down"}},
-		{"a key over HTTP", plainOutage, []change{sending("X-Api-Key")}, []string{"asia-2", "down"}},
-		{"a cookie over HTTP", plainOutage, []change{sending("Cookie")}, []string{"down"}},
-		{"a form with a cookie over HTTPS", outage, []change{form, sending("Cookie")},
-			[]string{"asia-2", "europe-1", "down"}},
+		{"a GET with a body", outage, []change{get}, []string{"asia-2", "europe-1", "down"}},
+		{"a form with a cookie", outage, []change{form, sending("Cookie")}, []string{"asia-2", "europe-1", "down"}},
 	} {
 		c.scene.run(t, func(s *stage) {
 			s.Method, s.Resendable = "POST", false

@@ -38,7 +38,6 @@ type scene struct {
 
 	parent           bool // europe is the parent of asia
 	shield           bool // the nodes of europe are next to the origins
-	plainLinks       bool // the other nodes have no HTTPS
 	nodesLackOrigins bool // they report that their origins are down
 }
 
@@ -240,15 +239,10 @@ func (s *stage) Map() *region.Map                   { return s.regions }
 func (s *stage) Share(string, string, []byte) error { return nil }
 
 func (s *stage) Members() []topology.Member {
-	scheme := "https://"
-	if s.scene.plainLinks {
-		scheme = "http://"
-	}
-
 	var members []topology.Member
 	for i, node := range append([]string{"asia-1"}, s.scene.nodes...) {
 		name, _, _ := strings.Cut(node, "-")
-		members = append(members, topology.Member{Node: node, Region: region.Name(name), Advertise: scheme + node,
+		members = append(members, topology.Member{Node: node, Region: region.Name(name), Advertise: "http://" + node,
 			State: "alive", Self: i == 0})
 	}
 	return members

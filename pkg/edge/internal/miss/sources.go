@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
 )
 
 // This file lists the steps of a miss. walk.go tries them.
@@ -93,7 +92,7 @@ func (m *miss) sources(responseIs sharing) []step {
 
 	// Near replicas share a step with the sources after them, so one that hangs is hedged like any origin.
 	replicas := m.nearReplicas()
-	parents := m.parentsOrShield(responseIs, originsStep.sources)
+	parents := m.parentsOrShield(responseIs)
 	switch {
 	case len(parents) > 0:
 		inOrder := append(replicas, parents...)
@@ -142,21 +141,7 @@ func (m *miss) sourcesToPass(out fetch.Request) []step {
 		responseIs = shareable
 	}
 
-	return slices.DeleteFunc(m.sources(responseIs), func(st step) bool {
-		return st.remote && !m.mayPassToRegions(out, st.sources)
-	})
-}
-
-// mayPassToRegions reports whether a request that bypasses the cache may go to nodes of other regions.
-func (m *miss) mayPassToRegions(out fetch.Request, nodes []fetch.Source) bool {
-	// A body and the client's own headers go only where an upload may go.
-	isBarred := func(node fetch.Source) bool { return !m.mayCarryBodyTo(node) }
-	if out.Body != nil && slices.ContainsFunc(nodes, isBarred) {
-		return false
-	}
-
-	// A plain link carries no cookies, and without them the client would get the response for a stranger.
-	return m.KeepsCredentials(nodes...)
+	return m.sources(responseIs)
 }
 
 // originsStep returns the step for this node's origins. It is short if they are not expected to respond.
@@ -201,11 +186,6 @@ func (m *miss) regionsStep() (st step, ok bool) {
 		return step{}, false
 	}
 
-	// A plain link does not carry Authorization, and without it the client would get the response for a stranger.
-	if !fetch.KeepsAuthorization(m.Header, nodes) {
-		return step{}, false
-	}
-
 	st = step{kind: regions, sources: nodes}
 
 	// No client waits, so the other regions may take their time.
@@ -223,21 +203,6 @@ func (m *miss) regionsStep() (st step, ok bool) {
 	// Another region may need time for its origin. Only a client without a stale copy waits for that.
 	st.staleTimeout = downTimeout
 	return st, true
-}
-
-// withoutCredentials returns a copy of the request that nodes may receive. lostCookie means that it lacks the client's
-// cookies, because a connection is not encrypted.
-func (m *miss) withoutCredentials(nodes []fetch.Source) (remote *httpcache.Request, lostCookie bool) {
-	remote = new(*m.Request.Request)
-	remote.Header = fetch.WithoutCredentials(m.Header, nodes)
-
-	// The response to a request without the cookie must not be stored as the variant for that cookie.
-	lostCookie = len(remote.Header["Cookie"]) != len(m.Header["Cookie"])
-	if lostCookie {
-		remote.ClientHeader = m.ClientHeader.Clone()
-		delete(remote.ClientHeader, "Cookie")
-	}
-	return remote, lostCookie
 }
 
 // retrySteps returns one step for each origin. The origins are asked one at a time, because a quick response with old

@@ -52,8 +52,9 @@ func TestOrderOfSteps(t *testing.T) {
 		{"a file", scene{nodes: europe}, []change{publicFile}, []kind{ownOrigins, staleCopy, regions, regionStores}},
 		{"a client's directive", scene{nodes: neighbour}, []change{withDirective("no-cache")},
 			[]kind{ownOrigins, staleCopy}},
-		{"a cookie over HTTP", scene{nodes: neighbour, plainLinks: true}, []change{sending("Cookie")},
-			[]kind{ownOrigins, staleCopy}},
+		{"a cookie", scene{nodes: everyNode}, []change{sending("Cookie")},
+			[]kind{sibling, ownOrigins, staleCopy, siblingStores, regions}},
+		{"a login", scene{nodes: europe}, []change{sending("Authorization")}, []kind{ownOrigins, staleCopy, regions}},
 		{"a batch beside a sibling", scene{nodes: neighbour}, []change{splitBatch},
 			[]kind{sibling, ownOrigins, staleElements, staleCopy}},
 		{"overload", scene{nodes: everyNode}, []change{overloaded}, []kind{sibling}},
@@ -80,9 +81,8 @@ func TestOrderOfSteps(t *testing.T) {
 
 func TestWhenTheSiblingIsAsked(t *testing.T) {
 	opensFile := func(s *stage) { s.Htslib = new(htslib.Request) }
-	secure, plain := scene{nodes: neighbour}, scene{nodes: neighbour, plainLinks: true}
+	healthy := scene{nodes: neighbour}
 	outage := scene{nodes: neighbour, origins: allDown}
-	plainOutage := scene{nodes: neighbour, origins: allDown, plainLinks: true}
 
 	for _, c := range []struct {
 		name     string
@@ -91,15 +91,14 @@ func TestWhenTheSiblingIsAsked(t *testing.T) {
 		changes  []change
 		want     bool
 	}{
-		{"an ordinary request", secure, shareable, nil, true},
-		{"a private response", secure, unshareable, nil, false},
-		{"a public file", secure, unshareable, []change{publicFile}, true},
-		{"a validation at the site", secure, unshareable, []change{opensFile}, true},
-		{"a client's directive", secure, shareable, []change{withDirective("no-cache")}, false},
-		{"a cookie over HTTPS", secure, shareable, []change{sending("Cookie")}, true},
-		{"a cookie over HTTP", plain, shareable, []change{sending("Cookie")}, false},
+		{"an ordinary request", healthy, shareable, nil, true},
+		{"a private response", healthy, unshareable, nil, false},
+		{"a public file", healthy, unshareable, []change{publicFile}, true},
+		{"a validation at the site", healthy, unshareable, []change{opensFile}, true},
+		{"a client's directive", healthy, shareable, []change{withDirective("no-cache")}, false},
+		{"a cookie", healthy, shareable, []change{sending("Cookie")}, true},
 		{"only the sibling has an origin", outage, unshareable, nil, true},
-		{"the same with a cookie over HTTP", plainOutage, unshareable, []change{sending("Cookie")}, false},
+		{"the same with a cookie", outage, unshareable, []change{sending("Cookie")}, true},
 	} {
 		c.scene.run(t, func(s *stage) {
 			s.apply(c.changes)
@@ -113,9 +112,7 @@ func TestWhenTheSiblingIsAsked(t *testing.T) {
 
 func TestWhenTheParentOrTheShieldIsAsked(t *testing.T) {
 	lastHop := func(s *stage) { s.Hops, s.LastHop = 1, true }
-	httpsOrigin := func(s *stage) { s.originsStep().sources[0].URL.Scheme = "https" }
-	withParent, plainParent := scene{nodes: europe, parent: true}, scene{nodes: europe, parent: true, plainLinks: true}
-	withShield, plainShield := scene{nodes: europe, shield: true}, scene{nodes: europe, shield: true, plainLinks: true}
+	withParent, withShield := scene{nodes: europe, parent: true}, scene{nodes: europe, shield: true}
 
 	for _, c := range []struct {
 		name    string
@@ -127,19 +124,11 @@ func TestWhenTheParentOrTheShieldIsAsked(t *testing.T) {
 		{"a parent", withParent, []change{forwarded}, true},
 		{"too many hops for a parent", withParent, []change{forwardedTwice}, false},
 		{"a client's directive", withParent, []change{withDirective("no-cache")}, false},
-		{"a cookie for a plain parent", plainParent, []change{sending("Cookie")}, false},
 
 		{"a shield", withShield, nil, true},
 		{"the extra hop to a shield", withShield, []change{forwardedTwice}, true},
 		{"this node is the sender's shield", withShield, []change{lastHop}, false},
-		{"a cookie for a shield with HTTPS", withShield, []change{uncatalogued, sending("Cookie")}, true},
-
-		{"a plain shield", plainShield, []change{uncatalogued}, true},
-		{"a cookie for it", plainShield, []change{uncatalogued, sending("Cookie")}, false},
-		{"a token for it", plainShield, []change{uncatalogued, sending("X-Auth-Token")}, false},
-		{"an origin with HTTPS behind it", plainShield, []change{uncatalogued, httpsOrigin}, false},
-		{"the same within the catalogue", plainShield, []change{httpsOrigin}, true},
-		{"the same for a public file", plainShield, []change{publicFile, httpsOrigin}, true},
+		{"a cookie for a shield", withShield, []change{uncatalogued, sending("Cookie")}, true},
 	} {
 		c.scene.run(t, func(s *stage) {
 			s.apply(c.changes)
@@ -211,23 +200,6 @@ func TestTimeoutsOfTheStepForOtherRegions(t *testing.T) {
 	}
 }
 
-func TestCredentialsStayOffPlainLinksToOtherRegions(t *testing.T) {
-	scene{nodes: europe, plainLinks: true}.run(t, func(s *stage) {
-		s.Header.Set("Cookie", "a=b")
-		s.ClientHeader.Set("Cookie", "a=b")
-
-		remote, lostCookie := s.withoutCredentials(find(s.sources(shareable), regions).sources)
-		if !lostCookie || remote.Header["Cookie"] != nil || remote.ClientHeader["Cookie"] != nil {
-			t.Errorf("the cookie is sent, or selects the variant: %v, %v", remote.Header, remote.ClientHeader)
-		}
-
-		s.Header.Set("Authorization", "secret")
-		if got := find(s.sources(shareable), regions).sources; got != nil {
-			t.Errorf("a request with Authorization goes to %q", hostsOf(got))
-		}
-	})
-}
-
 func TestStepsOfARequestThatBypassesTheCache(t *testing.T) {
 	withRange := fetch.Request{Header: http.Header{"Range": {"bytes=0-9"}}}
 
@@ -240,13 +212,11 @@ func TestStepsOfARequestThatBypassesTheCache(t *testing.T) {
 		{name: "a GET", wantRegions: true},
 		{name: "a range", out: withRange, wantCaches: true, wantRegions: true},
 		{name: "a range without a key", out: withRange, changes: []change{func(s *stage) { s.Key = "" }}, wantRegions: true},
-		{name: "a body", out: fetch.Request{Body: strings.NewReader("body")}},
-		{name: "a query in a body", out: fetch.Request{Body: strings.NewReader("body")}, wantRegions: true,
-			changes: []change{func(s *stage) { s.Method = http.MethodPost }}},
+		{name: "a body", out: fetch.Request{Body: strings.NewReader("body")}, wantRegions: true},
 		{name: "an upload", changes: []change{notResendable}},
-		{name: "a cookie", changes: []change{sending("Cookie")}},
+		{name: "a cookie", changes: []change{sending("Cookie")}, wantRegions: true},
 	} {
-		scene{nodes: everyNode, plainLinks: true, parent: true}.run(t, func(s *stage) {
+		scene{nodes: everyNode, parent: true}.run(t, func(s *stage) {
 			s.apply(c.changes)
 			steps := s.sourcesToPass(c.out)
 

@@ -25,11 +25,7 @@ func (m *miss) storesStep(responseIs sharing) (st step, ok bool) {
 		return step{}, false
 	}
 
-	// A client's credentials must not travel over a plain link.
-	nodes := slices.DeleteFunc(m.Snapshot.Stores(m.OwnerKey()), func(node fetch.Source) bool {
-		return !m.KeepsCredentials(node)
-	})
-
+	nodes := m.Snapshot.Stores(m.OwnerKey())
 	return step{kind: siblingStores, sources: forStores(nodes)}, len(nodes) > 0
 }
 

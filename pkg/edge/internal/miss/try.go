@@ -12,8 +12,6 @@ import (
 	"mirrornet/pkg/internal/cache/httpcache"
 )
 
-var errOtherVariant = errors.New("miss: the response is for clients without a cookie")
-
 // tryShared makes an attempt in a flight, which identical requests share and which stores the response.
 func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 	flight := httpcache.Flight{Request: m.Request.Request, Stored: at.stored, Route: at.route, Deadline: at.deadline}
@@ -27,11 +25,6 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 	flight.Fetch = func(ctx context.Context, req *httpcache.Request,
 		stored httpcache.Lookup) (*httpcache.Response, error) {
 		return m.load(ctx, at, req, stored)
-	}
-
-	lostCookie := false
-	if at.remote {
-		flight.Request, lostCookie = m.withoutCredentials(at.sources)
 	}
 
 	if m.background {
@@ -52,10 +45,6 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 
 	if err != nil {
 		return Reply{}, err
-	}
-	if lostCookie && !m.CanReuse(res.Response, m.now()) {
-		res.Close()
-		return Reply{}, errOtherVariant
 	}
 	return Reply{Result: res, reserve: res.Reserve}, nil
 }
@@ -130,11 +119,9 @@ func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (R
 	asksDeputy := at.name == sibling.name && !m.Snapshot.Stalls(at.sources[0])
 
 	switch {
-	case at.remote:
-		out.Header = fetch.WithoutCredentials(out.Header, at.sources)
 	case at.isRetry:
 		out.Total = max(1, time.Until(at.deadline))
-	case m.Snapshot.Down && !asksDeputy && !at.asksStores:
+	case m.Snapshot.Down && !asksDeputy && !at.asksStores && !at.remote:
 		out.Wait = downTimeout
 	}
 

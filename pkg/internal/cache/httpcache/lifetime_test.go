@@ -149,14 +149,6 @@ func TestValidationThatNamesACoding(t *testing.T) {
 	})
 }
 
-func TestCleartextLosesEachCredential(t *testing.T) {
-	withRig(t, func(r *rig) {
-		for lines, want := range map[string]bool{"Accept: a": true, "Cookie: a": false, "Authorization: a": false} {
-			r.expect(lines, (&httpcache.Request{Header: header(lines)}).KeepsCredentials(r.source), want)
-		}
-	})
-}
-
 func TestLastingResponseServesAtAnyAge(t *testing.T) {
 	for lines, want := range map[string]bool{
 		minute: true, minute + "|Age: 100000": true, minute + ", must-revalidate": false,

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/transport/htslib"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/respond"
@@ -127,12 +126,6 @@ func (req *Request) AcceptsCaches() bool {
 
 // AcceptsGzip reports whether the client takes a body as gzip.
 func (req *Request) AcceptsGzip() bool { return respond.AcceptsGzip(req.ClientHeader) }
-
-// KeepsCredentials reports whether the sources may receive the request's cookies and Authorization.
-func (req *Request) KeepsCredentials(sources ...fetch.Source) bool {
-	h := fetch.WithoutCredentials(req.Header, sources)
-	return len(h["Authorization"]) == len(req.Header["Authorization"]) && len(h["Cookie"]) == len(req.Header["Cookie"])
-}
 
 func (req *Request) hasOtherData(h http.Header) bool { return req.Data != nil && !req.Data.Matches(h) }
 

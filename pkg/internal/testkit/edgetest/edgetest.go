@@ -74,13 +74,6 @@ func HasAge(h http.Header, seconds int) bool { return h.Get("Age") == strconv.It
 
 func WithMode(mode edge.Mode) rig.Option { return func(c *edge.Config) { c.Catalogue = mode } }
 
-// ReachBy sets the scheme by which an edge reaches other nodes. Only https carries credentials.
-func ReachBy(e *rig.Edge, scheme string, nodes ...string) {
-	for _, name := range nodes {
-		e.ChangeMember(name, func(m *edge.Member) { m.Advertise = scheme + "://" + name })
-	}
-}
-
 var Cacheable = rig.Respond(200, "body", "Cache-Control", "max-age=60")
 
 // Tagged is an origin whose ETag is its body.

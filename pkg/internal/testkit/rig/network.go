@@ -185,7 +185,7 @@ func (n *Network) Sender(r *http.Request) string {
 // transport has the settings of an edge's own. It connects from a host for as long as its process is alive. An https
 // URL leads to the same server as an http URL, without encryption.
 func (n *Network) transport(alive context.Context, from *simnet.Host) *http.Transport {
-	t := fetch.NewTransport(nil)
+	t := fetch.NewTransport(nil, fetch.ConnectTimeout)
 
 	t.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 		if alive.Err() != nil {

@@ -19,7 +19,8 @@ type Conn struct {
 	Server     *http.Server
 	Context    context.Context // the parent of each request's context
 	RemoteAddr string
-	TLS        *tls.ConnectionState // nil for cleartext
+	TLS        *tls.ConnectionState // nil unless the scheme is https
+	Encrypted  bool                 // all bytes must pass Stream
 	Socket     *net.TCPConn
 	Stream     io.ReadWriter // the cleartext on Socket
 	Tuning     *tcptune.Conn // must hear of the writes that bypass Stream

@@ -108,7 +108,7 @@ func (o *output) send(p []byte) error {
 		_, o.err = o.conn.Stream.Write(p)
 	default:
 		var to io.Writer = o.conn.Stream
-		if o.conn.TLS == nil {
+		if !o.conn.Encrypted {
 			to = o.conn.Socket // takes both pieces in one system call
 			o.conn.Tuning.Sending(int64(len(pending) + len(p)))
 		}

@@ -99,7 +99,7 @@ func (w *response) admit(n int) error {
 // ReadFrom lets the kernel send a file.
 func (w *response) ReadFrom(src io.Reader) (n int64, err error) {
 	o, plain := w.out, struct{ io.Writer }{w}
-	if o == nil || o.conn.TLS != nil {
+	if o == nil || o.conn.Encrypted {
 		return io.Copy(plain, src)
 	}
 

@@ -88,7 +88,7 @@ func afterReading(next http.HandlerFunc) http.HandlerFunc {
 
 // startWithoutOrigin starts asia-1, whose origin refuses connections, and other nodes with a working one. Their
 // distances from asia-1 grow in the given order.
-func startWithoutOrigin(n *rig.Network, mode edge.Mode, scheme string, others ...string) (*rig.Edge, *rig.Server) {
+func startWithoutOrigin(n *rig.Network, mode edge.Mode, others ...string) (*rig.Edge, *rig.Server) {
 	catalogue := rig.Catalogue()
 	catalogue.Endpoints[1].Formats = append(catalogue.Endpoints[1].Formats, apispec.VCF)
 	n.Publish(catalogue)
@@ -98,7 +98,6 @@ func startWithoutOrigin(n *rig.Network, mode edge.Mode, scheme string, others ..
 	n.Edges(others...)
 
 	asia := n.Edge("asia-1", rig.Origins("lost"))
-	edgetest.ReachBy(asia, scheme, others...)
 	for i, name := range others {
 		asia.ChangeMember(name, func(m *edge.Member) { m.RTT = time.Duration(1+i) * time.Millisecond })
 	}
@@ -122,47 +121,24 @@ func wantCarriedOutOnce(t *testing.T, s submission, e *rig.Edge, origin *rig.Ser
 }
 
 func TestSubmissionInARegionWithoutAnOrigin(t *testing.T) {
-	for scheme, lists := range map[string][]map[string]submission{
-		"http":  {querySubmissions},
-		"https": {querySubmissions, secretSubmissions},
-	} {
-		for _, list := range lists {
-			for name, s := range list {
-				rig.RunCase(t, name+" over "+scheme, func(t *testing.T, n *rig.Network) {
-					asia, origin := startWithoutOrigin(n, s.mode, scheme, "europe-1", "useast-1")
-					wantCarriedOutOnce(t, s, asia, origin, "europe-1") // health checks have not noticed yet
+	for _, list := range []map[string]submission{querySubmissions, secretSubmissions} {
+		for name, s := range list {
+			rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+				asia, origin := startWithoutOrigin(n, s.mode, "europe-1", "useast-1")
+				wantCarriedOutOnce(t, s, asia, origin, "europe-1") // health checks have not noticed yet
 
-					n.Server("lost").Handle(rig.Hang)
-					asia.See("lost", health.Unreachable)
-					wantCarriedOutOnce(t, s, asia, origin, "europe-1")
-				})
-			}
+				n.Server("lost").Handle(rig.Hang)
+				asia.See("lost", health.Unreachable)
+				wantCarriedOutOnce(t, s, asia, origin, "europe-1")
+			})
 		}
-	}
-}
-
-func TestSecretSubmissionStaysOffPlainLinksToOtherRegions(t *testing.T) {
-	for name, s := range secretSubmissions {
-		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-			asia, origin := startWithoutOrigin(n, s.mode, "http", "europe-1", "useast-1")
-			asia.See("lost", health.Unreachable)
-
-			got := s.sendTo(asia)
-			crossed := n.Node("europe-1").Count() + n.Node("useast-1").Count()
-			if got.Status != http.StatusServiceUnavailable || got.Header.Get("Retry-After") == "" || crossed > 0 {
-				t.Errorf("got %v after %d requests to other regions, want 503 after none", got, crossed)
-			}
-
-			edgetest.ReachBy(asia, "https", "useast-1")
-			wantCarriedOutOnce(t, s, asia, origin, "useast-1")
-		})
 	}
 }
 
 func TestSubmissionGoesToTheFirstNodeThatTakesIt(t *testing.T) {
 	for name, s := range map[string]submission{"a form": loginForm, "a stream": querySubmissions["a VCF file in chunks"]} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-			asia, origin := startWithoutOrigin(n, s.mode, "https", "europe-1", "useast-1", "africa-1", "asia-2")
+			asia, origin := startWithoutOrigin(n, s.mode, "europe-1", "useast-1", "africa-1", "asia-2")
 			asia.See("lost", health.Unreachable)
 			wantCarriedOutOnce(t, s, asia, origin, "asia-2")
 
@@ -197,7 +173,7 @@ func TestSubmissionArrivesOnce(t *testing.T) {
 	} {
 		for _, first := range []string{"lost", "asia-2", "europe-1"} {
 			rig.RunCase(t, name+" at "+first, func(t *testing.T, n *rig.Network) {
-				asia, origin := startWithoutOrigin(n, c.submission.mode, "https", "europe-1", "useast-1", "asia-2")
+				asia, origin := startWithoutOrigin(n, c.submission.mode, "europe-1", "useast-1", "asia-2")
 				if first != "lost" {
 					asia.See("lost", health.Unreachable)
 				}
@@ -227,14 +203,13 @@ func TestSubmissionArrivesOnce(t *testing.T) {
 
 func TestSubmissionIsNotPassedOnByASecondNode(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		asia, origin := startWithoutOrigin(n, edge.None, "https", "europe-1", "useast-1")
+		asia, origin := startWithoutOrigin(n, edge.None, "europe-1", "useast-1")
 		asia.See("lost", health.Unreachable)
 
 		// asia-1 does not know yet that europe-1 has lost its origin too.
 		europe := n.Node("europe-1")
 		origin.Kill()
 		europe.See("origin", health.Unreachable)
-		edgetest.ReachBy(europe, "https", "asia-1", "useast-1")
 
 		got := loginForm.sendTo(asia)
 		further := asia.Count() + n.Node("useast-1").Count()
@@ -246,7 +221,7 @@ func TestSubmissionIsNotPassedOnByASecondNode(t *testing.T) {
 
 func TestSubmissionWaitsForANodeThatIsSlowToReceiveIt(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		asia, origin := startWithoutOrigin(n, edge.Auto, "http", "europe-1")
+		asia, origin := startWithoutOrigin(n, edge.Auto, "europe-1")
 		europe := n.Node("europe-1")
 		europe.Handle(rig.After(5*time.Second, europe.Handler()))
 
@@ -256,7 +231,7 @@ func TestSubmissionWaitsForANodeThatIsSlowToReceiveIt(t *testing.T) {
 
 func TestResultOfAFormSurvivesAPurge(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		asia, origin := startWithoutOrigin(n, edge.None, "https", "europe-1")
+		asia, origin := startWithoutOrigin(n, edge.None, "europe-1")
 		asia.Purges.Purge(t.Context(), purge.Request{All: true})
 
 		wantCarriedOutOnce(t, loginForm, asia, origin, "europe-1")
@@ -265,7 +240,7 @@ func TestResultOfAFormSurvivesAPurge(t *testing.T) {
 
 func TestFormIsNotProxiedToARegionWithoutAnOrigin(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		_, origin := startWithoutOrigin(n, edge.None, "http", "europe-1")
+		_, origin := startWithoutOrigin(n, edge.None, "europe-1")
 		europe, form := n.Node("europe-1"), loginForm.with("Host", "asia.test")
 		europe.SeeStatus("asia-1", health.TargetStatus{State: health.Serving, NoOrigin: true})
 		wantCarriedOutOnce(t, form, europe, origin, "europe-1")
@@ -285,7 +260,6 @@ func TestFormThatTheSampleAnswersInvitesNoRetry(t *testing.T) {
 			n.Peer("europe-1", sampleOrigin.ServeHTTP)
 
 			e := n.Edge("asia-1")
-			edgetest.ReachBy(e, "https", "europe-1")
 			wantContent(t, e, "/thing/stored", genuine)
 			e.Origin.Kill()
 			e.See("origin", health.Unreachable)

@@ -182,12 +182,12 @@ func TestSlowOriginBehindShieldGetsOneRequest(t *testing.T) {
 	})
 }
 
-func TestCredentialsAvoidUnencryptedShield(t *testing.T) {
+func TestOnlyAuthorizationSkipsTheShield(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		edgetest.StartLine(t, n, rig.NoCatalogue, "europe-1", "useast-1")
 		placeOrigins(n, 1)
-		for field, want := range map[string]string{"Accept": "europe", "Cookie": "useast", "Authorization": "useast",
-			"X-Api-Key": "useast"} {
+		for field, want := range map[string]string{"Accept": "europe", "Cookie": "europe", "Authorization": "useast",
+			"X-Api-Key": "europe"} {
 			getPath(t, n.Node("useast-1"), "/"+field, field, "a=b")
 			if got := fetchers(n); got != want {
 				t.Errorf("%s: fetched by %q, want %q", field, got, want)

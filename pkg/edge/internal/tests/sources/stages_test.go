@@ -149,7 +149,6 @@ func TestRequestsThatBypassSiblings(t *testing.T) {
 		n.Edges("asia-1", "asia-2")
 
 		origin.Handle(rig.Respond(200, "x", "Cache-Control", "max-age=60"))
-		edgetest.ReachBy(n.Node("asia-1"), "https", "asia-2")
 		next := edgetest.OwnedBy(t, n, "asia-2")
 		siblingAsked := func(w *rig.Response) bool {
 			return strings.Contains(strings.Join(w.Header.Values("Via"), ","), "asia-2")
