@@ -104,7 +104,7 @@ func (e *Edge) newCache(disk *store.Disk, settings func() httpcache.Settings) *h
 		Background: e.inBackground, LimitsClients: e.limitsClients,
 		Budget: &e.bodies, Disk: disk, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
-			httpcache.PurgesField, fetch.DatasetField},
+			httpcache.PurgesField, httpcache.WithdrawnField, fetch.DatasetField},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {
 			adaptHeader(a, now)
 			if a.Response.StatusCode != http.StatusNotModified { // a Vary added here would replace the stored one

@@ -26,7 +26,7 @@ func (rs *responder) checkVersion(r *http.Request, ex *exchange, status int, h h
 			return errReplaced
 		}
 	case http.StatusRequestedRangeNotSatisfiable: // it names no version, and wget takes its part for the whole file
-		if rs.clients.WasCut(client, r, rs.now()) {
+		if rs.clients.ResumesCut(client, r, rs.now()) {
 			return errReplaced
 		}
 	}
@@ -39,11 +39,23 @@ func (rs *responder) endingDelivery(next http.Handler) http.Handler {
 		ex, aborted := exchangeOf(r), true
 		defer func() {
 			if ex.delivery != nil {
-				rs.clients.End(ex.delivery, aborted && r.Context().Err() == nil, rs.now())
+				rs.endDelivery(w, r, ex, aborted)
 			}
 		}()
 
 		next.ServeHTTP(w, r) // an abort is a panic
 		aborted = false
 	})
+}
+
+func (rs *responder) endDelivery(w http.ResponseWriter, r *http.Request, ex *exchange, aborted bool) {
+	rs.clients.End(ex.delivery, rs.now())
+
+	// A client that has left by itself is no worse off than at the site.
+	if !aborted || r.Context().Err() != nil {
+		return
+	}
+
+	ex.awaitSender() // a slow client's temporary file may still add to the count
+	rs.clients.Cut(ex.delivery, w.Header(), ex.meter.bytes, rs.now())
 }

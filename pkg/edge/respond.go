@@ -218,9 +218,14 @@ func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, ex *exchan
 	rs.setRegionHeaders(h, r, ex)
 }
 
-// setRegionHeaders sets Mirror-Dataset, Mirror-Region, Mirror-Nearest and the link to the nearest region.
+// setRegionHeaders sets Mirror-Dataset, Mirror-Region, Mirror-Nearest and the link to the nearest region. Another edge
+// also learns of a file's withdrawal.
 func (rs *responder) setRegionHeaders(h http.Header, r *http.Request, ex *exchange) {
 	ex.dataset.nameIn(h)
+	if ex.hops > 0 {
+		ex.plan.ReportWithdrawal(h)
+	}
+
 	d := &ex.decision
 	h["Mirror-Region"] = rs.fixed.region
 	if d.Region != "" && d.Region != rs.region() {

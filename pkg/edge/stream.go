@@ -196,6 +196,7 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange,
 
 	rfc9111.RemoveHopByHop(resp.Header)
 	delete(resp.Header, httpcache.PurgesField)
+	delete(resp.Header, httpcache.WithdrawnField)
 	h := w.Header()
 	for name, v := range ex.withPrefix(resp.Header) {
 		h[name] = append(h[name], v...)

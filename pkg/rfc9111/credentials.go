@@ -104,5 +104,6 @@ func StatesLifetime(resp Response) bool {
 func AnswersOthers(req Request, resp Response, p Policy) bool {
 	d := parseResponse(resp.Header)
 	lifetime, explicit := freshnessLifetime(resp, d)
-	return !d.noCache && lifetime > ageValue(resp.Header) && d.clientSpecificHeader(req, resp, lifetime, explicit, p) == ""
+	isFresh := lifetime > StatedAge(resp.Header)
+	return !d.noCache && isFresh && d.clientSpecificHeader(req, resp, lifetime, explicit, p) == ""
 }

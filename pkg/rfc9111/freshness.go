@@ -53,14 +53,14 @@ func CurrentAge(resp Response, now time.Time) time.Duration {
 	if !resp.RequestTime.IsZero() {
 		delay = min(max(0, resp.ResponseTime.Sub(resp.RequestTime)), maxDelta)
 	}
-	corrected := ageValue(resp.Header) + delay
+	corrected := StatedAge(resp.Header) + delay
 	resident := max(0, now.Sub(resp.ResponseTime)-resp.ClockSet)
 	// Cap both terms, because a sum of saturated durations would overflow.
 	return min(max(apparent, corrected), maxDelta) + min(resident, maxDelta)
 }
 
-// ageValue parses the first member of Age (§5.1). It returns 0 if that is not a number.
-func ageValue(h http.Header) time.Duration {
+// StatedAge parses the first member of Age (§5.1). It returns 0 if that is not a number.
+func StatedAge(h http.Header) time.Duration {
 	lines := h["Age"]
 	if len(lines) == 0 {
 		return 0

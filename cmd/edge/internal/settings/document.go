@@ -130,6 +130,7 @@ func defaults() document {
 	doc := document{Catalogue: string(edge.Auto), FastPath: true}
 	doc.Listen.BBR = true
 	doc.Cache.Memory = "256MiB"
+	doc.Cache.RefuseIncompleteFiles = true
 	doc.Cache.Shield = true
 	doc.Gossip.Label = "mirrornet"
 	doc.Limits.TakeTurns = true
@@ -196,7 +197,7 @@ func (doc *document) all() []setting {
 		{"cache.files_size", &doc.Cache.FilesSize, aSize,
 			"further disk space for the files of mirrored sites; default the size of the cache on disk"},
 		{"cache.files_connections", &doc.Cache.FilesConnections, aNumber,
-			"connections to a mirrored site for one download; default 8"},
+			"connections to a mirrored site that one download reads from; default 8"},
 		{"cache.files_site_connections", &doc.Cache.FilesSiteConnections, aNumber,
 			"connections to a mirrored site for all downloads together; default 20, 0 lifts the limit"},
 		{"cache.max_object", &doc.Cache.MaxObject, aSize,

@@ -33,6 +33,14 @@ func TestSpellingsOfSwitch(t *testing.T) {
 	}
 }
 
+func TestIncompleteFilesAreRefusedByDefault(t *testing.T) {
+	for flag, want := range map[string]bool{"--access-log": true, "--cache-refuse-incomplete-files=false": false} {
+		if c, err := readCommandLine(flag); err != nil || c.RefuseIncompleteFiles != want {
+			t.Errorf("%s: got %t and the error %v, want %t", flag, c.RefuseIncompleteFiles, err, want)
+		}
+	}
+}
+
 // The help hides these settings. Each still works as a flag, as a variable and in the file.
 func TestDevelopersSwitches(t *testing.T) {
 	for _, test := range []struct {

@@ -6,7 +6,7 @@
 //	denials.go    judges a response that is not the file; known.go remembers the files that it asks for
 //	catchall.go   recognises a 200 that the site sends for every name; moves.go a redirect to a file's new place
 //	faults.go     tells the operator of a site that delivers no file
-//	download.go   splits and resumes a body
+//	download.go   splits and resumes a body; reserve.go finishes it after the site has replaced the file
 //	messages.go   filters the headers
 //	websites.go   opens the files of a public site to all websites
 //	clients.go    keeps a client from joining two versions of a file

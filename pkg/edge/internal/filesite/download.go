@@ -1,6 +1,7 @@
 package filesite
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,8 @@ import (
 const (
 	// patience is how long a read tries to resume, unless its caller gives up sooner.
 	patience = time.Minute
+	// patienceWithReserve is well below the 30 s after which an edge gives up a body.
+	patienceWithReserve = 10 * time.Second
 	// The pause before each further attempt grows by pauseStep.
 	pauseStep = 250 * time.Millisecond
 	// maxMismatches allows for a site whose machines have different validators.
@@ -32,7 +35,7 @@ var (
 )
 
 // download is the body of one version of a file, or of a range of it. It reads a long one over several connections, and
-// resumes after a failure or an interruption.
+// resumes after a failure or an interruption. If the site no longer sends that version, it has a reserve (reserve.go).
 type download struct {
 	origin    *origin
 	first     *http.Request
@@ -47,12 +50,15 @@ type download struct {
 	nextPiece  chan struct{} // is held by the piece that gets the next place
 
 	mu     sync.Mutex  // guards the fields below, because a body may be closed during a read
-	rest   ranges.File // the bytes that are still to be read
+	rest   ranges.File // the bytes that the source has yet to bring
 	source io.ReadCloser
+	latest *openEnded   // the first response, or the last that has resumed it
+	held   bytes.Buffer // what the source has brought, and the caller has yet to read
+	err    error        // follows those bytes
 }
 
-// newDownload returns nil unless further requests could continue the response.
-func (o *origin) newDownload(r *http.Request, resp *http.Response) *download {
+// newDownload returns nil unless further requests could continue the response, which has the place p.
+func (o *origin) newDownload(r *http.Request, resp *http.Response, p *place) *download {
 	at, servesRanges := rfc9111.ParseContentRange(resp.Header.Get("Content-Range"))
 	if resp.StatusCode != http.StatusPartialContent {
 		at = rfc9111.ContentRange{Last: resp.ContentLength - 1, Length: resp.ContentLength}
@@ -81,7 +87,7 @@ func (o *origin) newDownload(r *http.Request, resp *http.Response) *download {
 		d.rest.Server.StopRanges()
 	}
 
-	d.readFrom(body)
+	d.adopt(body, p)
 	return d
 }
 
@@ -104,32 +110,84 @@ func (c untraced) Value(key any) any {
 	return value
 }
 
-// readFrom continues with a response that has all of the rest. It counts as one of the connections.
-func (d *download) readFrom(body io.ReadCloser) {
-	release, _ := d.rest.Server.Connect(context.Background()) // all connections are free
-	d.source = ranges.NewReader(d.ctx, d.rest, countedBody{body, release})
+// adopt continues with a response that has all of the rest. The reserve is then no longer needed.
+func (d *download) adopt(body io.ReadCloser, p *place) {
+	if d.latest != nil {
+		d.latest.dropReserve()
+	}
+
+	d.latest = &openEnded{body: body, place: p, ctx: d.ctx, position: d.rest.Start}
+	d.readFromLatest()
 }
 
-type countedBody struct {
-	io.ReadCloser
-	release func()
+// readFromLatest counts that response as one of the connections, until the ranges take over.
+func (d *download) readFromLatest() {
+	d.latest.release, _ = d.rest.Server.Connect(context.Background()) // all connections are free
+	d.source = ranges.NewReader(d.ctx, d.rest, d.latest)
 }
 
-func (b countedBody) Close() error {
-	defer b.release()
-	return b.ReadCloser.Close()
-}
-
+// Read holds some bytes back while there is a reserve; see reserve.go.
 func (d *download) Read(p []byte) (int, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
+	for d.err == nil && d.held.Len() <= d.bytesToHold() && len(p) > 0 {
+		n, err := d.readOrRecover(p)
+		if err == nil && d.held.Len() == 0 && d.bytesToHold() == 0 {
+			return n, nil
+		}
+
+		d.held.Write(p[:n])
+		if err != errCatchingUp {
+			d.err = err
+		} else if d.held.Len() > 0 {
+			return d.held.Read(p[:1])
+		}
+	}
+
+	if d.err != nil {
+		d.latest.dropReserve()
+	}
+
+	// The caller tells a site that is away by how long it has been silent. The held bytes would hide that.
+	if isFailure(d.err) {
+		return 0, d.err
+	}
+
+	ready := max(0, d.held.Len()-d.bytesToHold())
+	n := copy(p, d.held.Next(min(len(p), ready)))
+	if d.held.Len() > 0 {
+		return n, nil
+	}
+	return n, d.err
+}
+
+func (d *download) bytesToHold() int {
+	if d.err == nil && d.latest.needsHeldBytes() {
+		return heldBytes
+	}
+	return 0
+}
+
+// readOrRecover is readOnce, but after a failure it turns to a further request, or else to the reserve.
+func (d *download) readOrRecover(p []byte) (int, error) {
 	n, err := d.readOnce(p)
 	began := time.Now()
 	mismatches := 0
 
-	for pause := time.Duration(0); err != nil && err != io.EOF; pause += pauseStep {
-		hopeless := mismatches == maxMismatches || time.Since(began) > patience || d.ctx.Err() != nil
+	for pause := time.Duration(0); isFailure(err); pause += pauseStep {
+		isReplaced := mismatches == maxMismatches
+
+		// A further request is the faster way, because the reserve must first catch up.
+		if isReplaced || time.Since(began) > patienceWithReserve {
+			hasReserve := d.returnToReserve(isReplaced)
+			if hasReserve {
+				n, err = d.readOnce(p)
+				continue
+			}
+		}
+
+		hopeless := isReplaced || time.Since(began) > patience || d.ctx.Err() != nil
 		if hopeless || !wake.After(d.ctx, pause) {
 			break
 		}
@@ -140,6 +198,26 @@ func (d *download) Read(p []byte) (int, error) {
 		}
 	}
 	return n, err
+}
+
+func isFailure(err error) bool { return err != nil && err != io.EOF && err != errCatchingUp }
+
+// returnToReserve makes the reserve the source. It reports false if that is gone.
+func (d *download) returnToReserve(isReplaced bool) bool {
+	hasReserve := d.latest.returnAt(d.rest.Start)
+	if !hasReserve {
+		return false
+	}
+
+	// No other response has this version any more, so this one can be neither split nor interrupted.
+	if isReplaced {
+		d.rest.Server.StopRanges()
+	} else {
+		d.latest.place.offer()
+	}
+
+	d.readFromLatest()
+	return true
 }
 
 // readOnce returns io.EOF only at the true end, and another error only without bytes. It drops a failed source.
@@ -156,6 +234,8 @@ func (d *download) readOnce(p []byte) (int, error) {
 		return n, io.EOF
 	case n > 0 || err == nil:
 		return n, nil
+	case err == errCatchingUp:
+		return 0, err
 	case err == io.EOF:
 		err = io.ErrUnexpectedEOF
 	}
@@ -175,7 +255,7 @@ func (d *download) resume(p []byte) (int, error) {
 		return 0, err
 	}
 
-	d.readFrom(body)
+	d.adopt(body, place)
 	return d.readOnce(p)
 }
 

@@ -27,6 +27,9 @@ const (
 // for its turn: once in shortestTurn, it interrupts a response at once. Its place is the express place. When its
 // response ends, that place is kept for the next new request, which also finds the connection open. A long response
 // just stays, like any other. Only one place is kept, so downloads share all the others.
+//
+// A download's reserve keeps a connection open, but must delay nobody. So it lends its place, which then counts as
+// free. The reserve ends when a request takes that place, and it does so only if there is no other.
 type places struct {
 	limit int
 
@@ -34,6 +37,7 @@ type places struct {
 	taken       int
 	waiting     []*waiter
 	offered     []*place  // oldest first
+	lent        []*place  // oldest first; together with the taken ones, at most limit
 	interrupted time.Time // of the latest interruption by the first waiter
 
 	express   *place    // nil once its response has ended, or is interrupted
@@ -46,6 +50,7 @@ type place struct {
 	of        *places
 	interrupt func() // ends the response, which frees the place; set once it has begun
 	freed     func() // is called after the place has become free; may be nil
+	displaced *place // of a reserve that must end before the request is sent; may be nil
 
 	// of.mu guards these.
 	offeredAt time.Time
@@ -59,10 +64,10 @@ type waiter struct {
 	changed  chan struct{} // tells it to look again
 }
 
-func (ps *places) use() (taken, waiting int) {
+func (ps *places) use() (running, waiting int) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	return ps.taken, len(ps.waiting)
+	return ps.taken + len(ps.lent), len(ps.waiting)
 }
 
 // unwanted returns the number of free places that nobody waits for. The caller holds ps.mu.
@@ -89,8 +94,19 @@ func (ps *places) takeLeaving(free int) *place {
 	if ps.unwanted() <= free {
 		return nil
 	}
+	return ps.take()
+}
+
+// take takes a free place. The caller holds ps.mu.
+func (ps *places) take() *place {
+	p := &place{of: ps}
 	ps.taken++
-	return &place{of: ps}
+
+	if ps.taken+len(ps.lent) > ps.limit {
+		p.displaced = ps.lent[0]
+		ps.lent = slices.Delete(ps.lent, 0, 1)
+	}
+	return p
 }
 
 // await waits for a place.
@@ -252,9 +268,8 @@ func (ps *places) takeTurn(w *waiter) step {
 
 // give turns a waiter into the holder of a free place. The caller holds ps.mu.
 func (ps *places) give(w *waiter) *place {
-	ps.taken++
 	ps.dequeue(w)
-	return &place{of: ps}
+	return ps.take()
 }
 
 // interruptOldest returns the step that interrupts the oldest response, but not before a time. The caller holds ps.mu.
@@ -303,11 +318,25 @@ func (p *place) offer() {
 	ps.wakeFirst()
 }
 
-// free gives the place back. It is called once.
+// free gives the place back when its response has ended. It is called once.
 func (p *place) free() {
 	ps := p.of
 
 	ps.mu.Lock()
+	if p.isFree {
+		ps.recall(p)
+	} else {
+		ps.vacate(p)
+	}
+	ps.mu.Unlock()
+
+	if p.freed != nil {
+		p.freed()
+	}
+}
+
+// vacate turns a taken place into a free one. The caller holds ps.mu.
+func (ps *places) vacate(p *place) {
 	p.isFree = true
 	ps.taken--
 	if p == ps.express {
@@ -315,9 +344,39 @@ func (p *place) free() {
 	}
 	ps.offered = slices.DeleteFunc(ps.offered, func(other *place) bool { return other == p })
 	ps.wakeFirst()
-	ps.mu.Unlock()
+}
 
-	if p.freed != nil {
-		p.freed()
+// lend frees the place of a response that stays open as a reserve.
+func (p *place) lend() {
+	ps := p.of
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+
+	if !p.isFree {
+		ps.vacate(p)
+		ps.lent = append(ps.lent, p)
 	}
+}
+
+// reclaim takes a lent place back. It reports false if the response has ended.
+func (p *place) reclaim() bool {
+	ps := p.of
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+
+	wasLent := ps.recall(p)
+	if wasLent {
+		p.isFree = false
+		ps.taken++
+	}
+	return wasLent
+}
+
+// recall removes a place from the lent ones. The caller holds ps.mu.
+func (ps *places) recall(p *place) (wasLent bool) {
+	i := slices.Index(ps.lent, p)
+	if i >= 0 {
+		ps.lent = slices.Delete(ps.lent, i, i+1)
+	}
+	return i >= 0
 }

@@ -97,6 +97,10 @@ func isBrief(r *http.Request) bool {
 
 // send sends a request from a place, and frees that place when the response ends.
 func (s *site) send(r *http.Request, p *place) (*http.Response, error) {
+	if p.displaced != nil {
+		p.displaced.interrupt()
+		p.displaced = nil
+	}
 	ctx, cancel := context.WithCancelCause(r.Context())
 
 	resp, err := s.transport.Base.RoundTrip(r.WithContext(ctx))

@@ -23,7 +23,7 @@ const shortBody = 256 << 10
 type Transport struct {
 	Base        http.RoundTripper
 	Budget      *budget.Budget // with a Limit; the ranges that wait for their turn take up to half of it
-	Connections int            // the most for one download
+	Connections int            // the most that one download reads from; its reserve is a further one
 	Places      int            // the most requests that one site gets at once, besides extraPlaces
 	Logger      *slog.Logger   // may be nil
 
@@ -117,7 +117,7 @@ func (o *origin) RoundTrip(r *http.Request) (*http.Response, error) {
 		return o.opened(outageResponse(r, resp)), nil
 	}
 
-	if d := o.newDownload(r, resp); d != nil {
+	if d := o.newDownload(r, resp, p); d != nil {
 		o.takeTurns(p, resp)
 		resp.Body = d
 	}

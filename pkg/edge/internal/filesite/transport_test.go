@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -21,6 +22,7 @@ type pacedSite struct {
 	content []byte
 	base    *url.URL
 	through *Transport
+	version atomic.Int64 // changes only the ETag
 
 	mu           sync.Mutex // guards the fields below
 	active, peak int
@@ -60,7 +62,7 @@ func (s *pacedSite) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer s.count(-1)
 
 	w.Header().Set("Content-Type", "application/gzip")
-	w.Header().Set("ETag", `"1"`)
+	w.Header().Set("ETag", fmt.Sprintf(`"%d"`, s.version.Load()))
 	http.ServeContent(w, r, "", time.Time{}, pacedReader{bytes.NewReader(s.content), r.Context()})
 }
 

@@ -19,7 +19,9 @@ import (
 // only serves if no later step does better. evaluated is what the cache has made of the response. It is nil if the
 // request bypasses the cache.
 func (m *miss) accept(at attempt, a *fetch.Answer, evaluated *httpcache.Fetched) (reserve bool, err error) {
-	// An operator may have purged this node's copy while the source worked. The rules must not count on it then.
+	m.noteWithdrawal(a)
+
+	// This node's copy may have been purged or withdrawn while the source worked. The rules must not count on it then.
 	at.stored = m.AfterPurges(at.stored, m.now)
 
 	v := decide(m.factsOf(at, a, evaluated))
@@ -81,6 +83,11 @@ func (m *miss) factsOf(at attempt, a *fetch.Answer, evaluated *httpcache.Fetched
 		m.addPurges(&f, header)
 	}
 
+	// The other node has not met the site's denial of its copy.
+	if m.IsWithdrawnCopy(a) {
+		f.invalid = true
+	}
+
 	// The first rule needs no further facts. If it refuses the response, the client need not wait for a poll.
 	isRefused := checkValidity(f).reason != nil
 	if isRefused {
@@ -118,7 +125,7 @@ func (m *miss) factsOfRequest(at attempt) facts {
 		originsLag:   m.originsLag(),
 		staleCopy:    at.staleCopyAtHand(),
 		afterFailure: at.sawFailure || at.asksStores || m.Snapshot.Down,
-		stored:       at.stored.Found(),
+		stored:       at.stored.Found() && !at.stored.Withdrawn(),
 		guarded:      m.Endpoint != nil && at.stored.Status() == http.StatusOK,
 	}
 }

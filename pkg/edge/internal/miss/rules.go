@@ -18,7 +18,7 @@ type facts struct {
 	guarded       bool                // that copy is a 200 of a catalogue endpoint
 
 	lacksData           bool // a partial replica lacks the data
-	invalid             bool // the cache can make no use of it, as after a purge
+	invalid             bool // the cache can make no use of it, as after a purge or a withdrawal
 	missedPurge         bool // it bypasses the cache, and comes from a node that has not applied a purge
 	outcome             httpcache.Outcome
 	timedOut            bool // a mirror has waited for its server in vain

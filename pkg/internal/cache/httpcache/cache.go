@@ -88,6 +88,8 @@ type Cache struct {
 	tooLongKeys ttlmap.Set        // keys whose last body was too long for memory
 	lengths     ttlmap.Map[int64] // of the last long body of a key, if its source did not state it
 
+	withdrawals ttlmap.Map[time.Time] // see withdrawals.go
+
 	downloads     sync.Map // the *Response that is being written to a body file, by a flightKey without a route
 	revalidations sync.Map // the latest running *revalidation of each key
 
@@ -118,6 +120,7 @@ func New(config Config) *Cache {
 // so is the response.
 func (c *Cache) SetKey(req *Request, key string) {
 	req.Key, req.purges = KeyIn(req.Dataset, key), c.Purges
+	req.withdrawals = &c.withdrawals
 	if req.Since == nil {
 		req.Since = c.Purges.Position()
 	}

@@ -11,6 +11,7 @@ import (
 
 // Only a file replaces a stored file of a mirrored site. A denial is any other answer for it, except a server's error:
 // a 404 or 403, a redirect, or a web page under the file's name. It is not stored, and it deletes nothing.
+// A confirmed one keeps the copy from being served, though; see withdrawals.go.
 
 // DenialField holds the [Denial] of a response. The node that has asked the site sets it.
 const DenialField = "Mirror-Denial"

@@ -17,7 +17,7 @@
 // stall.go replaces a download that has stalled, and resume.go continues one that has broken off.
 // long.go moves a body that has no room in memory to a file of the disk tier, and long_join.go adds late clients.
 // parts.go serves ranges of a file from aligned parts on disk, and file_versions.go keeps a reader to one version.
-// denials.go keeps the files of a mirrored site when that site denies them.
+// denials.go keeps the files of a mirrored site when that site denies them, and withdrawals.go stops serving them.
 // partial.go and recorder.go store responses to other requests that the caller forwards itself.
 // elements.go reads and stores the elements of a batch.
 //

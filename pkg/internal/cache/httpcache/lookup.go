@@ -27,6 +27,8 @@ type Lookup struct {
 	tier   store.Tier    // of response or partial
 	reuse  rfc9111.Reuse // of response or partial
 	writes uint64        // the key's write count before the read
+
+	withdrawn bool // see [Lookup.Withdrawn]
 }
 
 // Found reports whether a complete response is stored, fresh or stale.

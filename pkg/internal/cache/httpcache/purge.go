@@ -109,7 +109,7 @@ func (req *Request) asStale(r *store.Response, actual rfc9111.Reuse, now time.Ti
 	return reuse
 }
 
-// AfterPurges returns what is left of a lookup after the purges so far.
+// AfterPurges returns what is left of a lookup after the purges so far, and after a withdrawal of its file.
 func (req *Request) AfterPurges(lookup Lookup, now func() time.Time) Lookup {
 	if !lookup.Found() {
 		return lookup
@@ -121,7 +121,7 @@ func (req *Request) AfterPurges(lookup Lookup, now func() time.Time) Lookup {
 	case lookup.reuse.Detail != softPurge:
 		lookup.reuse = req.asStale(lookup.response, lookup.reuse, now())
 	}
-	return lookup
+	return req.afterWithdrawal(lookup)
 }
 
 // mayStore reports whether a fetched response has been neither invalidated nor hard-purged since the request arrived.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/collection/ttlmap"
 	"mirrornet/pkg/internal/transport/htslib"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/respond"
@@ -80,6 +81,7 @@ type Request struct {
 
 	fileKey       string // set by [Cache.SetFileKey]
 	purges        *purge.Log
+	withdrawals   *ttlmap.Map[time.Time]
 	invalidations uint64          // the higher of the two keys' counts when the request arrived
 	writes        uint64          // of the key before [Cache.Peek]
 	invalidated   time.Time       // older responses are invalid, even if a tier failed to delete them
@@ -157,6 +159,8 @@ func (req *Request) canShare(resp *Response, now time.Time) bool {
 		return true
 	case !req.ByVary:
 		return resp.storable || resp.FromStore
+	case req.predatesWithdrawal(resp.Entry.Status, resp.Entry.RequestTime, resp.Entry.Header):
+		return false
 	case resp.Stream != nil && resp.Stream.Filed() && req.NeedsSite(): // the download may have begun long ago
 		return false
 	case resp.Stream != nil && resp.Stream.Filed() && req.Public && now.Sub(resp.Entry.ResponseTime) > resp.Reuse.TTL:

@@ -90,6 +90,11 @@ func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *
 	}
 	entry.Tags = withStamp(entry.Tags, req.Since.Stamp())
 
+	// The site has withdrawn the file during this download.
+	if req.predatesWithdrawal(entry.Status, entry.RequestTime, entry.Header) {
+		entry.Tags = req.withWithdrawal(entry.Tags)
+	}
+
 	// The header of a file in parts is of use only beside those parts, and they are on this node's disk.
 	to := allTiers
 	if resp.inParts {

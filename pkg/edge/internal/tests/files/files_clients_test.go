@@ -30,12 +30,15 @@ func TestFilesRefuseTheRestOfAnotherVersion(t *testing.T) {
 			e := s.Edge("europe-1", c.option)
 
 			done := beginDownload(e, edgetest.MirroredFile, c.fields...)
-			s.Version.Add(1)
+			replaceAndRestart(s)
 			cut := <-done
 			time.Sleep(time.Second)
 			s.Size = c.newSize
 
-			for _, step := range []string{"the retry", "beside a new download"} {
+			for _, step := range []string{"the retry", "beside a new download", "the next morning"} {
+				if step == "the next morning" {
+					n.Skip(23 * time.Hour)
+				}
 				if got := e.Get(edgetest.MirroredFile, restOf(cut)...); cut.Err == nil || (got.Status != 409 && got.Err == nil) {
 					t.Errorf("%s: got %d after %v, want 409", step, got.Status, cut.Err)
 				}

@@ -50,8 +50,8 @@ func TestFilesTakeTurnsAtTheBudget(t *testing.T) {
 		e := s.Edge("europe-1")
 
 		first, second := beginDownload(e, edgetest.MirroredFile), beginDownload(e, edgetest.MirroredFile+"2")
-		if active := s.Active.Load(); active > 9 {
-			t.Errorf("the site has %d requests, want one split and one plain download", active)
+		if active := s.Active.Load(); active > 10 {
+			t.Errorf("the site has %d requests, want one split with its reserve, and one plain download", active)
 		}
 
 		s.Want("first", <-first)
@@ -149,6 +149,13 @@ func TestFilesSurviveARestartOfTheSite(t *testing.T) {
 	}
 }
 
+// replaceAndRestart replaces the site's file, and ends the responses that have the old one.
+func replaceAndRestart(s *edgetest.MirroredSite) {
+	s.Version.Add(1)
+	s.Kill()
+	s.Handle(s.ServeFile)
+}
+
 func TestFilesNeverMixVersions(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s := edgetest.NewMirroredSite(t, n, edgetest.LargeFile)
@@ -156,12 +163,52 @@ func TestFilesNeverMixVersions(t *testing.T) {
 		old := s.Content()
 
 		done := beginDownload(asia, edgetest.MirroredFile)
-		s.Version.Add(1)
+		replaceAndRestart(s)
 		if got := <-done; got.Err == nil || !strings.HasPrefix(old, got.Body) || got.Took > 15*time.Second {
 			t.Errorf("got %v, want a start of the old file, and soon an error", got)
 		}
 		s.Want("the next download", asia.Get(edgetest.MirroredFile))
 	})
+}
+
+// The first response needs about two minutes to catch up, and each node gives up a body that is silent for 30 s.
+func TestSplitDownloadFinishesFromItsFirstResponse(t *testing.T) {
+	replace := func(s *limitedSite) { s.Version.Add(1) }
+
+	for name, c := range map[string]struct {
+		size   int
+		option rig.Option
+		change func(*limitedSite)
+	}{
+		"replaced":        {size: edgetest.LargeFile, change: replace},
+		"in memory":       {size: edgetest.MediumFile, change: replace},
+		"without a store": {size: edgetest.MediumFile, change: replace, option: withoutFileStore},
+		"refused":         {size: edgetest.MediumFile, change: func(s *limitedSite) { s.Handle(rig.Respond(503, "")) }},
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			s := newLimitedSite(t, n, c.size, 4*time.Minute, 20)
+			old := s.Content()
+
+			var e *rig.Edge
+			if c.option == nil {
+				_, e = s.TwoRegions()
+			} else {
+				e = s.Edge("europe-1", c.option)
+			}
+
+			done := beginDownload(e, edgetest.MirroredFile)
+			time.Sleep(8 * time.Second)
+			c.change(s)
+
+			if got := <-done; got.Err != nil || got.Body != old || got.Took < 2*time.Minute {
+				t.Errorf("got %v, want the old file at the pace of one connection", got)
+			}
+
+			time.Sleep(time.Second)
+			s.Handle(s.ServeFile)
+			s.Want("the next download", e.Get(edgetest.MirroredFile))
+		})
+	}
 }
 
 func TestFilesThatAreReplacedShowWithinAMinute(t *testing.T) {

@@ -1,0 +1,54 @@
+package filesite
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+)
+
+func TestOnlyTheDownloadThatWasCutOffIsRefused(t *testing.T) {
+	const cutAt = 10 << 20
+	start := time.Unix(1e9, 0)
+
+	begin := func(c *Clients, client, version string, offset int, after time.Duration) *Delivery {
+		r := httptest.NewRequest("GET", "/a.gz", nil)
+		if offset > 0 {
+			r.Header.Set("Range", fmt.Sprintf("bytes=%d-", offset))
+		}
+		return c.Begin(client, r, http.Header{"Etag": {version}}, start.Add(after))
+	}
+
+	for name, c := range map[string]struct {
+		client, version string
+		offset          int
+		after           time.Duration
+		begunAgain      bool
+		isRefused       bool
+	}{
+		"at once":                  {"a", "new", cutAt, time.Second, false, true},
+		"the next morning":         {"a", "new", cutAt, 23 * time.Hour, false, true},
+		"with fewer bytes":         {"a", "new", cutAt / 2, time.Hour, false, true},
+		"after a colleague's":      {"a", "new", cutAt - 4096, 23 * time.Hour, true, true},
+		"the colleague's download": {"a", "new", cutAt / 2, time.Hour, true, false},
+		"a longer part":            {"a", "new", cutAt + 1, time.Hour, false, false},
+		"another client":           {"b", "new", cutAt, time.Second, false, false},
+		"the same version":         {"a", "old", cutAt, time.Second, false, false},
+		"after a day":              {"a", "new", cutAt, 25 * time.Hour, false, false},
+	} {
+		var clients Clients
+
+		// The download had been resumed once before.
+		d := begin(&clients, "a", "old", 1000, 0)
+		clients.End(d, start)
+		clients.Cut(d, http.Header{"Content-Range": {"bytes 1000-99999999/100000000"}}, cutAt-1000, start)
+
+		if c.begunAgain {
+			clients.End(begin(&clients, "a", "new", 0, time.Minute), start.Add(time.Minute))
+		}
+		if got := begin(&clients, c.client, c.version, c.offset, c.after) == nil; got != c.isRefused {
+			t.Errorf("%s: refused is %v, want %v", name, got, c.isRefused)
+		}
+	}
+}
