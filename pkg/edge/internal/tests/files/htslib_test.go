@@ -354,8 +354,8 @@ func TestSiteWhoseMachinesHaveDifferentETags(t *testing.T) {
 		for _, run := range []htsRun{bcftools(15, 25), wholeFile, tabix(12, 20)} {
 			s.want("with two machines", run, e, "version 0")
 		}
-		if got := strings.Count(e.Log.String(), edgetest.VcfFile); got != 1 {
-			t.Errorf("the log names the file %d times, want once:\n%s", got, e.Log.String())
+		if got := strings.Count(e.Log.String(), "different ETags"); got != 1 {
+			t.Errorf("the log warns %d times, want once:\n%s", got, e.Log.String())
 		}
 	})
 }
