@@ -60,7 +60,7 @@ func (e *Edge) newDefaultDataset() *dataset {
 	e.topology = topology.New(topology.Config{
 		Settings: e.topologySettings, OriginWorks: e.fetcher.Works, WarmToken: e.warmer.token,
 		Canaries: view.Canaries, Excluded: view.Excluded, Metered: view.Metered, Published: view.Published,
-		Updated: view.Updated, RealDataReports: view.RealDataReports, IsSite: view.IsSite, HoldsFiles: view.HoldsFiles,
+		Updated: view.Updated, IsSite: view.IsSite, HoldsFiles: view.HoldsFiles,
 		HasOtherRelease: view.HasOtherRelease,
 	})
 	ds.topology = e.topology.Default()
@@ -116,7 +116,6 @@ func (e *Edge) newKeeper(ds *dataset, settings func() leader.Settings) *leader.K
 		Origins:      func() []fetch.Source { return ds.topology.Sources() },
 		Reachable:    func() []fetch.Source { return ds.topology.Snapshot().ReachableOrigins("") },
 		InReplicas:   func(origin string) bool { return ds.topology.InReplicas(origin) },
-		Unheard:      func() []fetch.Source { return ds.topology.Snapshot().Unheard() },
 		Peers:        func() []fetch.Source { return ds.topology.Snapshot().Peers() },
 		Siblings:     func() []fetch.Source { return ds.topology.Siblings() },
 		Relatives:    func() (string, []fetch.Source) { return e.relatives(ds) },
@@ -130,7 +129,6 @@ func (e *Edge) newKeeper(ds *dataset, settings func() leader.Settings) *leader.K
 func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 	return topology.ViewConfig{
 		Canaries:        ds.keeper.Canaries,
-		RealDataReports: ds.keeper.RealDataReports,
 		HoldsFiles:      ds.holdsFiles,
 		Excluded:        func(origin string) bool { return ds.keeper.View().Excludes(origin) },
 		HasOtherRelease: func(origin string) bool { return ds.keeper.View().HasOtherRelease(origin) },
@@ -145,7 +143,6 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 			if rerouted {
 				e.aliases.invalidate()
 			}
-			ds.keeper.Hear(snapshot.RealDataReportsByNode())
 			ds.keeper.Notice(snapshot.CatalogueTag())
 			e.datasets.notice(snapshot.Map)
 		},

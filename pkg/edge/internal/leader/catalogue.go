@@ -34,8 +34,6 @@ type Config struct {
 	Origins, Reachable func() []fetch.Source
 	// InReplicas reports whether an origin is regional, as the package's doc defines it. It may be nil.
 	InReplicas func(origin string) bool
-	// Unheard returns the other nodes that send no reports of real data, as before they know their origins. It may be nil.
-	Unheard func() []fetch.Source
 	// Peers returns the other nodes. Only a node that starts without a saved catalogue polls them.
 	Peers func() []fetch.Source
 	// Siblings returns the other nodes of this region, reachable or not. It may be nil.
@@ -56,7 +54,6 @@ type Keeper struct {
 	wake    chan struct{}          // holds one pending PollNow
 	noticed atomic.Pointer[string] // the last argument of Notice
 	round   atomic.Int64           // counts the rounds of polls
-	heard   atomic.Pointer[hearing]
 
 	poller atomic.Pointer[poller]        // nil unless Run is active
 	pause  atomic.Pointer[chan struct{}] // closed when the siblings have followed a switch; nil if none is pending
@@ -72,7 +69,6 @@ type Keeper struct {
 func New(c Config) *Keeper {
 	k := &Keeper{Config: c, wake: make(chan struct{}, 1)}
 	k.view.Store(&View{outdated: make(chan struct{})})
-	k.heard.Store(&hearing{})
 	return k
 }
 

@@ -164,7 +164,7 @@ func TestWhichStandbyCanTellWhatDoesNotExist(t *testing.T) {
 
 func TestRoleOfAnOrigin(t *testing.T) {
 	hasRealData := serving("a", r115)
-	hasRealData.RealData = []realDataReport{{Origin: idOf("a")}}
+	hasRealData.HadRealData = true
 
 	for _, c := range []struct {
 		name  string

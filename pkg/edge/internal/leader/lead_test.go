@@ -115,7 +115,6 @@ func (s *story) start() {
 			return sources(strings.ReplaceAll(s.get("origins"), s.get("failing"), ""), fetch.Origin)
 		},
 		InReplicas: func(origin string) bool { return strings.Contains(s.get("replicas"), origin) },
-		Unheard:    func() []fetch.Source { return sources(s.get("unheard"), fetch.Region) },
 		Peers:      func() []fetch.Source { return sources("p", fetch.Region) },
 		Promotion:  func() []byte { return []byte(s.get("promotion")) },
 		Changed:    func() {}, RolesChanged: func() {},
@@ -257,21 +256,19 @@ func TestLeadingOrigin(t *testing.T) {
 		"sample at the only origin": "origins=a a=111 start 1s a=115s 1m ?111 start 1m ?111 a=112 1s ?112",
 		"only origin's sample promoted": "origins=a a=111 start 1s a=115s 1s promote start 1m ?115s a=111 3s ?111 " +
 			"a=115s 1m ?111",
-		"sample at a new origin":    "origins=a a=111 b=115s start 1s origins=b 3s ?115s",
+		"sample at a new origin":    "origins=a a=111 b=115s start 1s origins=b 1m ?111 promote ?115s",
 		"new origin loses its data": "origins=a a=111 b=111 start 1s origins=b 3s b=115s 1m ?111",
 		"samples at all origins":    "a=111 b=111 start 1s a=115s b=115s 1m ?111 promote:1 ?115s roles:leading,same",
 		"samples alone":             "a=115s b=116s start 1s ?115s a=down 5s ?116s",
 		"sample in replicas":        "replicas=b a=down b=115s start 1m empty a=115s 1s roles:leading,same",
 		"sample at an adviser":      "a=111 b=115s p=115s start 1m ?111",
-		"sample beside an old node": "origins=a unheard=p p=111 a=115s start 1s ?111 p=down start 1m ?111 " +
-			"p=115s 6s ?115s",
 		"sample stands in": "a=111 b=115s start 1s a=down 1s promote ?115s start 1m ?115s a=111 1s ?111 " +
 			"a=down 1m ?111",
 		"sample until new data":    "a=111 b=115s start 1s a=down 1s promote a=112 1s ?112",
 		"sample promoted":          "replicas=b a=111 b=115s start 1s promote 1m ?115s start 1m ?115s promote:1 ?111",
 		"leader's sample promoted": "a=111 b=111 start 1s a=115s 1s promote 1m ?115s",
-		"sample of an empty node": "origins=a unheard=q a=115s start 1s q=111 1s empty q=down start 1m empty " +
-			"promote ?115s start 1m ?115s",
+		"sample of an empty node": "a=115s b=down start 1s ?115s b=111 1s ?111 b=down start 1m ?111 " +
+			"promote:1 ?115s start 1m ?115s",
 		"promotion among samples": "a=116s b=115s start 1s promote ?115s origins=abc c=111 1s ?111",
 
 		"replica with the key":  "replicas=b a=115#1 b=116#2 start 1s a=down start 5s ?116",

@@ -101,7 +101,7 @@ func (w *network) event(node int) event {
 
 	for i := range e.origins {
 		o := observation{name: originNames[i], polled: n.polled[i], pollFailed: n.failed[i], reachable: !n.failed[i]}
-		o.id, o.keys = originID(o.name), publisherKeys
+		o.keys = publisherKeys
 		if n.seen[i] != nil {
 			o.version = n.seen[i].version
 			o.reachable = o.reachable && (n.current == nil || n.role(o) != status.Excluded)

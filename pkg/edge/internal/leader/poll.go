@@ -85,7 +85,7 @@ func (o *origin) hasFailedPoll(now time.Time) bool {
 // observe updates the list of origins from the settings and the health checks, and returns it as an event.
 func (k *Keeper) observe(reachable []fetch.Source) event {
 	cfg := k.Settings()
-	e := event{now: cfg.Now(), takeover: cfg.Takeover, reports: k.heard.Load().reports}
+	e := event{now: cfg.Now(), takeover: cfg.Takeover}
 
 	known := k.origins
 	k.origins = nil
@@ -96,7 +96,6 @@ func (k *Keeper) observe(reachable []fetch.Source) event {
 		}
 
 		o.name, o.source = source.Name, source
-		o.id = idOf(source.Name)
 		o.regional = k.InReplicas != nil && k.InReplicas(source.Name)
 		o.source.Up = nil // a poll must also reach an origin that fails its health checks
 
@@ -135,13 +134,7 @@ func (p *poller) startRound() {
 // poll downloads an origin's catalogue, and sends Run the result. Only Run may touch o, so poll reads a snapshot.
 func (p *poller) poll(o *origin, snapshot origin, round int64) {
 	got, err := p.download(p.ctx, snapshot, snapshot.allowForDistance(pollTimeout), nil)
-	result := message{beforeStep: func() { p.recordPoll(o, round, got, err) }}
-
-	// The sample must not lead while another node has real data. Nodes of older versions say so only if they are asked.
-	if got.version.isSample() {
-		result.inferred = p.askUnheard()
-	}
-	p.send(result)
+	p.send(message{beforeStep: func() { p.recordPoll(o, round, got, err) }})
 
 	if snapshot.version == nil && err == nil {
 		p.openOtherConnection(snapshot)

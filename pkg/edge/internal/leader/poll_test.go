@@ -158,15 +158,3 @@ func TestWhichTagOfAProbeStartsAPoll(t *testing.T) {
 		t.Error("an empty node starts a further poll")
 	}
 }
-
-func TestSampleWaitsForNodesThatSendNoReports(t *testing.T) {
-	simnet.Run(t, func(t *testing.T, network *simnet.Network) {
-		n := newPolledNode(t, network, sample110)
-		n.Unheard = listing(n.newServer(fetch.Region, "old", r115))
-		n.run()
-
-		if n.Current() != nil {
-			t.Error("the node serves the sample, although another has real data")
-		}
-	})
-}

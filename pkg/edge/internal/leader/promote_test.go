@@ -43,7 +43,7 @@ func TestOriginToPromote(t *testing.T) {
 
 func TestWhetherAPromotedOriginStandsIn(t *testing.T) {
 	outage := serving("a", r115).awayFor(time.Second)
-	outage.RealData = []realDataReport{{Origin: idOf("a")}}
+	outage.HadRealData = true
 
 	for _, c := range []struct {
 		name  string

@@ -18,8 +18,8 @@ type record struct {
 	LastPromotion string `json:"promotion,omitempty"`
 	// Key is the ID of the leading origin's key. It outlasts changes that are not published yet.
 	Key string `json:"key,omitempty"`
-	// RealData has one report for each origin that is known to have real data.
-	RealData []realDataReport `json:"sightings,omitempty"`
+	// HadRealData means that the node has served real data, or has seen it at one of its origins.
+	HadRealData bool `json:"had_real_data,omitempty"`
 	switchHistory
 }
 

@@ -49,6 +49,25 @@ func TestRecordOfAReleasedVersion(t *testing.T) {
 	}
 }
 
+// A node of 0.10.0 has dropped its sample, and has saved a record without a catalogue.
+func TestStoredReportOfRealDataBarsTheSample(t *testing.T) {
+	for sightings, want := range map[string]*Version{
+		`[{"origin":"0a1b2c3d"},{"origin":"4e5f6a7b","witness":"asia-1","presumed":true}]`: nil,
+		`[]`: sample110,
+	} {
+		var saved record
+		err := saved.read([]byte(`{"version":1,"leader":"a","switches":0,"sightings":` + sightings + `}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		s, _ := step(restored(saved, nil), seeing(up(sample110)))
+		if s.current != want {
+			t.Errorf("%s: the node serves %s, want %s", sightings, choice("a", s.current), choice("a", want))
+		}
+	}
+}
+
 // The report of a version before 0.4.0 names no serials. The node has served the contents 0, 1 and 0 again.
 func TestSiblingOfAReleasedVersion(t *testing.T) {
 	books := library{}

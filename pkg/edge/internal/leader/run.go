@@ -3,7 +3,6 @@ package leader
 import (
 	"cmp"
 	"context"
-	"maps"
 	"sync"
 	"time"
 
@@ -17,11 +16,10 @@ import (
 
 // message is what other goroutines send to Run. All fields are optional.
 type message struct {
-	beforeStep func()                   // stores a result in fields that only Run may change
-	needed     string                   // see [event]
-	peer       *peer                    // see [event]
-	promotion  *status.Promotion        // an operator has just made it on this node
-	inferred   map[string]sharedReports // reports of real data for the nodes that send none
+	beforeStep func()            // stores a result in fields that only Run may change
+	needed     string            // see [event]
+	peer       *peer             // see [event]
+	promotion  *status.Promotion // an operator has just made it on this node
 
 	done chan struct{} // closed after the step
 }
@@ -175,12 +173,6 @@ func (m message) addTo(e event, shared *status.Promotion) event {
 	e.needed = m.needed
 	e.peer = m.peer
 	e.promotion = cmp.Or(m.promotion, shared)
-
-	// What a node says itself overrides what was inferred for it.
-	if m.inferred != nil {
-		maps.Copy(m.inferred, e.reports)
-		e.reports = m.inferred
-	}
 	return e
 }
 

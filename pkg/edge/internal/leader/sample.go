@@ -14,10 +14,17 @@ func (v *Version) isSample() bool { return v != nil && v.Index.Catalogue().Data 
 // isReal reports whether v describes real data. v may be nil. A mirror without a release has yet to see its server.
 func (v *Version) isReal() bool { return v != nil && !v.isSample() && v.data.Release != "" }
 
-// barsSamples reports whether the dataset has real data, and no operator has chosen a sample in its place.
-// The bar also ends once no origin that had real data is listed. If only a node that is gone could tell so, the others
-// need a promotion.
-func (s *state) barsSamples() bool { return len(s.RealData) > 0 && !s.SampleChosen }
+// noteRealData remembers that the node has served real data, or has seen it at one of its origins.
+func (s *state) noteRealData(e event) {
+	hasRealData := func(o observation) bool { return o.version.isReal() }
+	if s.current.isReal() || slices.ContainsFunc(e.origins, hasRealData) {
+		s.HadRealData = true
+	}
+}
+
+// barsSamples reports whether the node has had real data, and no operator has chosen a sample in its place. A sample
+// is then an accident, as after a start of Compose without the overlay that has the data.
+func (s *state) barsSamples() bool { return s.HadRealData && !s.SampleChosen }
 
 // barsSampleAt reports whether a sample at an origin may neither answer nor lead.
 func (s *state) barsSampleAt(o observation) bool {
@@ -32,7 +39,7 @@ func (s *state) dropSample() {
 		return
 	}
 
-	*s = state{record: record{Leader: s.Leader, LastPromotion: s.LastPromotion, RealData: s.RealData,
+	*s = state{record: record{Leader: s.Leader, LastPromotion: s.LastPromotion, HadRealData: true,
 		switchHistory: switchHistory{Switches: s.Switches}}}
 }
 
@@ -64,14 +71,8 @@ func (v *View) RefusesSample(source fetch.Source, h http.Header) bool {
 		return false
 	}
 
-	s, from := v.state, v.originStatus(source.Name)
 	if source.Name != v.Leader && v.Current.isReal() {
 		return true
 	}
-
-	// The response is later than what this node has presumed of the same origin.
-	s.RealData = slices.DeleteFunc(slices.Clone(s.RealData), func(report realDataReport) bool {
-		return report == realDataReport{Origin: from.id, Presumed: true}
-	})
-	return s.barsSampleAt(from.observation)
+	return v.state.barsSampleAt(v.originStatus(source.Name).observation)
 }

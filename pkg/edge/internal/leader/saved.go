@@ -37,7 +37,7 @@ func (k *Keeper) Restore() {
 
 	var saved record
 	k.load(recordFile, saved.read)
-	if version == nil && len(saved.RealData) == 0 {
+	if version == nil && !saved.HadRealData {
 		return
 	}
 
@@ -52,7 +52,7 @@ func (k *Keeper) Restore() {
 // restored returns the state of a node that has saved a record and a catalogue. version may be nil.
 func restored(r record, version *Version) state {
 	if version == nil {
-		return state{record: record{RealData: r.RealData}}
+		return state{record: record{HadRealData: r.HadRealData}}
 	}
 
 	r.Key = cmp.Or(r.Key, version.key())
@@ -63,7 +63,10 @@ func restored(r record, version *Version) state {
 }
 
 func (r *record) read(text []byte) error {
-	var saved record
+	var saved struct {
+		record
+		Sightings []json.RawMessage `json:"sightings"` // 0.10.0 lists the origins with real data here
+	}
 	if err := json.Unmarshal(text, &saved); err != nil {
 		return err
 	}
@@ -71,7 +74,8 @@ func (r *record) read(text []byte) error {
 		return fmt.Errorf("its format has version %d, but this program reads version %d", saved.Version, recordVersion)
 	}
 
-	*r = saved
+	*r = saved.record
+	r.HadRealData = r.HadRealData || len(saved.Sightings) > 0
 	return nil
 }
 
@@ -114,7 +118,7 @@ func (k *Keeper) load(name string, use func([]byte) error) (from string) {
 // follows the new leader.
 func (k *Keeper) saveState(ctx context.Context) {
 	current, r := k.Current(), k.state.record
-	if current == nil && len(r.RealData) == 0 && k.savedRecord == nil {
+	if current == nil && !r.HadRealData && k.savedRecord == nil {
 		return
 	}
 

@@ -93,7 +93,6 @@ func regional(o observation) observation {
 func seeing(origins ...observation) event {
 	for i := range origins {
 		origins[i].name = string(rune('a' + i))
-		origins[i].id = idOf(origins[i].name)
 	}
 	return event{now: present, origins: origins}
 }

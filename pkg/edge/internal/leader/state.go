@@ -49,10 +49,9 @@ func (s *state) phase() phase {
 // origins has changed, or time has passed.
 type event struct {
 	now       time.Time
-	origins   []observation            // in the configured order; not empty
-	takeover  time.Duration            // see [Settings]
-	promotion *status.Promotion        // the operators' latest; may be nil
-	reports   map[string]sharedReports // the other nodes' reports of real data, by node
+	origins   []observation     // in the configured order; not empty
+	takeover  time.Duration     // see [Settings]
+	promotion *status.Promotion // the operators' latest; may be nil
 
 	needed string // the origin that has answered a miss with other data; a client waits for that response
 	peer   *peer  // what another node serves
@@ -66,7 +65,6 @@ type observation struct {
 	pollFailed bool      // its last poll has ended with an error, or a poll is overdue
 	reachable  bool      // it passes its health checks
 
-	id       originID
 	regional bool     // only the region's setting replicas lists it
 	keys     []string // of the publications with which this process has seen it
 }

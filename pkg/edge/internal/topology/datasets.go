@@ -27,8 +27,6 @@ type datasetFacts struct {
 	Sites uint32 `json:"sites,omitempty"`
 	// Without lists the lost endpoint classes, for the nodes that do not probe this one.
 	Without []string `json:"without,omitempty"`
-	// RealDataReports is the result of [Config.RealDataReports].
-	RealDataReports json.RawMessage `json:"testimony,omitempty"`
 }
 
 // announcements holds the facts of the nodes that serve one dataset, by node.
@@ -78,8 +76,7 @@ func (tr *Tracker) publishDatasets(views []*View) {
 	for _, v := range views {
 		snap := v.Snapshot()
 		wanted[cfg.Node+"/"+string(v.name)] = datasetFacts{Served: true, OriginRTT: snap.shield.originRTT, Sites: snap.sites,
-			Without:         snap.dampedLosses[:min(len(snap.dampedLosses), maxAnnouncedClasses)],
-			RealDataReports: v.realDataReports()}
+			Without: snap.dampedLosses[:min(len(snap.dampedLosses), maxAnnouncedClasses)]}
 	}
 
 	published := map[string][]byte{}

@@ -22,7 +22,6 @@ type ViewConfig struct {
 	IsSite          func(origin string) bool
 	HoldsFiles      bool
 	Published       func(origin string) (*apispec.Published, []apispec.Canary)
-	RealDataReports func() []byte
 	Updated         func(w *Snapshot, rerouted bool)
 }
 

@@ -149,46 +149,23 @@ func TestSampleNeverStandsIn(t *testing.T) {
 	}
 }
 
-// A node has only a sample, and learns of real data from another node.
-func TestSampleYieldsToAnotherNode(t *testing.T) {
-	race.SkipCostly(t)
+// One node has real data. The other was given only the sample.
+func TestSampleOfOneRegionStaysThere(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Publish(nil)
+		n.Origin("full", realOrigin.ServeHTTP)
+		n.Origin("empty", sampleOrigin.ServeHTTP)
 
-	for _, name := range []string{"asia-1", "europe-2"} {
-		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-			n.Publish(nil)
-			n.Origin("full", realOrigin.ServeHTTP)
-			n.Origin("empty", sampleOrigin.ServeHTTP)
+		withSample := n.Edge("asia-1", rig.Origins("empty"))
+		e := n.Edge("europe-1", rig.Origins("full"))
+		time.Sleep(10 * time.Second)
+		wantContent(t, withSample, "/thing/stored", invented)
+		wantContent(t, e, "/thing/stored", genuine)
 
-			e := n.Edge(name, rig.Origins("empty"))
-			wantContent(t, e, "/thing/stored", invented)
-
-			witness := n.Edge("europe-1", rig.Origins("full"))
-			wantNoSample(t, "at the start", witness)
-
-			time.Sleep(2 * time.Second)
-			wantNoSample(t, "beside real data", e)
-			if e.Region != witness.Region {
-				wantContent(t, e, "/thing/stored", genuine)
-			}
-
-			e.LoseFiles()
-			e = e.Restart()
-			wantNoSample(t, "as a new node", e)
-
-			time.Sleep(2 * time.Second)
-			witness.Kill()
-			e.Kill()
-			e = n.Edge(name, rig.Origins("empty"), func(c *edge.Config) { c.Statements = nil })
-			time.Sleep(10 * time.Second)
-			wantNoSample(t, "after a restart alone", e)
-
-			if order, err := e.Promote(t.Context(), 0); err != nil || !order.Sample {
-				t.Fatalf("got the promotion %+v, %v; want one of a sample", order, err)
-			}
-			time.Sleep(10 * time.Second)
-			wantContent(t, e, "/thing/last", invented)
-		})
-	}
+		n.Server("full").Kill()
+		time.Sleep(10 * time.Second)
+		wantNoSample(t, "in an outage", e)
+	})
 }
 
 // A node of an earlier version serves a sample.
@@ -279,19 +256,24 @@ func TestNetworkReturnsToTheSample(t *testing.T) {
 func TestSampleIsBarredByDataset(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Publish(nil)
-		n.Origin("empty", sampleOrigin.ServeHTTP)
+		n.Origin("origin", sampleOrigin.ServeHTTP)
 		n.Server("full").Handle(realOrigin.ServeHTTP)
 
 		pinned := region.Dataset{Name: "pinned", Origins: []region.Origin{{URL: rig.URL("full")}}}
 		n.ChangeNetwork(func(network *region.Network) { network.Datasets = []region.Dataset{pinned} })
 
-		n.Edge("europe-1")
-		e := n.Edge("asia-1", func(c *edge.Config) {
-			c.DatasetOrigins = map[region.DatasetName][]region.Origin{pinned.Name: {{URL: rig.URL("empty")}}}
-		})
+		e := n.Edge("asia-1")
 		time.Sleep(10 * time.Second)
 
 		wantContent(t, e, "/thing/a", invented)
 		wantContent(t, e, pinned.Name.Prefix()+"/thing/a", genuine)
+
+		n.Server("full").Handle(sampleOrigin.ServeHTTP)
+		time.Sleep(10 * time.Second)
+
+		wantContent(t, e, "/thing/b", invented)
+		if got := e.Get(pinned.Name.Prefix() + "/thing/b"); got.Status != http.StatusServiceUnavailable {
+			t.Errorf("the dataset that had real data: got %v, want 503", got)
+		}
 	})
 }
