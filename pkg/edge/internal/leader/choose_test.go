@@ -163,6 +163,39 @@ func TestStandbyWithLaterData(t *testing.T) {
 	})
 }
 
+// The leading origin has gone back to serial 1, and the node has followed it from serial 3.
+func TestNodeReturnsToTheOriginThatWentBack(t *testing.T) {
+	wentBack := serving("a", serial1).afterLeaving(serial3).awayFor(time.Minute)
+	after := func(s state, events ...event) state {
+		for _, e := range events {
+			s, _ = step(s, e)
+		}
+		return s
+	}
+
+	outage := seeing(down(serial1), up(serial3))
+	otherRegion := serving("b", serial3).afterLeaving(serial1).as(regionPeer)
+	serial4 := release("118", serial(4))
+	unpublished := serving("a", r115).afterLeaving(r116).awayFor(time.Minute)
+
+	checkSteps(t, []stepCase{
+		{"during the outage", wentBack, outage, "b", serial3},
+		{"a third origin has the data in use", wentBack,
+			seeing(down(serial1), up(serial3), up(serial1)).missAt("b"), "a", serial1},
+		{"after it", after(wentBack, outage), seeing(up(serial1), up(serial3)), "a", serial1},
+		{"the standby had missed a publication", after(wentBack, seeing(down(serial1), up(serial2))),
+			seeing(up(serial1), up(serial2)), "a", serial1},
+		{"another region stood in", after(wentBack, seeing(down(serial1)).beside(otherRegion)),
+			seeing(up(serial1)), "a", serial1},
+		{"after a takeover", after(unpublished, seeing(down(r115), up(r116)).takeoverAfter(time.Minute)),
+			seeing(up(r115), up(r116)), "a", r115},
+		{"a new publication has come", after(wentBack, outage, seeing(down(serial1), up(serial4))),
+			seeing(up(serial1), up(serial4)), "b", serial4},
+		{"the origin has gone forward again", after(wentBack, outage, seeing(up(serial3), up(serial3))),
+			seeing(up(serial3), up(serial1)), "a", serial3},
+	})
+}
+
 func TestStandbyAfterTheTakeoverTime(t *testing.T) {
 	outage := func(standbys ...observation) event {
 		return seeing(append([]observation{down(serial2)}, standbys...)...).takeoverAfter(time.Minute)

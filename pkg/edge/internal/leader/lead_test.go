@@ -240,7 +240,8 @@ func TestLeadingOrigin(t *testing.T) {
 		"leader lags": "origins=a a=down p=116#2 start 1s a=115#1 1m ?116 start 1m ?116 a=116#2 1s " +
 			"a=115#1 3s ?115",
 		"lagging leader promoted": "origins=a a=down p=116#2 start 1s a=115#1 1s promote 1m ?115",
-		"lower serial at leader":  "a=116#2 b=116#2 start 1s a=115#1 1m miss:b ?115 a=down miss:b ?116",
+		"lower serial at leader": "a=116#2 b=116#2 start 1s a=115#1 1m miss:b ?115 a=down miss:b ?116 " +
+			"start 1m a=115#1 1s ?115",
 		"barred serial":           "a=116#2 b=115#1 start 1s promote b=down 1m miss:a ?115 a=116#3 1s ?116",
 		"leading replica dropped": "a=115#1 b=116#2 start 1s a=down miss:b origins=a a=115#1 1m ?116",
 		"undone in MariaDB": "origins=abc a=115 b=115#1 c=115x#2 start 1s b=115#3 1s " +

@@ -232,7 +232,12 @@ func (s *state) mayHaveForeignData(p *peer, leader observation) bool {
 
 // switchToPeer takes over another node's data. The data in use may return in the same way as at that node.
 func (s *state) switchToPeer(e event, p *peer, leader string) {
-	s.switchTo(e, leader, p.version, p.data(), p.returnRuleOf(s.Data))
+	old := p.returnRuleOf(s.Data)
+	if old != rejected && s.isAway(s.leader(e)) {
+		old = s.returnRuleInOutage(p.data(), old)
+	}
+
+	s.switchTo(e, leader, p.version, p.data(), old)
 	s.borrow(leader, p)
 
 	// A sibling may have left data that this node has never served. Clients of the region must not get it here.

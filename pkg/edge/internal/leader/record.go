@@ -44,7 +44,8 @@ type returnRule int
 const (
 	replaced returnRule = iota // as the higher serial, while the leading origin is away
 	rejected                   // in no other way
-	awaited                    // as soon as an origin has it
+	awaited                    // as soon as an origin has it, unless the new data is later
+	putBack                    // as soon as an origin has it, because an operator has gone back from the new data
 )
 
 // returnRuleOf returns the rule under which the node has left d.

@@ -2,6 +2,7 @@ package leader
 
 import (
 	"cmp"
+	"slices"
 	"time"
 )
 
@@ -22,8 +23,10 @@ func (s *state) switchTo(e event, leader string, version *Version, next data, ol
 		isUpgrade = false
 	}
 
-	// An upgrade is no stand-in: the return of the old data would take clients back.
-	if isUpgrade {
+	switch {
+	case old == putBack:
+		old = awaited
+	case isUpgrade: // it is no stand-in: the return of the old data would take clients back
 		old = replaced
 	}
 
@@ -48,6 +51,26 @@ func (s *state) switchTo(e event, leader string, version *Version, next data, ol
 	s.Borrowed = false
 	s.Switches++
 	s.prune(next)
+}
+
+// returnRuleInOutage returns how the data in use may return, if next replaces it only because the leading origin is
+// away. usual is the rule for data that nobody has withdrawn.
+func (s *state) returnRuleInOutage(next data, usual returnRule) returnRule {
+	if s.isWithdrawn(next) {
+		return putBack
+	}
+	return usual
+}
+
+// isWithdrawn reports whether the node has followed its leading origin back from d, or from still later data.
+func (s *state) isWithdrawn(d data) bool {
+	if !d.isLaterThan(s.Data) {
+		return false
+	}
+
+	return slices.ContainsFunc(s.Left, func(f formerData) bool {
+		return !f.Rejected && f.isLaterThan(s.Data) && !d.isLaterThan(f.data)
+	})
 }
 
 // updateAwaited decides which data the node awaits after a switch to next.
