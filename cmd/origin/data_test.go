@@ -50,7 +50,7 @@ func TestCommandsOfADataFolder(t *testing.T) {
 	}
 	names := map[string]string{
 		"SOURCE": source, "REPLICA": replica, "KEYS": filepath.Join(t.TempDir(), "key"),
-		"HUMAN": human.Name, "MOUSE": mouse.Name, "SERIAL": fmt.Sprint(m.Serial),
+		"HUMAN": human.Name, "MOUSE": mouse.Name, "SERIAL": "4000000000",
 		"ONE": display.Bytes(human.File.Size + m.Index.Size),
 		"TWO": display.Bytes(human.File.Size + mouse.File.Size + m.Index.Size),
 	}
@@ -85,7 +85,8 @@ func TestCommandsOfADataFolder(t *testing.T) {
 	run("publish --db $SOURCE", 2, "…requires --key-file…")
 	run("publish --db $SOURCE --key-file $KEYS --serial -1", 2, "…--serial -1…")
 	run("publish --db $SOURCE --key-file $KEYS --serial 4503599627370497", 2, "…write a number…")
-	published := run("publish --db $SOURCE --key-file $KEYS", 0, "published serial $SERIAL: 3 files, $TWO, …")
+	published := run("publish --db $SOURCE --key-file $KEYS --serial $SERIAL", 0,
+		"published serial $SERIAL: 3 files, $TWO, …")
 	names["PULL"] = expand("pull $SOURCE --db $REPLICA --public-key") + published[strings.LastIndex(published, " "):]
 
 	run("$PULL", 0, "fetched … pulled serial $SERIAL, 2 of 2 databases: $TWO in … of traffic")

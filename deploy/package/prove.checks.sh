@@ -172,7 +172,7 @@ other_region() {
 
 miss() { get -i "http://127.0.0.1:$port/sequence/region/human/7:$((1 + RANDOM))..33000" | grep fwd=uri-miss; }
 replica_answers() { miss && get http://127.0.0.1:8000/-/status.json | grep '"sequence_region"'; }
-shows_pull() { get "http://127.0.0.1:$port/network" | grep -o 'serial 1: [0-9]*% of'; }
+shows_pull() { get "http://127.0.0.1:$port/network" | grep -o 'serial [0-9]*: [0-9]*% of'; }
 
 # region_with_replica takes three commands from the invitation to a replica, and then restores the package's state.
 region_with_replica() {
@@ -184,7 +184,7 @@ region_with_replica() {
   step "$(sed -n 's/^Start the node and its replica: //p' "$work/output")"
 
   check "/network shows the first pull" eventually shows_pull
-  step 'edge check --live | grep "^ok .*8000: pulling serial 1"'
+  step 'edge check --live | grep "^ok .*8000: pulling serial"'
   check "meanwhile a miss goes the long way" miss
   patience=90 check "then the replica answers a miss, while the publisher runs" eventually replica_answers
   step 'test "$(systemctl show --property=NRestarts --value origin)" = 0'

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,7 +20,7 @@ const maxSerial int64 = 1 << 52
 
 func PublishCommand() *cobra.Command {
 	var flags folderFlags
-	var config replica.PublishConfig
+	config := replica.PublishConfig{Now: time.Now}
 
 	c := &cobra.Command{
 		Use:   "publish --db DIR --key-file FILE",
@@ -28,8 +29,8 @@ func PublishCommand() *cobra.Command {
 		Long: `Sign the manifest of a data folder, and add compressed copies of its files. Then
 any web server, object store or disk can carry the folder to "origin pull".
 
-Run it again after each load. It compresses only new files. Until it has ended,
-replicas get the previous publication.
+Run it again after each load, and after you have restored a backup. It compresses
+only new files. Until it has ended, replicas get the previous publication.
 
 The key file is a minisign secret key, and is made if it does not exist. The last
 line of the output is the public key that replicas need.`,
@@ -38,7 +39,7 @@ line of the output is the public key that replicas need.`,
 	flags.add(c)
 	c.Flags().StringVar(&config.KeyFile, "key-file", "", "the secret key, outside the data folder (required)")
 	c.Flags().Int64Var(&config.Serial, "serial", 0,
-		"raise the folder's serial to this `number`, above the replicas', after a restore or in a new folder")
+		"raise the serial to this `number`, above the replicas', if a clock is or was wrong (default: the Unix time)")
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if config.KeyFile == "" {

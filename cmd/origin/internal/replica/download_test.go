@@ -241,10 +241,10 @@ func TestNotesOfAPublication(t *testing.T) {
 		serial, want int64
 		key, note    string
 	}{
-		{1, 2, "", "--serial 1 has no effect, because the folder has the serial 2"},
-		{2, 2, "", ""},
+		{1, 4, "", "--serial 1 has no effect"},
+		{5, 5, "", ""},
 		{9, 9, "", ""},
-		{0, 9, "2", "had the key " + published.KeyID(p.key.ID())},
+		{0, 10, "2", "had the key " + published.KeyID(p.key.ID())},
 	} {
 		notes, c := "", p.config()
 		c.Serial, c.KeyFile = step.serial, p.keyFile+step.key

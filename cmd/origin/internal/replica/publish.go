@@ -24,7 +24,11 @@ import (
 type PublishConfig struct {
 	Dir     string // a data folder
 	KeyFile string // a minisign secret key; it is created if it does not exist
-	Serial  int64  // if it is higher than the folder's serial, the folder gets it
+
+	// The publication's serial exceeds the folder's, and is at least Serial and the Unix time of Now. So a restored
+	// backup or a new folder succeeds all earlier publications, although it knows nothing of them.
+	Serial int64
+	Now    func() time.Time
 
 	Progress func(Progress)                   // may be nil
 	Note     func(format string, args ...any) // reports what replicas need to accept the publication
@@ -71,10 +75,7 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 		c.Note("made the secret key %s; keep a backup of it", c.KeyFile)
 	}
 
-	if own := w.Manifest().Serial; c.Serial > 0 && c.Serial < own {
-		c.Note("--serial %d has no effect, because the folder has the serial %d", c.Serial, own)
-	}
-	if err := completeManifest(ctx, w, c.Serial); err != nil {
+	if err := completeManifest(ctx, w); err != nil {
 		return PublishReport{}, err
 	}
 
@@ -83,7 +84,11 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 		return PublishReport{}, err
 	}
 
-	report.PublicKey = publicHalf(key).String()
+	if err := raiseSerial(w, c); err != nil {
+		return PublishReport{}, err
+	}
+
+	report.Serial, report.PublicKey = w.Manifest().Serial, publicHalf(key).String()
 	return report, signManifest(ctx, w, key, c)
 }
 
@@ -96,6 +101,17 @@ func checkNoSamples(ctx context.Context, w *folder.Writer, dir string) error {
 
 	return fmt.Errorf("%s cannot be published, because anyone could then download the samples in %s; %s", dir,
 		files[0].Path, advice.DropSamples(files, dir))
+}
+
+// raiseSerial gives the folder the serial of its publication.
+func raiseSerial(w *folder.Writer, c PublishConfig) error {
+	m := w.Manifest()
+	m.Serial = max(m.Serial+1, c.Now().Unix(), c.Serial)
+
+	if c.Serial > 0 && c.Serial < m.Serial {
+		c.Note("--serial %d has no effect, because the clock and the folder give the serial %d", c.Serial, m.Serial)
+	}
+	return w.Commit(m)
 }
 
 // isInside reports whether a path lies in or below a folder.
@@ -134,11 +150,10 @@ func lockPublisher(dir string) (*folder.Writer, error) {
 	return folder.Lock(dir)
 }
 
-// completeManifest raises the serial, and adds the SHA-256 of linked files that were loaded without one.
-func completeManifest(ctx context.Context, w *folder.Writer, serial int64) error {
+// completeManifest adds the SHA-256 of linked files that were loaded without one.
+func completeManifest(ctx context.Context, w *folder.Writer) error {
 	m := w.Manifest()
-	changed := serial > m.Serial
-	m.Serial = max(m.Serial, serial)
+	changed := false
 
 	for i, d := range m.Databases {
 		files := slices.Clone(d.VariantFiles())
@@ -189,7 +204,7 @@ func compressAll(ctx context.Context, w *folder.Writer, show func(Progress)) (Pu
 		}
 	}
 
-	report := PublishReport{Serial: m.Serial, Files: len(files), Bytes: totalSize(files), Compressed: namesOf(missing)}
+	report := PublishReport{Files: len(files), Bytes: totalSize(files), Compressed: namesOf(missing)}
 	for _, f := range files {
 		report.CompressedBytes += sizeOf(pathIn(w, f.CompressedPath()))
 	}
@@ -243,21 +258,14 @@ func locate(ctx context.Context, w *folder.Writer, f file) (string, error) {
 	return w.Path(f.File), err
 }
 
-// signManifest publishes the current manifest. It keeps a valid signature of the same key.
+// signManifest publishes the current manifest.
 func signManifest(ctx context.Context, w *folder.Writer, key minisign.PrivateKey, c PublishConfig) error {
-	text, signed, err := w.Signed()
+	text, _, err := w.Signed()
 	if err != nil {
 		return err
 	}
-	if minisign.Verify(publicHalf(key), text, signed) {
-		return w.Publish(text, signed)
-	}
 
 	previous, err := readSignature(ctx, diskSource(c.Dir))
-	if err != nil && c.Serial == 0 {
-		c.Note("this is the folder's first publication; if it replaces another folder, publish again with a " +
-			"--serial above that of the replicas, also with a new key")
-	}
 	if err == nil && previous.parsed.KeyID != key.ID() {
 		c.Note("the previous publication had the key %s; give each replica the new public key",
 			published.KeyID(previous.parsed.KeyID))

@@ -19,13 +19,14 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 )
 
-func TestPublishAgainChangesNothing(t *testing.T) {
+func TestPublishAgainMovesNoFiles(t *testing.T) {
 	p := newPublisher(t)
-	before := read(t, p.dir, folder.SignatureName)
+	c := p.newReplica()
+	before := pull(t, c).Serial
 
 	wantNames(t, "compressed", p.publish().Compressed)
-	if !bytes.Equal(read(t, p.dir, folder.SignatureName), before) {
-		t.Error("the signature changed")
+	if got := pull(t, c); got.Serial <= before || len(got.Fetched) > 0 {
+		t.Errorf("after serial %d, a pull reports %+v; want a higher serial and no files", before, got)
 	}
 
 	info, err := os.Stat(p.keyFile)

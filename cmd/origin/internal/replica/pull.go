@@ -207,7 +207,7 @@ func (c *change) checkSuccession(signature []byte) error {
 		return nil // the serials of unrelated folders say nothing
 	}
 
-	raise := fmt.Sprintf("publish it again with --serial %d", current.Serial+1)
+	raise := fmt.Sprintf("publish it again, and if that is not enough, with --serial %d", current.Serial+1)
 	if next.Serial == current.Serial {
 		return fmt.Errorf("the published manifest differs from that of %s, but both have the serial %d; "+
 			"if the source is a new folder or a restored backup, %s", c.Dir, next.Serial, raise)

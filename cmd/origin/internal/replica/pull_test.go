@@ -177,7 +177,7 @@ func TestOlderPublications(t *testing.T) {
 	wantReplicaOf(t, c.Dir, p.dir)
 
 	c.Sources = []Source{old}
-	wantRefused(t, c, "its serial is 2 instead of 3")
+	wantRefused(t, c, "its serial is 3 instead of 5")
 	c.AllowOlder = true
 	wantNames(t, "removed", pull(t, c).Removed, "bos_taurus_core")
 	c.AllowOlder = false
@@ -187,14 +187,43 @@ func TestOlderPublications(t *testing.T) {
 	successor.load("homo_sapiens_core", content(4, 100))
 	successor.publish()
 	c.Sources = []Source{diskSource(successor.dir)}
-	wantRefused(t, c, "its serial is 1 instead of 2")
-
-	successor.publishAs(2)
-	wantRefused(t, c, "with --serial 3")
+	wantRefused(t, c, "its serial is 2 instead of 3")
 
 	successor.publishAs(3)
+	wantRefused(t, c, "with --serial 4")
+
+	successor.publishAs(4)
 	pull(t, c)
 	wantReplicaOf(t, c.Dir, successor.dir)
+}
+
+func TestRestoredBackupSucceedsTheWithdrawnPublication(t *testing.T) {
+	publishAt := func(p *publisher, unix, want int64) {
+		t.Helper()
+		c := p.config()
+		c.Now = func() time.Time { return time.Unix(unix, 0) }
+
+		report, err := Publish(t.Context(), c)
+		if err != nil || report.Serial != want {
+			t.Fatalf("at %d: serial %d, %v; want %d", unix, report.Serial, err, want)
+		}
+	}
+
+	p := newPublisher(t)
+	publishAt(p, 1000, 1000)
+	backup := &publisher{t: t, dir: p.mirror(), keyFile: p.keyFile}
+
+	p.load("bos_taurus_core", content(3, 100))
+	publishAt(p, 2000, 2000)
+	publishAt(p, 500, 2001) // the clock has been set back
+
+	c := p.newReplica()
+	pull(t, c)
+
+	publishAt(backup, 3000, 3000)
+	c.Sources = append(c.Sources, diskSource(backup.dir))
+	wantNames(t, "removed", pull(t, c).Removed, "bos_taurus_core")
+	wantReplicaOf(t, c.Dir, backup.dir)
 }
 
 func (p *publisher) publishAs(serial int64) {

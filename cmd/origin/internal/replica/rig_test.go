@@ -15,6 +15,7 @@ import (
 	"sync"
 	"testing"
 	"testing/iotest"
+	"time"
 
 	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/genomedb/folder"
@@ -111,7 +112,8 @@ func (p *publisher) load(name string, data []byte, edits ...func(*folder.Databas
 }
 
 func (p *publisher) config() PublishConfig {
-	return PublishConfig{Dir: p.dir, KeyFile: p.keyFile, Note: p.t.Logf}
+	return PublishConfig{Now: func() time.Time { return time.Unix(0, 0) }, // the serials stay small
+		Dir: p.dir, KeyFile: p.keyFile, Note: p.t.Logf}
 }
 
 func (p *publisher) publish() PublishReport {
