@@ -74,7 +74,8 @@ func (e *Edge) summary(ds *dataset) status.Dataset {
 		d.Title = declared.Title
 	}
 	if view.Current != nil {
-		d.Release = view.Current.Summary().Release
+		catalogue := view.Current.Summary()
+		d.Release, d.Fingerprint = catalogue.Release, catalogue.Fingerprint
 	}
 
 	for _, r := range snapshot.Map.Regions() {
@@ -129,9 +130,11 @@ func (ds *dataset) inFigures(f *status.Figures) *status.Figures {
 
 	own := *f
 	own.Release, own.Origins = "", []status.Origin{}
+	own.Fingerprint = ""
 	for _, d := range f.Datasets {
 		if d.Name == ds.name {
 			own.Release, own.Origins = d.Release, d.Origins
+			own.Fingerprint = d.Fingerprint
 		}
 	}
 	return &own

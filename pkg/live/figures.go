@@ -46,7 +46,8 @@ func bounded(f *status.Figures) *status.Figures {
 		P50: nonNegative(f.P50), P99: nonNegative(f.P99), Hits: map[string]float64{},
 		Decisions: []status.Count{}, Memory: size(f.Memory), Memcached: size(f.Memcached), Release: printable(f.Release),
 		Origins: boundedOrigins(f.Origins), Datasets: boundedDatasets(f.Datasets), Denials: boundedDenials(f.Denials),
-		Refused: nonNegative(f.Refused), Disk: size(f.Disk), Unlocated: min(nonNegative(f.Unlocated), 1)}
+		Refused: nonNegative(f.Refused), Disk: size(f.Disk), Unlocated: min(nonNegative(f.Unlocated), 1),
+		Fingerprint: printable(f.Fingerprint)}
 	for tier, share := range f.Hits {
 		if len(out.Hits) < maxHits {
 			out.Hits[printable(tier)] = min(nonNegative(share), 1)

@@ -21,7 +21,7 @@ const (
 // datasetFigures returns the part of the datasets that differs from node to node.
 func datasetFigures(datasets []status.Dataset) (list []status.Dataset) {
 	for _, d := range datasets {
-		list = append(list, status.Dataset{Name: d.Name, Release: d.Release, Origins: d.Origins})
+		list = append(list, status.Dataset{Name: d.Name, Release: d.Release, Fingerprint: d.Fingerprint, Origins: d.Origins})
 	}
 	return list
 }
@@ -29,7 +29,7 @@ func datasetFigures(datasets []status.Dataset) (list []status.Dataset) {
 func boundedDatasets(datasets []status.Dataset) (list []status.Dataset) {
 	for _, d := range firstN(datasets, 1+region.MaxDatasets) {
 		list = append(list, status.Dataset{Name: region.DatasetName(printable(string(d.Name))),
-			Release: printable(d.Release), Origins: boundedOrigins(d.Origins)})
+			Release: printable(d.Release), Fingerprint: printable(d.Fingerprint), Origins: boundedOrigins(d.Origins)})
 	}
 	return list
 }

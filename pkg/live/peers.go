@@ -30,7 +30,8 @@ func (h *Hub) fetchDue(ctx context.Context) {
 	var due []string
 	known := map[string]bool{}
 
-	nodes := h.cfg.Report().Nodes
+	report := h.cfg.Report()
+	nodes := report.Nodes
 	// In a large network, a longer interval keeps the request rate bounded.
 	wait = max(wait, time.Duration(len(nodes))*fetchGap)
 
@@ -51,7 +52,8 @@ func (h *Hub) fetchDue(ctx context.Context) {
 		if !a.awaited.IsZero() && now.Sub(a.awaited) >= forgetAfter {
 			a.figures = nil
 		}
-		rests := idle && a.awaited.IsZero() && now.Sub(a.requested) < idleInterval
+		// A node with other data is probably about to switch, and an operator waits to see that.
+		rests := idle && !hasOtherData(a.figures, report.Catalogue) && a.awaited.IsZero() && now.Sub(a.requested) < idleInterval
 		if !a.since.Equal(n.Since) || (!rests && now.Sub(a.requested) > wait-watchedInterval/2) {
 			a.awaited = cmp.Or(a.awaited, now)
 			a.requested, a.since = now, n.Since
@@ -76,6 +78,14 @@ func (h *Hub) fetchDue(ctx context.Context) {
 			h.fetch(ctx, name)
 		})
 	}
+}
+
+// hasOtherData reports whether another node is known to serve other data than this one. Both arguments may be nil.
+func hasOtherData(theirs *status.Figures, own *status.Catalogue) bool {
+	if theirs == nil || theirs.Release == "" || own == nil {
+		return false
+	}
+	return theirs.Release != own.Release || (theirs.Fingerprint != "" && theirs.Fingerprint != own.Fingerprint)
 }
 
 func (h *Hub) fetch(ctx context.Context, name string) {

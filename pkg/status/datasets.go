@@ -10,6 +10,8 @@ type Dataset struct {
 	Release string             `json:"release,omitempty"` // empty until the node has the dataset's catalogue
 	Regions []region.Name      `json:"regions,omitempty"` // those that serve it now
 	Origins []Origin           `json:"origins,omitempty"`
+	// Fingerprint is that of the dataset's catalogue.
+	Fingerprint string `json:"fingerprint,omitempty"`
 }
 
 // Published describes the published folder that an origin serves.

@@ -93,7 +93,9 @@ type Figures struct {
 	Origins   []Origin           `json:"origins"`           // as seen by that node
 	Refused   int                `json:"refused,omitempty"` // number of errors in its region files
 	Version   string             `json:"version,omitempty"` // software version
-	// Datasets holds the name, release and origins of each dataset, as seen by that node.
+	// Fingerprint is that of the node's catalogue.
+	Fingerprint string `json:"fingerprint,omitempty"`
+	// Datasets holds the name, release, fingerprint and origins of each dataset, as seen by that node.
 	Datasets []Dataset `json:"datasets,omitempty"`
 	// Denials is that node's Report.Denials.
 	Denials []Denial `json:"denials,omitempty"`
@@ -138,6 +140,8 @@ type Catalogue struct {
 	Release   string    `json:"release"`
 	Endpoints int       `json:"endpoints"`
 	Since     time.Time `json:"since"`
+	// Fingerprint tells different data of one release apart. It is empty if the origin has none.
+	Fingerprint string `json:"fingerprint,omitempty"`
 }
 
 // Region is one region as this node sees it.

@@ -85,6 +85,9 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 	for _, text := range append(r.EntranceWarnings(), foreign...) {
 		fmt.Fprintln(t, "warning:", text)
 	}
+	for _, text := range originfault.DifferentData(r.Nodes) {
+		fmt.Fprintf(t, "warning: %s. %s\n", text, originfault.DifferentDataAdvice)
+	}
 	for _, n := range r.Nodes {
 		for _, d := range r.DenialsAt(n) {
 			fmt.Fprintf(t, "warning: node %s: %s\n", n.Name, originfault.OfDenial(d).Warning())

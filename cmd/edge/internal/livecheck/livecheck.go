@@ -104,7 +104,7 @@ func Run(ctx context.Context, cfg Config) []Result {
 		c.checkState, c.checkNames, c.checkDelegation, c.checkFamilies, c.checkURLs, c.checkCertificates,
 		c.checkListeners, c.checkHTTP3, c.checkNameServer, c.checkGossip, c.checkAdvertise, c.checkOwnLink,
 		c.checkLinks, c.checkAdmin, c.checkClock, c.checkBBR, c.checkGo, c.checkMemcached, c.checkDisk, c.checkGeoIP,
-		c.checkOrigins, c.checkAPI, c.checkDatasets, c.checkWarnings,
+		c.checkOrigins, c.checkData, c.checkAPI, c.checkDatasets, c.checkWarnings,
 	}
 	results := slices.Concat(each(checks, func(run check) []Result { return run(ctx) })...)
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/cmd/edge/internal/originfault"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/status"
@@ -54,6 +55,24 @@ func (c *checker) askPeers(ctx context.Context) []peer {
 		}
 		return peer{Node: g, report: report, clock: Read(report.Time, r.sent, r.received), err: err}
 	})
+}
+
+// checkData warns if the regions serve different data.
+func (c *checker) checkData(context.Context) (results []Result) {
+	nodes := slices.Clone(c.Node.Nodes)
+
+	// What a peer has just said is more recent than what the node knows of it.
+	for _, p := range c.peers() {
+		own, responded := member(p.report, p.Name)
+		if responded {
+			nodes = append(slices.DeleteFunc(nodes, func(n status.Node) bool { return n.Name == p.Name }), own)
+		}
+	}
+
+	for _, text := range originfault.DifferentData(nodes) {
+		results = append(results, warning("%s", text).advise(originfault.DifferentDataAdvice).of("data", ""))
+	}
+	return results
 }
 
 // gossipsWith reports whether the node and a peer that has responded list each other as alive.

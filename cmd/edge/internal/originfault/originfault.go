@@ -181,7 +181,7 @@ func catchUp(o status.Origin) string {
 	if o.Pull != nil && !o.Pull.Failing {
 		return "Wait for its pull, which /network shows."
 	}
-	return "Check a replica's sources, or run origin pull again. Publish a restored folder with a higher --serial."
+	return "Check a replica's sources, or run origin pull again. Publish a restored folder again."
 }
 
 // Warning returns the fault as one of a node's warnings.

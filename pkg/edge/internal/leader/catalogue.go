@@ -63,11 +63,13 @@ type Keeper struct {
 	origins     []*origin // in the configured order
 	savedRecord []byte
 	savedHash   string // of the catalogue
+	disk        diskWriter
 }
 
 // New returns a Keeper without a catalogue.
 func New(c Config) *Keeper {
 	k := &Keeper{Config: c, wake: make(chan struct{}, 1)}
+	k.disk.write = k.writeFile
 	k.view.Store(&View{outdated: make(chan struct{})})
 	return k
 }
@@ -132,7 +134,7 @@ func (v *Version) Summary() *status.Catalogue {
 	}
 	c := v.Index.Catalogue()
 	return &status.Catalogue{Title: c.Title, Hash: v.Hash, Release: c.Release, Endpoints: offer.Count(c),
-		Since: v.since}
+		Fingerprint: v.data.Fingerprint, Since: v.since}
 }
 
 // publish replaces the view with that of the state. from names the source of its catalogue.

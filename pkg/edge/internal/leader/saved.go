@@ -122,35 +122,41 @@ func (k *Keeper) saveState(ctx context.Context) {
 		return
 	}
 
+	var changed []savedFile
+
 	r.Version = recordVersion
 	text, _ := json.Marshal(r) // it holds only strings and numbers
 	if !bytes.Equal(text, k.savedRecord) {
 		k.savedRecord = text
-		k.save(ctx, recordFile, text)
+		changed = append(changed, savedFile{recordFile, text})
 	}
 
 	if current != nil && current.Hash != k.savedHash {
 		k.savedHash = current.Hash
-		k.save(ctx, catalogueFile, current.Text)
+		changed = append(changed, savedFile{catalogueFile, current.Text})
+	}
+
+	cfg := k.Settings()
+	if cfg.Copies != nil {
+		for _, f := range changed {
+			cfg.Copies.PutBlob(ctx, f.name, f.text)
+		}
+	}
+	if cfg.State != "" && len(changed) > 0 {
+		k.disk.save(changed)
 	}
 }
 
-// save writes a file to memcached and the state folder.
-func (k *Keeper) save(ctx context.Context, name string, text []byte) {
+// writeFile replaces a file in the state folder, unless it has that text.
+func (k *Keeper) writeFile(f savedFile) {
 	cfg := k.Settings()
-	if cfg.Copies != nil {
-		cfg.Copies.PutBlob(ctx, name, text)
-	}
-	if cfg.State == "" {
-		return
-	}
+	path := filepath.Join(cfg.State, f.name)
 
-	path := filepath.Join(cfg.State, name)
 	old, err := os.ReadFile(path)
-	if err == nil && bytes.Equal(old, text) {
+	if err == nil && bytes.Equal(old, f.text) {
 		return
 	}
-	if err := writefile.Replace(path, text, 0o644); err != nil {
+	if err := writefile.Replace(path, f.text, 0o644); err != nil {
 		cfg.Logger.Warn("cannot save a file", "file", path, "error", err)
 	}
 }
