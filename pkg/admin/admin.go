@@ -3,6 +3,7 @@
 package admin
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -36,6 +37,7 @@ type Config struct {
 	// Warnings, if not nil, returns the warnings shown at /readyz?verbose.
 	Warnings func() []string
 	Status   func() any                           // at /status.json
+	Refresh  func(context.Context)                // asks the other nodes, before /status.json?fresh
 	Explain  http.HandlerFunc                     // at /route
 	Network  http.HandlerFunc                     // at /network; / redirects there
 	Assets   http.Handler                         // under /-/assets/
@@ -89,7 +91,12 @@ func New(c Config) http.Handler {
 		get("/metrics", c.Metrics.ServeHTTP)
 	}
 	if c.Status != nil {
-		show := func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, c.Status()) }
+		show := func(w http.ResponseWriter, q *http.Request) {
+			if c.Refresh != nil && q.URL.Query().Has("fresh") {
+				c.Refresh(q.Context())
+			}
+			writeJSON(w, http.StatusOK, c.Status())
+		}
 		get("/status.json", show)
 		get("/-/status.json", show) // the path that the pages use
 	}

@@ -18,8 +18,20 @@ type peer struct {
 	awaited   time.Time       // time of the first request since the last response; zero without one
 }
 
-// fetchDue fetches the figures of all nodes that are due.
-func (h *Hub) fetchDue(ctx context.Context) {
+// FetchAll renews the figures of all nodes, which may be a minute old in an idle network. It takes two seconds at
+// most, and a node that does not respond in that time keeps its figures.
+func (h *Hub) FetchAll(ctx context.Context) {
+	if h.cfg.Ask == nil {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, 2*fetchTimeout)
+	defer cancel()
+	h.fetchDue(ctx, true)
+}
+
+// fetchDue fetches the figures of the nodes that are due, or of all.
+func (h *Hub) fetchDue(ctx context.Context, all bool) {
 	wait := fetchInterval
 	if h.public.watchers.Load()+h.operators.watchers.Load() > 0 {
 		wait = watchedInterval
@@ -30,8 +42,7 @@ func (h *Hub) fetchDue(ctx context.Context) {
 	var due []string
 	known := map[string]bool{}
 
-	report := h.cfg.Report()
-	nodes := report.Nodes
+	nodes := h.cfg.Report().Nodes
 	// In a large network, a longer interval keeps the request rate bounded.
 	wait = max(wait, time.Duration(len(nodes))*fetchGap)
 
@@ -52,9 +63,8 @@ func (h *Hub) fetchDue(ctx context.Context) {
 		if !a.awaited.IsZero() && now.Sub(a.awaited) >= forgetAfter {
 			a.figures = nil
 		}
-		// A node with other data is probably about to switch, and an operator waits to see that.
-		rests := idle && !hasOtherData(a.figures, report.Catalogue) && a.awaited.IsZero() && now.Sub(a.requested) < idleInterval
-		if !a.since.Equal(n.Since) || (!rests && now.Sub(a.requested) > wait-watchedInterval/2) {
+		rests := idle && a.awaited.IsZero() && now.Sub(a.requested) < idleInterval
+		if all || !a.since.Equal(n.Since) || (!rests && now.Sub(a.requested) > wait-watchedInterval/2) {
 			a.awaited = cmp.Or(a.awaited, now)
 			a.requested, a.since = now, n.Since
 			due = append(due, n.Name)
@@ -78,14 +88,6 @@ func (h *Hub) fetchDue(ctx context.Context) {
 			h.fetch(ctx, name)
 		})
 	}
-}
-
-// hasOtherData reports whether another node is known to serve other data than this one. Both arguments may be nil.
-func hasOtherData(theirs *status.Figures, own *status.Catalogue) bool {
-	if theirs == nil || theirs.Release == "" || own == nil {
-		return false
-	}
-	return theirs.Release != own.Release || (theirs.Fingerprint != "" && theirs.Fingerprint != own.Fingerprint)
 }
 
 func (h *Hub) fetch(ctx context.Context, name string) {

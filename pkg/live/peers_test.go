@@ -1,7 +1,6 @@
 package live
 
 import (
-	"context"
 	"fmt"
 	"testing"
 	"testing/synctest"
@@ -113,29 +112,18 @@ func TestManyNodes(t *testing.T) {
 func TestFiguresOfAnIdleNetwork(t *testing.T) {
 	for name, c := range map[string]struct {
 		idle, watched, silent bool
-		release               string // of the other node
 		want                  int
 	}{
 		"in use":      {want: 6},
 		"idle":        {idle: true, want: 1},
 		"watched":     {idle: true, watched: true, want: 30},
 		"no response": {idle: true, silent: true, want: 6},
-		"other data":  {idle: true, release: "1", want: 6},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := newNetwork()
 			n.silent["asia-1"] = c.silent
 			config := n.config()
 			config.Idle = func() bool { return c.idle }
-
-			ask := config.Ask
-			config.Ask = func(ctx context.Context, node string) (*status.Figures, error) {
-				f, err := ask(ctx, node)
-				if err == nil {
-					f.Release = c.release
-				}
-				return f, err
-			}
 			h := New(config)
 			go h.Run(t.Context())
 			pass(55 * time.Second)
@@ -154,4 +142,24 @@ func TestFiguresOfAnIdleNetwork(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestFetchAllAsksAnIdleNetworkAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork()
+		config := n.config()
+		config.Idle = func() bool { return true }
+		h := New(config)
+		go h.Run(t.Context())
+		pass(5 * time.Second)
+
+		n.set(func(*status.Report) { clear(n.requested) })
+		h.FetchAll(t.Context())
+
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		if got := len(n.requested["asia-1"]); got != 1 {
+			t.Errorf("%d fetches, want 1", got)
+		}
+	})
 }

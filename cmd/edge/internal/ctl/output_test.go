@@ -89,7 +89,7 @@ func TestOutput(t *testing.T) {
 			if body, _ := io.ReadAll(r.Body); len(body) > 0 && !bytes.Equal(body, []byte("null")) {
 				bodies <- body
 			}
-			response, known := parts[r.Method+" "+r.RequestURI]
+			response, known := parts[r.Method+" "+strings.TrimSuffix(r.RequestURI, "?fresh")]
 			if !known {
 				http.Error(w, "no such path", http.StatusNotFound)
 			}

@@ -26,7 +26,7 @@ func regionsCommand() *cobra.Command {
 	cl := newClient(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var r adminapi.Status
-		if err := cl.status(c, &r); err != nil {
+		if err := cl.fetch(c, "/status.json?fresh", &r); err != nil {
 			return err
 		}
 		var countries []status.CountryRoute

@@ -180,6 +180,7 @@ func adminServer(n *node) *http.Server {
 	handler := n.adminRoutes(admin.Config{
 		Hosts: []string{host}, Token: token.Current, TokenFile: token.File(), GuardReads: n.config.GuardReads,
 		Ready: n.report.ready, Warnings: n.report.warnings, Status: n.report.adminStatus, Metrics: n.metrics.Handler(),
+		Refresh: n.live.FetchAll,
 		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains, Reopen: n.edge.Reopen,
 		ReloadReport: func() (any, error) { return n.reloader.reload() },
 		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
