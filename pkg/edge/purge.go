@@ -23,7 +23,7 @@ const maxMissingSegments = 4
 
 // Purge invalidates responses on all nodes and waits for their confirmations, at most [purge.ReceiptTimeout].
 // An invalid request gets a [*purge.RequestError]. After any error, nothing was purged. The receipt warns of items that
-// may match no response, and of a purge that cannot reach a mirror's answers or cannot last.
+// may match no response. A purge that would leave a mirror's old answers gets an error, or is not confirmed.
 //
 // A URL or a prefix may select its dataset as a request does. Other items belong to r.Dataset.
 func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error) {
@@ -37,7 +37,7 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 	}
 	if r.All {
 		receipt := e.Purges.Purge(ctx, r)
-		receipt.Warnings = e.mirrorWarnings(r, parts.coveredByAll())
+		e.judgeMirrorPurge(&receipt, r, parts.coveredByAll())
 		return receipt, nil
 	}
 
@@ -49,6 +49,11 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 		return purge.Receipt{}, err
 	}
 
+	if len(r.Tags) > 0 {
+		parts.of(parts.implied()).Tags = r.Tags
+	}
+
+	// Only the catalogue tells how responses are stored, and whether the origin is a mirror.
 	for ds := range parts.parts {
 		if e.hasCatalogue(ds) && ds.keeper.Current() == nil {
 			return purge.Receipt{}, errNoCatalogue(ds)
@@ -57,12 +62,15 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 
 	ds := parts.implied()
 	if ds.hasMirror() {
-		warnOfMirrorTags(r.Tags, &warnings)
+		if err := checkMirrorTags(r.Tags); err != nil {
+			return purge.Receipt{}, err
+		}
 	}
 	parts.of(ds).Tags = e.planner.resolvePurgeTags(ctx, ds, r.Tags, &warnings)
 
 	receipt := e.Purges.PurgeTogether(ctx, parts.list()...)
-	receipt.Warnings = append(warnings.list(), e.mirrorWarnings(r, parts.withItems())...)
+	receipt.Warnings = warnings.list()
+	e.judgeMirrorPurge(&receipt, r, parts.withItems())
 	return receipt, nil
 }
 
@@ -71,8 +79,8 @@ func errNoCatalogue(ds *dataset) error {
 	if ds.namespace != "" {
 		of = " for " + ds.namespace
 	}
-	return fmt.Errorf("this node has no endpoint catalogue%s yet, so it cannot resolve URLs or prefixes; purge by tag, "+
-		"or use another node", of)
+	return fmt.Errorf("this node has no endpoint catalogue%s yet, so it cannot resolve URLs, prefixes or tags; "+
+		"purge with --all, or use another node", of)
 }
 
 // addURLs adds the stored forms of valid URLs to a purge.

@@ -1,14 +1,15 @@
 package edge
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"mirrornet/pkg/purge"
 )
 
-// This file warns where a purge cannot reach a mirror's answers, or cannot last. The mirror keeps its answers, and only
-// the edges' purge logs tell which of them must be fetched again.
+// This file fails a purge that would leave a mirror's old answers. The mirror keeps its answers, and only the edges'
+// purge logs tell which of them must be fetched again.
 
 // isOfflineMirror reports whether a dataset's origin serves only what it has stored.
 func (ds *dataset) isOfflineMirror() bool {
@@ -22,35 +23,48 @@ func (ds *dataset) hasMirror() bool {
 	return forwards || ds.isOfflineMirror()
 }
 
-// mirrorWarnings returns the warnings about a whole purge of some datasets.
-func (e *Edge) mirrorWarnings(r purge.Request, purged []*dataset) (warnings []string) {
+// checkMirrorTags refuses the tags that a mirror's answers have only if the request has named them.
+func checkMirrorTags(tags []string) error {
+	for i, tag := range tags {
+		kind, _, _ := strings.Cut(strings.ToLower(tag), ":")
+
+		var missed string
+		switch {
+		case kind == "id", isBareID(tag):
+			missed = "a lookup by symbol"
+		case kind == "species":
+			missed = "a lookup by ID"
+		default:
+			continue
+		}
+
+		return &purge.RequestError{Field: fmt.Sprintf("tags[%d]", i), Problem: fmt.Sprintf("a mirror's answers have "+
+			"the tag %.80q only if their request names it, so %s would stay old; purge the endpoints whose data has "+
+			"changed, as with --prefix /lookup/ --soft, or use --all --soft", tag, missed)}
+	}
+	return nil
+}
+
+// judgeMirrorPurge withdraws this node's confirmation if a purge of some datasets leaves a mirror's old answers, now or
+// after a restart. The purge stays in force, because it does all that it can.
+func (e *Edge) judgeMirrorPurge(receipt *purge.Receipt, r purge.Request, purged []*dataset) {
+	warn := func(text string) { receipt.Warnings = append(receipt.Warnings, text) }
+
 	if slices.ContainsFunc(purged, (*dataset).hasMirror) && !e.Purges.IsSaved() {
-		warnings = append(warnings, "this node saves no purges, so the mirror's old answers return after a restart of "+
-			"the edge; start the edge with a folder like --state state, and purge again")
+		receipt.Unconfirm("applied, but a restart may undo the purge")
+		warn("this node cannot save the purge, so the mirror's old answers return after a restart of the edge; " +
+			"start the edge with a writable folder like --state state, and purge again")
 	}
 
 	if !slices.ContainsFunc(purged, (*dataset).isOfflineMirror) {
-		return warnings
+		return
 	}
-	if r.Soft {
-		return append(warnings, "the mirror is offline, so clients get its old answers until it runs with --upstream")
-	}
-	return append(warnings, "the mirror is offline, so clients get errors for the purged answers until it runs with "+
-		"--upstream; only a purge with --soft keeps them")
-}
 
-// warnOfMirrorTags warns of the tags that a mirror's answers have only if the request has named them. It does so for
-// the first tag of each kind, because a long list would hide the other warnings.
-func warnOfMirrorTags(tags []string, warnings *purgeWarnings) {
-	for _, kind := range [...]struct{ prefix, problem string }{
-		{"id:", "a mirror's answers have this tag only if their request names the ID, so a lookup by symbol stays old; " +
-			"also purge such paths, as with --prefix /lookup/symbol/"},
-		{"species:", "a mirror's answers have this tag only if their request names the species in this spelling, so " +
-			"a lookup by ID stays old; purge paths instead, as with --prefix /lookup/, or use --all"},
-	} {
-		first := slices.IndexFunc(tags, func(tag string) bool { return strings.HasPrefix(strings.ToLower(tag), kind.prefix) })
-		if first >= 0 {
-			warnings.add("tags", first, kind.problem)
-		}
+	if r.Soft {
+		receipt.Unconfirm("applied, but the mirror cannot renew its answers")
+		warn("the mirror is offline, so clients get its old answers until it runs with --upstream; " +
+			"to give them errors instead, purge without --soft")
+		return
 	}
+	warn("the mirror is offline, so clients get errors for the purged answers until it runs with --upstream")
 }

@@ -60,12 +60,8 @@ func (pl *planner) resolvePurgeTags(ctx context.Context, ds *dataset, tags []str
 	current := ds.keeper.Current()
 
 	var resolver *tagResolver
-	if pl.mode() != None && len(tags) > 0 {
-		if current == nil {
-			warnings.add("tags", 0, "this node has no endpoint catalogue yet, so it purges all tags as written")
-		} else {
-			resolver = newTagResolver(pl, ds, current.Index.Catalogue())
-		}
+	if current != nil && len(tags) > 0 {
+		resolver = newTagResolver(pl, ds, current.Index.Catalogue())
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, speciesTimeout)
@@ -94,11 +90,11 @@ func (r *tagResolver) resolve(ctx context.Context, tag string) (meant, problem s
 		return fixed, ""
 	}
 
-	written, value, hasKind := strings.Cut(tag, ":")
+	written, value, _ := strings.Cut(tag, ":")
 	kind := strings.ToLower(written)
 
 	switch {
-	case !hasKind && strings.ContainsAny(tag, "0123456789"):
+	case isBareID(tag):
 		meant = "id:" + withoutVersion(tag)
 		return meant, fmt.Sprintf("%.80q is not a tag of this API, so it was taken for an ID; write %.80s", tag, meant)
 	case kind == "release":
@@ -112,6 +108,11 @@ func (r *tagResolver) resolve(ctx context.Context, tag string) (meant, problem s
 		return r.resolveSpecies(ctx, value)
 	}
 	return kind + ":" + value, ""
+}
+
+// isBareID reports whether a tag looks like an ID that lacks its "id:".
+func isBareID(tag string) bool {
+	return !strings.Contains(tag, ":") && strings.ContainsAny(tag, "0123456789")
 }
 
 // withoutVersion removes a suffix such as .14. A response has the versioned tag only if its request had the version.

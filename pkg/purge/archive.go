@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -185,8 +186,18 @@ func (a *Archive) markSaved(ctx context.Context, saved version) {
 	}
 }
 
-// IsSaved reports whether this node has a place in which its purges outlast a restart.
-func (n *Network) IsSaved() bool { return n.config.Archive != nil && len(n.config.Archive.copies) > 0 }
+// IsSaved reports whether this node's last purge is saved in a place that outlasts a reboot, which memcached does not.
+func (n *Network) IsSaved() bool {
+	if n.config.Archive == nil {
+		return false
+	}
+
+	return slices.ContainsFunc(n.config.Archive.copies, func(s *savedLog) bool {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return s.name != "memcached" && s.err == nil
+	})
+}
 
 // Failures returns the number of failed attempts to save purges.
 func (a *Archive) Failures() uint64 { return a.failures.Load() }

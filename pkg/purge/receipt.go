@@ -12,7 +12,8 @@ const (
 	// Confirmed means that the node has applied the purge.
 	Confirmed State = "confirmed"
 	// Unconfirmed means that the node did not confirm in time. It applies the purge when it is connected again.
-	// A single node also has this state if a restart may undo the purge, and the issuer if it may not know all nodes.
+	// A single node also has this state if a restart may undo the purge, and the issuer if it may not know all nodes,
+	// or if a mirror's old answers may remain.
 	Unconfirmed State = "unconfirmed"
 )
 
@@ -21,8 +22,8 @@ type Receipt struct {
 	ID     string       `json:"id"`
 	Issuer string       `json:"issuer"` // the node that accepted the purge
 	Nodes  []NodeResult `json:"nodes"`  // sorted by name; includes the issuer
-	// Warnings name the items that may match no response, in the form of a [RequestError]. They also tell if the purge
-	// cannot reach a mirror's answers, or cannot last.
+	// Warnings name the items that may match no response, in the form of a [RequestError]. They also tell what to do
+	// if a mirror's old answers may remain.
 	Warnings []string `json:"warnings,omitempty"`
 	// Unlisted tells why Nodes may lack members of the network. It is usually empty.
 	Unlisted string `json:"unlisted,omitempty"`
@@ -36,6 +37,11 @@ func (r *Receipt) NoteUnlisted(why string) {
 	}
 
 	r.Unlisted = why
+	r.Unconfirm(why)
+}
+
+// Unconfirm withdraws the issuer's confirmation, and puts the reason in its line.
+func (r *Receipt) Unconfirm(why string) {
 	for i := range r.Nodes {
 		own := &r.Nodes[i]
 		if own.Node != r.Issuer {

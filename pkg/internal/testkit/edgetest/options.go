@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/testkit/rig"
+	"mirrornet/pkg/purge"
 )
 
 const Flooder, Bystander = "203.0.113.7", "198.51.100.9"
@@ -56,6 +57,18 @@ const Unkeyed = "/other" // not in the catalogue, so the client's address is for
 func TrustingNoProxy(c *edge.Config) { c.TrustedProxies = nil }
 
 func WithTimeout(d time.Duration) rig.Option { return func(c *edge.Config) { c.Timeout = d } }
+
+// SavingPurges gives a node a state folder for its purges, which a purge of a mirror's answers needs.
+func SavingPurges(t *testing.T) rig.Option {
+	return func(c *edge.Config) {
+		log := purge.NewLog(purge.LogConfig{Node: c.Node})
+		archive := purge.OpenArchive(t.Context(),
+			purge.ArchiveConfig{Log: log, Folder: purge.Folder(t.TempDir()), Logger: c.Logger})
+
+		c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: c.Node, Region: string(c.Region)}, Log: log,
+			Archive: archive})
+	}
+}
 
 func WithoutSavedFiles(c *edge.Config) { c.Copies = nil }
 

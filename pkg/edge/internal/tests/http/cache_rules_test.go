@@ -220,16 +220,14 @@ func TestPurgesBeforeTheFirstCatalogue(t *testing.T) {
 		n.Origin("origin", edgetest.Cacheable)
 		e := n.Edge("europe-1")
 
-		for _, request := range []purge.Request{{URLs: []string{"/thing/x"}}, {Prefixes: []string{"/thing/"}}} {
+		for _, request := range []purge.Request{{URLs: []string{"/thing/x"}}, {Prefixes: []string{"/thing/"}},
+			{Tags: []string{"id:x"}}} {
 			if _, err := e.Purge(t.Context(), request); err == nil || purge.Status(err) != 503 {
 				t.Errorf("%+v: got %v", request, err)
 			}
 		}
 
-		receipt, err := e.Purge(t.Context(), purge.Request{Tags: []string{"id:x"}})
-		if err != nil || len(receipt.Warnings) != 1 {
-			t.Errorf("a tag: got %+v, %v", receipt, err)
-		}
+		edgetest.MustPurge(t, e, purge.Request{All: true})
 
 		e.Do("POST", "/thing", "{}")
 		wantRequests(t, e.Origin, "POST /thing")

@@ -213,3 +213,51 @@ func TestPurgeHoldsForRequestsThatBypassTheCache(t *testing.T) {
 		})
 	}
 }
+
+func TestPurgeThatWouldLeaveAMirrorsAnswerFails(t *testing.T) {
+	const refused, unconfirmed, confirmed = "refused", "unconfirmed", "confirmed"
+	things := []string{"/thing"}
+
+	for name, c := range map[string]struct {
+		purge             purge.Request
+		offline, forgets  bool
+		ownData           bool
+		want, alternative string
+	}{
+		"ID":            {purge: purge.Request{Tags: []string{"lookup", "ID:x"}}, want: refused, alternative: "--prefix"},
+		"bare ID":       {purge: purge.Request{Tags: []string{"ENSG1"}}, want: refused, alternative: "--prefix"},
+		"species":       {purge: purge.Request{Tags: []string{"species:human"}}, want: refused, alternative: "--all"},
+		"release":       {purge: purge.Request{Tags: []string{"release:1"}}, want: confirmed},
+		"own data":      {purge: purge.Request{Tags: []string{"id:x"}}, ownData: true, forgets: true, want: confirmed},
+		"prefix":        {purge: purge.Request{Prefixes: things}, want: confirmed},
+		"no state":      {purge: purge.Request{Prefixes: things}, forgets: true, want: unconfirmed, alternative: "--state"},
+		"all, no state": {purge: purge.Request{All: true}, forgets: true, want: unconfirmed, alternative: "--state"},
+		"offline":       {purge: purge.Request{All: true}, offline: true, want: confirmed},
+		"offline, soft": {purge: purge.Request{All: true, Soft: true}, offline: true, want: unconfirmed,
+			alternative: "without --soft"},
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			catalogue := rig.Catalogue()
+			catalogue.Offline = c.offline
+			if !c.offline && !c.ownData {
+				catalogue.Upstream = &apispec.Upstream{Host: "rest.example.org"}
+			}
+			n.Publish(catalogue)
+
+			if !c.forgets {
+				n.Configure(edgetest.SavingPurges(t))
+			}
+			receipt, err := n.Edge("europe-1").Purge(t.Context(), c.purge)
+
+			got, advice := confirmed, strings.Join(receipt.Warnings, "\n")
+			if err != nil {
+				got, advice = refused, err.Error()
+			} else if !receipt.Complete() {
+				got = unconfirmed
+			}
+			if got != c.want || !strings.Contains(advice, c.alternative) {
+				t.Errorf("the purge is %s with %q, want %s with %q", got, advice, c.want, c.alternative)
+			}
+		})
+	}
+}

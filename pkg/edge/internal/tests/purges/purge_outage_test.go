@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -60,7 +59,12 @@ func startGeneMirror(t *testing.T, n *rig.Network, nodes ...string) *geneMirror 
 
 	// With one log, each purge reaches all nodes at once.
 	log := purge.NewLog(purge.LogConfig{})
-	n.Configure(func(c *edge.Config) { c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: c.Node}, Log: log}) })
+	archive := purge.OpenArchive(t.Context(),
+		purge.ArchiveConfig{Log: log, Folder: purge.Folder(t.TempDir()), Logger: slog.New(slog.DiscardHandler)})
+
+	n.Configure(func(c *edge.Config) {
+		c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: c.Node}, Log: log, Archive: archive})
+	})
 	n.Edges(nodes...)
 	return g
 }
@@ -229,7 +233,7 @@ func TestSoftPurgeRemovesAWithdrawnID(t *testing.T) {
 				}
 				time.Sleep(5 * time.Second)
 				g.withdrawn.Store(true)
-				edgetest.MustPurge(t, n.Node("europe-1"), purge.Request{Tags: []string{"id:x"}, Soft: true})
+				edgetest.MustPurge(t, n.Node("europe-1"), purge.Request{URLs: []string{"/lookup/id/x"}, Soft: true})
 				time.Sleep(5 * time.Second)
 
 				if hasNull {
@@ -266,48 +270,4 @@ func TestPurgeReachesAnUnsplitBatchThroughASibling(t *testing.T) {
 			wantEdition(t, e.Name, geneRequests["batch"](e.Caller), i+1)
 		}
 	})
-}
-
-func TestReceiptWarnsBeforeAMirror(t *testing.T) {
-	path := purge.Request{Prefixes: []string{"/thing/"}}
-	genes := purge.Request{Tags: []string{"id:A", "id:B"}}
-
-	for _, tt := range []struct {
-		name    string
-		kind    edgetest.MirrorKind
-		unsaved bool
-		request purge.Request
-		want    []string // a part of each warning
-	}{
-		{"a path", edgetest.CurrentMirror, false, path, nil},
-		{"genes", edgetest.CurrentMirror, false, genes, []string{"--prefix"}},
-		{"a species", edgetest.OlderMirror, false, purge.Request{Tags: []string{"species:homo_sapiens"}},
-			[]string{"--prefix"}},
-		{"no state", edgetest.CurrentMirror, true, path, []string{"--state"}},
-		{"everything, no state", edgetest.CurrentMirror, true, purge.Request{All: true}, []string{"--state"}},
-		{"offline", edgetest.OfflineMirror, false, path, []string{"--soft"}},
-		{"offline, soft", edgetest.OfflineMirror, false, purge.Request{All: true, Soft: true}, []string{"--upstream"}},
-		{"local data", edgetest.LocalData, true, genes, nil},
-	} {
-		rig.RunCase(t, tt.name, func(t *testing.T, n *rig.Network) {
-			archive := purge.ArchiveConfig{Log: purge.NewLog(purge.LogConfig{}), Logger: slog.New(slog.DiscardHandler)}
-			if !tt.unsaved {
-				archive.Folder = purge.Folder(t.TempDir())
-			}
-
-			mirror := edgetest.NewFakeMirror(tt.kind)
-			mirror.Catalogue.Fingerprints = apispec.Fingerprints{apispec.AllData: "1", "homo_sapiens": "2"}
-			mirror.Catalogue.Offline = tt.kind == edgetest.OfflineMirror
-			n.Publish(mirror.Catalogue)
-			n.Origin("mirror", mirror.ServeHTTP)
-			e := n.Edge("europe-1", func(c *edge.Config) {
-				c.Purges = purge.New(purge.Config{Log: archive.Log, Archive: purge.OpenArchive(t.Context(), archive)})
-			})
-
-			receipt, err := e.Purge(t.Context(), tt.request)
-			if err != nil || !receipt.Complete() || !slices.EqualFunc(receipt.Warnings, tt.want, strings.Contains) {
-				t.Errorf("got %+v and %v, want a confirmed purge with warnings that name %q", receipt, err, tt.want)
-			}
-		})
-	}
 }
