@@ -123,7 +123,8 @@ type Config struct {
 	// Announced, if not nil, returns the regions that are known from gossip but have no local file.
 	Announced func() map[region.Name]bool
 	Store     store.Store
-	Copies    Copies // may be nil
+	// Copies are this node's own, and SharedCopies are those in memcached. Either may be nil.
+	Copies, SharedCopies Copies
 	// Purges replicates purges; the caller runs it. The default keeps them in this process only.
 	Purges *purge.Network
 	// Relatives is [purge.Relatives.Processes], or nil. The caller serves [Edge.RelativeHandler] at their URLs.
@@ -217,8 +218,9 @@ func (c *Config) topologySettings() topology.Settings {
 		Metrics: c.Metrics, Logger: c.Logger, Now: c.Now, AnswersDNS: c.AnswersDNS}
 }
 
-func (c *Config) catalogueSettings() leader.Settings {
-	return leader.Settings{Node: c.Node, State: c.State, Copies: c.Copies, Logger: c.Logger, Now: c.Now,
+func (c *Config) catalogueSettings(ds *dataset) leader.Settings {
+	copies := datasetCopies{own: c.Copies, shared: c.SharedCopies, origins: ds.origins.Load()}
+	return leader.Settings{Node: c.Node, State: c.State, Copies: copies, Logger: c.Logger, Now: c.Now,
 		Takeover: c.settings().TakeoverTimeout}
 }
 

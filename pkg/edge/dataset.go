@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 
 	"mirrornet/pkg/apispec"
@@ -39,6 +40,9 @@ type dataset struct {
 	misses   *miss.Fetcher
 	outages  outage.Counter
 
+	origins          atomic.Pointer[httpcache.Origins] // nil until the dataset has its cache
+	followingOrigins sync.Mutex                        // held while origins is replaced
+
 	knownFiles filesite.KnownFiles // unused unless it holds files
 
 	redirects atomic.Pointer[observe.Series] // the metrics series of the last redirect
@@ -54,7 +58,7 @@ func (ds *dataset) nameIn(h http.Header) {
 // newDefaultDataset returns the dataset of Config.Origins. It also creates e.topology.
 func (e *Edge) newDefaultDataset() *dataset {
 	ds := &dataset{name: region.DefaultDataset, holdsFiles: e.Files.Default}
-	ds.keeper = e.newKeeper(ds, e.catalogueSettings)
+	ds.keeper = e.newKeeper(ds, func() leader.Settings { return e.catalogueSettings(ds) })
 
 	view := e.viewConfig(ds)
 	e.topology = topology.New(topology.Config{
@@ -74,7 +78,7 @@ func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	ds.holdsFiles = declared.Files
 	ds.declared.Store(&declared)
 
-	settings := func() leader.Settings { return ds.withOwnFiles(e.catalogueSettings()) }
+	settings := func() leader.Settings { return ds.withOwnFiles(e.catalogueSettings(ds)) }
 	ds.keeper = e.newKeeper(ds, settings)
 	if state := settings().State; state != "" {
 		_ = os.MkdirAll(state, 0o755) // the keeper reports each file that it cannot save
@@ -103,6 +107,7 @@ func (e *Edge) connectCache(ds *dataset) {
 		ds.cache = e.files.cache()
 		ds.knownFiles.Stored = ds.someStoredFiles
 	}
+	e.followOrigins(ds)
 
 	ds.misses = miss.New(miss.Config{Cache: ds.cache, Network: e.fetcher, Topology: ds.topology, Catalogue: ds.keeper,
 		Purges: live(&e.Purges), Metrics: live(&e.Metrics), Patience: e.headerTimeoutFor})
@@ -110,6 +115,11 @@ func (e *Edge) connectCache(ds *dataset) {
 
 // newKeeper returns the catalogue keeper of a dataset. The keeper must not be used before ds.topology is set.
 func (e *Edge) newKeeper(ds *dataset, settings func() leader.Settings) *leader.Keeper {
+	catalogueChanged := func() {
+		e.followOrigins(ds)
+		e.aliases.invalidate()
+	}
+
 	return leader.New(leader.Config{
 		Settings:     settings,
 		Fetcher:      e.fetcher,
@@ -120,7 +130,7 @@ func (e *Edge) newKeeper(ds *dataset, settings func() leader.Settings) *leader.K
 		Siblings:     func() []fetch.Source { return ds.topology.Siblings() },
 		Relatives:    func() (string, []fetch.Source) { return e.relatives(ds) },
 		Promotion:    func() []byte { return e.promotion(ds) },
-		Changed:      e.aliases.invalidate,
+		Changed:      catalogueChanged,
 		RolesChanged: func() { e.topology.Refresh() },
 	})
 }
@@ -140,6 +150,9 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 			return ds.keeper.View().Published(origin)
 		},
 		Updated: func(snapshot *topology.Snapshot, rerouted bool) {
+			if ds.origins.Load() != nil {
+				e.followOrigins(ds)
+			}
 			if rerouted {
 				e.aliases.invalidate()
 			}
@@ -155,9 +168,7 @@ func (ds *dataset) withOwnFiles(s leader.Settings) leader.Settings {
 	if s.State != "" {
 		s.State = filepath.Join(s.State, folder)
 	}
-	if s.Copies != nil {
-		s.Copies = copiesIn{folder, s.Copies}
-	}
+	s.Copies = copiesIn{folder, s.Copies}
 	return s
 }
 

@@ -100,7 +100,7 @@ func (e *Edge) newFetcher() *fetch.Client {
 // newCache returns a cache whose long bodies go to disk, which may be nil.
 func (e *Edge) newCache(disk *store.Disk, settings func() httpcache.Settings) *httpcache.Cache {
 	return httpcache.New(httpcache.Config{
-		Settings: settings, Purges: e.Purges.Log(), RequestOf: requestOf,
+		Settings: settings, Purges: e.Purges.Log(), RequestOf: requestOf, OriginsOf: e.originsOf,
 		Background: e.inBackground, LimitsClients: e.limitsClients,
 		Budget: &e.bodies, Disk: disk, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",

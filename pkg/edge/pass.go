@@ -150,7 +150,8 @@ func (srv *apiServer) record(r *http.Request, ex *exchange, p *plan, a *fetch.An
 			RequestTime: a.RequestTime, ResponseTime: srv.now()}
 		if rfc9111.AnswersGet(targetOf(r), got) {
 			req = &httpcache.Request{Method: http.MethodGet, Header: p.Header, ClientHeader: p.ClientHeader,
-				Policy: p.Policy, ByVary: true, Strict: true, Target: p.Target, Since: p.Since, Dataset: p.Dataset}
+				Policy: p.Policy, ByVary: true, Strict: true, Target: p.Target, Since: p.Since, Dataset: p.Dataset,
+				Origins: p.Origins}
 			ex.dataset.cache.SetKey(req, srv.planner.plainKey(r, ex.query)) // after the POST's own invalidation
 		}
 	}

@@ -65,6 +65,7 @@ type exchange struct {
 	writeCount uint64
 	dataset    *dataset
 	snapshot   *topology.Snapshot // of dataset
+	origins    *httpcache.Origins // of dataset
 	prefix     string             // "/datasets/NAME" if the path began with it; later steps get the request without it
 	client     netip.Addr
 	viaProxy   bool   // the peer is a trusted proxy
@@ -126,6 +127,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 			ex.prefix = ""
 		}
 
+		ex.origins = ex.dataset.origins.Load() // before the snapshot; see followOrigins
 		ex.snapshot, ex.outcome.Dataset = ex.dataset.topology.Snapshot(), ex.dataset.namespace
 		ex.outcome.IsFile = ex.dataset.holdsFiles
 		ex.dataset.nameIn(w.Header())

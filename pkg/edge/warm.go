@@ -26,6 +26,8 @@ const (
 	maxCountedKeys = 1 << 20
 	// localBandwidth keeps a handover short, because both processes share the gossip socket until it ends.
 	localBandwidth = 1 << 40
+	// predecessorName is the name of a [Predecessor] as a donor.
+	predecessorName = "predecessor"
 )
 
 // WarmStart configures how a starting node copies the most used entries of other nodes.
@@ -99,7 +101,7 @@ func (e *Edge) WarmUp(ctx context.Context, old *Predecessor) {
 	done := false
 	if old != nil {
 		base, err := url.Parse(old.URL)
-		done = err == nil && job.pull(ctx, topology.Donor{Source: fetch.Source{Name: "predecessor", URL: base},
+		done = err == nil && job.pull(ctx, topology.Donor{Source: fetch.Source{Name: predecessorName, URL: base},
 			Region: e.Region, Token: old.Token}, localBandwidth, noKeys())
 	}
 	if !done {
@@ -154,8 +156,15 @@ func (j *warmJob) pull(ctx context.Context, d topology.Donor, bandwidth int64, k
 		received = true
 
 		namespace, key := httpcache.SplitKey(entry.Key)
-		if _, served := e.datasets.byName(cmp.Or(region.DatasetName(namespace), region.DefaultDataset)); !served {
+		origins := e.originsOf(namespace)
+		if origins == nil { // this node does not serve the dataset
 			return
+		}
+
+		// Another node has the dataset's data, whatever its origins are called. This node's last process may have had
+		// another site.
+		if d.Name != predecessorName || !httpcache.HasOrigins(entry.Response) {
+			origins.Claim(entry.Response)
 		}
 
 		entry.Key = httpcache.KeyIn(namespace, localKey(key))

@@ -77,28 +77,16 @@ func (t *tiers) diskFailure() error {
 
 // diskCopies keeps the catalogue beside the responses, which cannot be found without it.
 type diskCopies struct {
-	disk      *store.Disk
-	memcached *store.Memcached // nil if disabled
-	logger    *slog.Logger
+	disk   *store.Disk
+	logger *slog.Logger
 }
 
 func (c diskCopies) GetBlob(ctx context.Context, name string) ([]byte, bool) {
 	data, err := c.disk.LoadBlob(ctx, name)
-	if err == nil && len(data) > 0 {
-		return data, true
-	}
-
-	if c.memcached == nil {
-		return nil, false
-	}
-	return c.memcached.GetBlob(ctx, name)
+	return data, err == nil && len(data) > 0
 }
 
 func (c diskCopies) PutBlob(ctx context.Context, name string, data []byte) {
-	if c.memcached != nil {
-		c.memcached.PutBlob(ctx, name, data)
-	}
-
 	saved, err := c.disk.LoadBlob(ctx, name)
 	if err == nil && !bytes.Equal(saved, data) {
 		err = c.disk.SaveBlob(ctx, name, data)

@@ -73,10 +73,10 @@ func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgePa
 	}
 
 	if cache.memcached != nil {
-		cfg.Copies = cache.memcached
+		cfg.SharedCopies = cache.memcached
 	}
 	if cache.disk != nil {
-		cfg.Copies = diskCopies{cache.disk, cache.memcached, logs.Events}
+		cfg.Copies = diskCopies{cache.disk, logs.Events}
 		cfg.AliasUsed = cache.disk.NoteUse
 		cfg.Files.Open = cache.files.open
 		cfg.Files.IsOpen = cache.files.isOpen

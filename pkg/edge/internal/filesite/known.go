@@ -69,6 +69,13 @@ func (k *KnownFiles) forget(target string) {
 	k.remove(target)
 }
 
+// Clear removes all files, because the dataset has got another site.
+func (k *KnownFiles) Clear() {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.targets, k.failedAt = nil, time.Time{}
+}
+
 // remove is forget for a caller that holds k.mu.
 func (k *KnownFiles) remove(target string) {
 	k.targets = slices.DeleteFunc(k.targets, func(other string) bool { return other == target })

@@ -36,7 +36,7 @@ func (j *Job) NewRequest(i int, isSecondKey bool) *httpcache.Request {
 	whole := j.Request
 	req := &httpcache.Request{Method: http.MethodGet, Target: j.Batch.Targets[i], ClientHeader: whole.ClientHeader,
 		Data: whole.Data, Policy: whole.Policy, Since: whole.Since, Dataset: whole.Dataset, Lasting: whole.Lasting,
-		NoFallback: whole.NoFallback, ForData: whole.ForData, StaleBefore: whole.StaleBefore}
+		NoFallback: whole.NoFallback, ForData: whole.ForData, StaleBefore: whole.StaleBefore, Origins: whole.Origins}
 
 	// An absence does not tell which species its ID would belong to, so a purge of any species must remove it. Only a
 	// request for the second key accepts an absence. That holds in a BatchOnly job too, where both have the same key.

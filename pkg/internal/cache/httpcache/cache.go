@@ -57,6 +57,8 @@ type Config struct {
 	// RequestOf returns what purges match of the request with a key: its Method, Target and InBatch. The key is without
 	// its dataset and its further lines. If RequestOf is nil, purged responses are neither erased nor kept from copies.
 	RequestOf func(key string) Request
+	// OriginsOf, if not nil, returns the present [Request.Origins] of a dataset.
+	OriginsOf func(dataset string) *Origins
 	// Background runs a background revalidation on another goroutine. It returns false if it declines to.
 	Background func(func(context.Context)) bool
 	// Adapt, if not nil, edits a source's response header before the cache evaluates it.

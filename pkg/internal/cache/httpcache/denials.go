@@ -125,7 +125,7 @@ func (req *Request) Replacing(ctx context.Context, stored Lookup) context.Contex
 		stored = stored.fileHead()
 	}
 
-	if !req.Public || stored.Status() != http.StatusOK {
+	if !req.Public || stored.Status() != http.StatusOK || stored.foreign {
 		return ctx
 	}
 	return WithCopyHeader(ctx, stored.response.Header)
@@ -164,7 +164,10 @@ func (c *Cache) SomeFiles(ctx context.Context, dataset, prefix string, n int) (t
 			return
 		}
 
-		if isPart || c.holdsFile(ctx, key, target) {
+		if isPart {
+			key = fileKey + newerFormats // the file's head
+		}
+		if c.holdsFile(ctx, c.originsOf(dataset), key, target) {
 			targets = append(targets, target)
 		}
 		if len(targets) == n {
@@ -174,8 +177,9 @@ func (c *Cache) SomeFiles(ctx context.Context, dataset, prefix string, n int) (t
 	return targets
 }
 
-// holdsFile reports whether the disk's record under a key is a file, and not a listing, a redirect or a 404.
-func (c *Cache) holdsFile(ctx context.Context, key, target string) bool {
-	stored, _, found := c.Disk.Get(ctx, key)
-	return found && IsFile(target, stored.Status, stored.Header)
+// holdsFile reports whether the disk's record under a key is a file of some origins, and not a listing, a
+// redirect or a 404.
+func (c *Cache) holdsFile(ctx context.Context, origins *Origins, key, target string) bool {
+	stored, tier, found := c.Disk.Get(ctx, key)
+	return found && origins.owns(stored, tier) && IsFile(target, stored.Status, stored.Header)
 }

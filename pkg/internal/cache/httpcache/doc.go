@@ -12,6 +12,7 @@
 //	[Cache.Read]    reads a body, or its first MiB or so; the flight reads the rest (download.go)
 //
 // storable.go decides what may be stored or shared.
+// origins.go tells a dataset's responses from those that other origins have left under its keys.
 // inventory.go lists the stored files, and refusal.go tells why the disk tier has refused one.
 // encoding.go decides which responses stay gzip, and gzip.go checks them.
 // stall.go replaces a download that has stalled, and resume.go continues one that has broken off.

@@ -80,9 +80,9 @@ func (c *Cache) noteFetched(ctx context.Context, req *Request, stored Lookup, re
 		return
 	}
 
-	// A conflict ends the use of parts, so it matters only if ranges will follow.
+	// A conflict ends the use of parts, so it matters only if ranges will follow. Another site's version shows none.
 	change := replacement
-	if req.opensInParts() {
+	if req.opensInParts() && !stored.foreign && !stored.fileHead().foreign {
 		change = classifyChange(old, resp.Entry, beforeResponse)
 	}
 	c.noteChange(ctx, req, change)

@@ -52,9 +52,9 @@ type flightKey struct {
 	variant     string // empty until the request knows which headers the response varies by
 	noStaleCopy bool
 
-	// A request never joins a flight that began before an invalidation or a change of data.
+	// A request never joins a flight that began before an invalidation or a change of data or of origins.
 	invalidations uint64
-	data          string
+	data          string // its fingerprint, or else the label of the origins
 
 	// purgeGroup changes with each purge, so a request that arrives after one starts a new flight. While purges are
 	// frequent, it changes less often. Such a request may then wait for the older flight, and Join checks that flight's
@@ -80,6 +80,9 @@ func (c *Cache) flightKey(flight Flight) flightKey {
 
 	if req.Data != nil {
 		key.data = req.Data.Fingerprint()
+	}
+	if key.data == "" && req.Origins != nil {
+		key.data = req.Origins.label
 	}
 
 	// The store has other variants, so their Vary is known. The request need not wait for a flight of the wrong one.

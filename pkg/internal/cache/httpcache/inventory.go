@@ -83,7 +83,7 @@ func (inv *inventory) add(head store.RecordHead) {
 
 	key, isNewer := strings.CutSuffix(head.Key, newerFormats)
 	req := inv.requestFor(strings.Clone(key))
-	if req == nil || !req.mayUse(head.Response) {
+	if req == nil || !req.mayUse(head.Response) || !req.Origins.owns(head.Response, store.TierDisk) {
 		return
 	}
 

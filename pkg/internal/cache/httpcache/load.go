@@ -14,7 +14,6 @@ import (
 	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/collection/ttlmap"
 	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/store"
 )
 
 const (
@@ -89,7 +88,7 @@ func (c *Cache) ask(ctx context.Context, req *Request, lookup Lookup, wait time.
 			header, passedOldCopy = bypass.Header, bypass.IsSoft
 		case notModified && lookup.response == nil:
 			return got, nil
-		case notModified && !validates(a.Response.Header, lookup.response):
+		case notModified && !validates(a.Response.Header, lookup):
 			lookup, header = lookup.WithoutResponse(), req.Header
 		default:
 			got.Response = l.admitted(req, lookup, a, describeContent(header, a))
@@ -141,7 +140,12 @@ func (req *Request) outgoing(header http.Header, deadline time.Time) fetch.Reque
 }
 
 // validates reports whether a 304 with header h refers to the stored response. It may rewrite the ETag in h.
-func validates(h http.Header, stored *store.Response) bool {
+func validates(h http.Header, lookup Lookup) bool {
+	if !lookup.mayBeUpdatedBy(h) {
+		return false
+	}
+
+	stored := lookup.response
 	alignETag(stored, h)
 	return rfc9111.Updates(ForRules(stored), rfc9111.Response{Status: http.StatusNotModified, Header: h})
 }

@@ -29,6 +29,8 @@ type Lookup struct {
 	writes uint64        // the key's write count before the read
 
 	withdrawn bool // see [Lookup.Withdrawn]
+	foreign   bool // the key has a record of other origins; if that is the response, it must be confirmed (origins.go)
+	hidden    bool // the response is from the disk, and a tier above has such a record
 }
 
 // Found reports whether a complete response is stored, fresh or stale.

@@ -203,7 +203,7 @@ func (r *partsRequest) askForOtherCopy(ctx context.Context) (Result, *fetch.Answ
 // replaced. The index that it reads next is probably that of the parts.
 func (r *partsRequest) isOlderThanParts(a *fetch.Answer) bool {
 	h := a.Response.Header
-	if !r.request.OpensForHtslib() || !r.head.Found() || !StandsIn(h) {
+	if !r.request.OpensForHtslib() || !r.head.Found() || r.head.foreign || !StandsIn(h) {
 		return false
 	}
 	stored := r.head.response.Header
@@ -242,7 +242,7 @@ func (r *partsRequest) beginInOutage(ctx context.Context, stale *Response) (Resu
 // confirmedHead returns the stored head as a 304 has updated it. It returns nil if the 304 is for another version, or
 // comes from an edge that has missed a purge.
 func (r *partsRequest) confirmedHead(notModified *fetch.Answer) *Response {
-	sameVersion := validates(notModified.Response.Header, r.head.response)
+	sameVersion := validates(notModified.Response.Header, r.head)
 	if !sameVersion {
 		return nil
 	}
@@ -326,7 +326,8 @@ func (r *partsRequest) headOf(ctx context.Context, a *fetch.Answer,
 
 // replaceHead reacts to an answer whose head is of another version than the stored one.
 func (r *partsRequest) replaceHead(ctx context.Context, a *fetch.Answer, head *Response) {
-	if !StandsIn(a.Response.Header) {
+	// Another site's version shows no conflict at this one.
+	if !StandsIn(a.Response.Header) && !r.head.foreign {
 		r.noteChange(ctx, r.request, classifyChange(r.head.response, head.Entry, beforeResponse))
 		return
 	}

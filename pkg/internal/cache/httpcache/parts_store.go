@@ -37,14 +37,14 @@ func versionOf(head *store.Response) string {
 		strings.Join(selectingFields(h), ",")}, " ")
 }
 
-// generationFor returns the body of a file's header: the stamp of the request that has begun to store its parts. Their
-// keys have it too. So a purge that removes the header also hides the parts, even if the source has changed the bytes
-// and not the validator. stored is the header that is being replaced, if any.
+// generationFor returns the body of a file's header: the stamp and the origins of the request that has begun to store
+// its parts. Their keys have it too. So a purge that removes the header also hides the parts, even if the source has
+// changed the bytes and not the validator. stored is the header that is being replaced, if any.
 func generationFor(req *Request, head *store.Response, stored Lookup) store.Body {
 	if stored.Found() && versionOf(stored.response) == versionOf(head) {
 		return stored.response.Body
 	}
-	return store.NewBody([]byte(req.Since.Stamp()))
+	return store.NewBody([]byte(string(req.Since.Stamp()) + req.Origins.generation()))
 }
 
 // keepHead stores the header of a file whose parts are stored.

@@ -118,6 +118,7 @@ func (req *Request) AfterPurges(lookup Lookup, now func() time.Time) Lookup {
 	case verdict == purge.Valid:
 	case verdict == purge.Hard, lookup.response.Status == http.StatusPartialContent:
 		return Lookup{}
+	case lookup.foreign: // it must be confirmed anyway, and is no copy for an outage
 	case lookup.reuse.Detail != softPurge:
 		lookup.reuse = req.asStale(lookup.response, lookup.reuse, now())
 	}
@@ -157,17 +158,15 @@ func (req *Request) needsNewStamp(r *store.Response) bool {
 	return req.ByVary && req.purges.Expiring(StampOf(r))
 }
 
-// updateStamp records that a fresh hit has survived all purges so far.
+// updateStamp records that a fresh hit has survived all purges so far. It also puts a hidden one back into all tiers.
 func (s *storage) updateStamp(ctx context.Context, req *Request, lookup Lookup) {
-	if !req.needsNewStamp(lookup.response) || !s.isCurrent(req) || s.writes.of(req.fetchKey()) != lookup.writes {
+	isDue := lookup.hidden || req.needsNewStamp(lookup.response)
+	if !isDue || !s.isCurrent(req) || s.writes.of(req.fetchKey()) != lookup.writes {
 		return
 	}
 	s.writes.add(req.fetchKey(), time.Time{}) // concurrent hits need not write too
 	r := *lookup.response
-	if StampOf(&r) != "" {
-		r.Tags = r.Tags[:len(r.Tags)-1]
-	}
-	r.Tags = withStamp(r.Tags, req.Since.Stamp())
+	req.Origins.mark(&r, req.Since.Stamp())
 	s.Settings().Store.Put(context.WithoutCancel(ctx), &r, req.retention(&r, lookup.reuse.TTL))
 }
 

@@ -38,6 +38,8 @@ type Request struct {
 	Key string // set by [Cache.SetKey]
 	// Dataset selects the purges that apply. It is empty for the default dataset.
 	Dataset string
+	// Origins are those of the dataset when the request arrived. Nil accepts the stored responses of any.
+	Origins *Origins
 	// Since is the position of the purge log before any source was contacted. If it is nil, SetKey sets it.
 	Since *purge.Position
 	// InBatch, if not zero, describes the request as an element of a batch. Purges that match it apply too.

@@ -69,6 +69,15 @@ func (s *storage) lookUpOlderFormats(ctx context.Context, req *Request) Lookup {
 	writes := s.writes.of(req.fetchKey())
 	lookup := req.lookUpIn(ctx, cfg.Store, req.Key, cfg.Now)
 
+	// A neighbour may have written to memcached, or the disk's own record has been copied there without a label.
+	if lookup.foreign && lookup.tier != store.TierDisk && s.Disk != nil {
+		own := req.lookUpIn(ctx, s.Disk, req.Key, cfg.Now)
+		if own.Found() && !own.foreign {
+			lookup = own
+			lookup.hidden = true
+		}
+	}
+
 	// A long body is stored once for all hostnames.
 	if !lookup.Found() && req.fileKey != "" {
 		long := req.lookUpIn(ctx, s.Disk, req.fileKey, cfg.Now)
@@ -106,6 +115,10 @@ func (req *Request) lookUpIn(ctx context.Context, from store.Store, key string, 
 			return Lookup{}
 		}
 		stored = withoutCookies(stored)
+	}
+
+	if !req.Origins.owns(stored, tier) {
+		return req.evaluateForeign(stored, tier, now)
 	}
 	return req.evaluateStored(stored, tier, now)
 }

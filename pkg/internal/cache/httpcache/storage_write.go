@@ -88,7 +88,7 @@ func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *
 	if s.Disk != nil && s.RequestOf != nil {
 		entry.Tags = req.withMarks(entry.Tags)
 	}
-	entry.Tags = withStamp(entry.Tags, req.Since.Stamp())
+	req.Origins.mark(entry, req.Since.Stamp())
 
 	// The site has withdrawn the file during this download.
 	if req.predatesWithdrawal(entry.Status, entry.RequestTime, entry.Header) {
@@ -207,8 +207,9 @@ func (s *storage) updateByHEAD(ctx context.Context, req *Request, got rfc9111.Re
 	}
 
 	// The source has another version.
+	isComparable := lookup.mayBeUpdatedBy(got.Header)
 	alignETag(stored, got.Header)
-	if !rfc9111.HeadUpdates(ForRules(stored), got, stored.Body.Len()) {
+	if !isComparable || !rfc9111.HeadUpdates(ForRules(stored), got, stored.Body.Len()) {
 		s.Settings().Store.Delete(ctx, stored.Key)
 		return
 	}

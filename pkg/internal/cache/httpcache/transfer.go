@@ -38,14 +38,17 @@ func primaryKey(key string) string {
 }
 
 // Get returns the response stored under key, or nil. A variant is preceded by its index. A body in a file
-// is not exported. Nor is a hard-purged response, which must not return to a disk.
+// is not exported. Nor is a hard-purged response, which must not return to a disk, or one of other origins.
 func (e *Export) Get(ctx context.Context, key string) (entries []*store.Response, fresh bool) {
-	r, _, ok := e.from.Get(ctx, key)
+	r, tier, ok := e.from.Get(ctx, key)
 	_, invalidated := e.invalidations.last(primaryKey(key))
 	if !ok || r.Variants() || r.Body.Source() != nil || r.ResponseTime.Before(invalidated) {
 		return nil, false
 	}
-	if e.config.isRemoved(r) {
+
+	dataset, _ := SplitKey(key)
+	origins := e.config.originsOf(dataset)
+	if e.config.isRemoved(r) || !origins.owns(r, tier) {
 		return nil, false
 	}
 
@@ -61,6 +64,7 @@ func (e *Export) Get(ctx context.Context, key string) (entries []*store.Response
 	arrived := r.ResponseTime.Add(r.ClockSet)
 
 	out := *r
+	origins.Claim(&out)
 	out.ResponseTime = exportEpoch.Add(arrived.Sub(e.began))
 	out.RequestTime = out.ResponseTime.Add(-rfc9111.CurrentAge(rules, arrived))
 	lifetime, _ := rfc9111.FreshnessLifetime(rules)

@@ -217,15 +217,19 @@ func TestLaneRedirectLeavesDatasetsAlone(t *testing.T) {
 
 func TestDatasetsFollowTheMap(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		// The fingerprint shows that the origin which has moved has the same data.
+		catalogue, label := rig.Catalogue(), http.Header{apispec.FingerprintField: {apispec.AllData + "=1"}}
+		catalogue.Fingerprints = apispec.Fingerprints{apispec.AllData: "1"}
+
 		var polls atomic.Int64 // of the dataset's catalogue
 		for _, name := range []string{"grch37", "e115", "moved", "replica"} {
 			n.Server(name + ".origin").Handle(func(w http.ResponseWriter, r *http.Request) {
 				if r.URL.Path != apispec.WellKnown {
-					edgetest.EchoAs(name, nil)(w, r)
+					edgetest.EchoAs(name, label)(w, r)
 					return
 				}
 				polls.Add(1)
-				json.NewEncoder(w).Encode(rig.Catalogue())
+				json.NewEncoder(w).Encode(catalogue)
 			})
 		}
 

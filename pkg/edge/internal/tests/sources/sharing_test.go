@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/testkit/edgetest"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/store"
@@ -277,7 +278,8 @@ func TestErrorOfAVariant(t *testing.T) {
 // are used.
 func TestStoredByAnEarlierVersion(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		e := n.Edge("europe-1", rig.NoCatalogue)
+		disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.Store = disk })
 		e.Origin.Handle(rig.Respond(200, "new"))
 		const old = "Mon, 02 Jan 1995 15:04:05 GMT"
 		for target, tt := range map[string]struct {
