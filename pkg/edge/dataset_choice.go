@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/genomics/martquery"
 	"mirrornet/pkg/internal/transport/urlpath"
@@ -78,6 +79,46 @@ func (t *datasetTable) resemblesDataset(host string) bool {
 	_, parent, _ := strings.Cut(host, ".")
 	parentKind, _ := t.m.ByHost(parent)
 	return t.pastHosts[host] || (len(t.nonDefault()) > 0 && parentKind == region.Canonical)
+}
+
+// refusePinned returns the failure for a hostname that names other data than the chosen dataset has, or nil.
+func (dp *dispatcher) refusePinned(r *http.Request, ex *exchange) *failure {
+	host := hostname(r.Host)
+	pin, isPinned := dp.datasets.table.Load().pinOf(host)
+	if !isPinned || dp.belongsToNode(host, r.URL.Path) {
+		return nil
+	}
+
+	current := ex.dataset.keeper.Settled(func() {}).Current
+	if current == nil {
+		return nil
+	}
+
+	message := pin.Refusal(current.Index, r.Method, r.URL.EscapedPath())
+	if message == "" {
+		return nil
+	}
+	return &failure{status: http.StatusMisdirectedRequest, message: message}
+}
+
+// pinOf returns the data that a hostname names. Elsewhere than directly below a canonical hostname, a label such as e12
+// may be a machine's name. So may any hostname that the network declares.
+func (t *datasetTable) pinOf(host string) (apispec.Pin, bool) {
+	if pin, isEnsembls := apispec.EnsemblPin(host); isEnsembls {
+		return pin, true
+	}
+
+	_, parent, _ := strings.Cut(host, ".")
+	if parentKind, _ := t.m.ByHost(parent); parentKind != region.Canonical {
+		return apispec.Pin{}, false
+	}
+
+	kind, _ := t.m.ByHost(host)
+	_, ofDataset := t.m.DatasetByHost(host)
+	if kind != region.Unknown || ofDataset {
+		return apispec.Pin{}, false
+	}
+	return apispec.LabelPin(host)
 }
 
 // belongsToNode reports whether a request is about this node, or uses the name under which it advertises itself.

@@ -120,6 +120,9 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		if noproxy.Applies(sent) {
 			refusal = cmp.Or(refuseAsProxy(sent, ex, dp.begin(next)), refusal)
 		}
+		if refusal == nil {
+			refusal = dp.refusePinned(r, ex)
+		}
 		if refusal == nil && ex.leavesPrefix(r) {
 			refusal = &failure{status: http.StatusBadRequest, message: urlpath.Refusal}
 			r = sent
@@ -162,7 +165,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 
 // refuseAsProxy returns nil if the dataset may answer a request in a proxy's form. The fast path takes no such request.
 func refuseAsProxy(sent *http.Request, ex *exchange, edge http.Handler) *failure {
-	server := noproxy.Server{Handler: edge, Prefix: ex.prefix}
+	server := noproxy.Server{Handler: edge, Prefix: ex.dataset.prefix}
 	if current := ex.dataset.keeper.Settled(func() {}).Current; current != nil {
 		server.Catalogue = current.Index.Catalogue()
 	}

@@ -1,8 +1,8 @@
 package origin
 
 import (
-	"net"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"mirrornet/pkg/apispec"
@@ -15,13 +15,34 @@ func (h *Handler) forHost(host string) *Handler {
 	if len(h.cfg.Hosts) == 0 {
 		return h
 	}
-	if name, _, err := net.SplitHostPort(host); err == nil {
-		host = name
-	}
-	if other := h.cfg.Hosts[strings.ToLower(strings.TrimSuffix(host, "."))]; other != nil {
+	if other := h.cfg.Hosts[hostname(host)]; other != nil {
 		return other
 	}
 	return h
+}
+
+// hostname returns a Host header without its port and final dot, in lower case.
+func hostname(authority string) string {
+	u := url.URL{Host: authority}
+	return strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
+}
+
+// refusesPinned reports whether it has refused one of Ensembl's hostnames, which names other data than h has.
+func (h *Handler) refusesPinned(w http.ResponseWriter, r *http.Request) bool {
+	pin, isPinned := apispec.EnsemblPin(hostname(r.Host))
+	isAboutServer := strings.HasPrefix(r.URL.Path, "/-/")
+	if !isPinned || isAboutServer {
+		return false
+	}
+
+	s := h.state.Load()
+	message := pin.Refusal(s.index, r.Method, r.URL.EscapedPath())
+	if message == "" {
+		return false
+	}
+
+	writeError(w, r, s, apispec.JSON, &ensembl.Error{Status: http.StatusMisdirectedRequest, Message: message})
+	return true
 }
 
 // refusesAsProxy takes a request in a proxy's form. It reports whether it has responded with a refusal.

@@ -120,9 +120,11 @@ func TestServersAreNoProxies(t *testing.T) {
 		dec2021  = "dec2021.rest.ensembl.org"
 		jun2026  = "jun2026.archive.ensembl.org"
 		ordinary = "rest.ensembl.org"
+
+		unknownMonth = "apr2012.archive.ensembl.org"
 	)
 	names := []string{grch37, dec2021, jun2026, ordinary, "GRCH37.ensembl.org.:8000", "sep2025.rest.ensembl.org",
-		"apr2012.archive.ensembl.org", "grch37.example.org"}
+		unknownMonth, "grch37.example.org"}
 
 	current := loadGenes(t, oneGene{"homo_sapiens", "GRCh38", 116})
 	old := originOf(t, origin.Config{Genome: loadGenes(t, oneGene{"homo_sapiens", "GRCh37", 105})})
@@ -131,11 +133,12 @@ func TestServersAreNoProxies(t *testing.T) {
 	for name, c := range map[string]struct {
 		cfg      origin.Config
 		answered []string // beside the names that promise nothing
+		unknown  string   // the catalogue does not show that it names other data
 		noEdge   bool     // an edge does not pass the hostname on
 	}{
 		"one source": {cfg: origin.Config{Genome: current}, answered: []string{jun2026}},
 		"sample":     {cfg: origin.Config{Genome: fixture.OpenSample(t)}},
-		"mirror":     {cfg: origin.Config{Upstream: old, Release: "105"}, answered: ofOld},
+		"mirror":     {cfg: origin.Config{Upstream: old, Release: "105"}, answered: ofOld, unknown: dec2021},
 		"two hosts": {cfg: origin.Config{Genome: current, Hosts: map[string]*origin.Handler{grch37: old, jun2026: old}},
 			answered: []string{grch37}, noEdge: true},
 	} {
@@ -167,13 +170,18 @@ func TestServersAreNoProxies(t *testing.T) {
 				check(http.MethodConnect, ordinary+":443", ordinary, http.StatusMethodNotAllowed)
 
 				for _, host := range names {
-					for range laneRepeats {
-						check(http.MethodGet, path, host, http.StatusOK)
-					}
-
 					want := http.StatusMisdirectedRequest
 					if host == ordinary || host == "grch37.example.org" || slices.Contains(c.answered, host) {
 						want = http.StatusOK
+					}
+
+					// A Host alone is refused only if the data is known to contradict it.
+					wantByHost := want
+					if host == unknownMonth || (host == c.unknown && way.server == "edge") {
+						wantByHost = http.StatusOK
+					}
+					for range laneRepeats {
+						check(http.MethodGet, path, host, wantByHost)
 					}
 					check(http.MethodGet, "http://"+host+path, host, want)
 				}

@@ -1,7 +1,8 @@
 // Package noproxy refuses the requests of a client that takes an origin or an edge for its proxy, if an answer would
 // mislead it. Neither server forwards by hostname, so the client would get this server's data under Ensembl's name.
 //
-// Only the request's target counts. A Host is the operator's choice, and HTTP/2 and HTTP/3 send nothing else.
+// Only the request's target counts. A Host is the operator's choice, so [apispec.Pin] refuses it only if the data is
+// known to contradict it.
 package noproxy
 
 import (
@@ -99,6 +100,7 @@ func (s Server) checkRelease(host, wanted string) *Refusal {
 func (s Server) checkAssembly(r *http.Request, host string, promise apispec.Promise) *Refusal {
 	ask := r.Clone(r.Context())
 	ask.Method = http.MethodGet
+	ask.Host = "" // the server may refuse the request's hostname
 	ask.URL = &url.URL{Path: s.Prefix + "/info/assembly/homo_sapiens", RawQuery: "redirect=no"}
 	ask.RequestURI = ask.URL.RequestURI()
 	ask.Header = http.Header{"Accept": {apispec.JSON}}
