@@ -20,6 +20,7 @@ import (
 //	has received it, but does not respond    is served here        gets 502 or 504, without Retry-After
 //	responds with what this node has purged  is served here        gets that response
 //	responds with the sample as real data    is served here        gets 502, or 503 if it is read-only
+//	is a substitute with another assembly    is served here        is served here, if that is known beforehand
 //	responds with 504 after a long wait      gets that response    gets that response
 //	responds with 502, 503, 504 or 508       is served here        gets that response
 //	responds with any other status           gets that response    gets that response
@@ -63,6 +64,10 @@ func (srv *apiServer) nodesToAsk(r *http.Request, ex *exchange) []fetch.Source {
 		return nodes
 	}
 
+	if srv.mustKeepAssembly(r, ex) {
+		nodes = ex.dataset.keeper.SkipOtherAssemblies(nodes, r.Method, r.URL.EscapedPath())
+	}
+
 	// This node could do no better, and the other region's origins may be merely busy.
 	if ex.snapshot.Down && !ex.snapshot.OtherRegionHasOrigin("") {
 		return nodes
@@ -70,6 +75,12 @@ func (srv *apiServer) nodesToAsk(r *http.Request, ex *exchange) []fetch.Source {
 
 	// A node without an origin would waste the only try, because it passes on no request of another edge.
 	return slices.DeleteFunc(nodes, ex.snapshot.Stalls)
+}
+
+// mustKeepAssembly reports whether the client expects this region's assembly, and not that of the chosen region. A drain
+// or a failure is no reason to change it.
+func (srv *apiServer) mustKeepAssembly(r *http.Request, ex *exchange) bool {
+	return ex.decision.IsSubstitute() && srv.isReadOnly(r, ex)
 }
 
 // isReadOnly reports whether the request changes nothing at its source.
@@ -185,6 +196,14 @@ func (srv *apiServer) handleProxyAnswer(w http.ResponseWriter, r *http.Request, 
 		answer.Response.Body.Close()
 		srv.serveLocally(w, r, ex)
 		return
+	}
+
+	if srv.mustKeepAssembly(r, ex) {
+		if ex.dataset.keeper.HasOtherAssembly(answer.Source, r.Method, r.URL.EscapedPath(), answer.Response.Header) {
+			answer.Response.Body.Close()
+			srv.handleProxyError(w, r, ex, req, miss.ErrOtherData)
+			return
+		}
 	}
 
 	// A request that changes data also outdates this node's stored responses. A read-only POST changes none, and

@@ -94,6 +94,9 @@ func (d Decision) Reason() string {
 // Why is Reason without names and numbers. It has few values, so it can serve as a metric label.
 func (d Decision) Why() string { return reasonLabels[d.why] }
 
+// IsSubstitute reports whether Region gets the request only because this node's region cannot serve.
+func (d Decision) IsSubstitute() bool { return d.why == becauseSubstitute }
+
 var reasonLabels = [...]string{
 	becauseForwarded:       "forwarded by another edge",
 	becauseNamed:           "named by the client's hostname",

@@ -16,7 +16,7 @@ const (
 	Leading   Role = "leading"    // the node follows this origin's data
 	SameData  Role = "same data"  // a standby that can replace the leading origin fully
 	OtherData Role = "other data" // a standby that serves misses, but replaces no stored response
-	Excluded  Role = "excluded"   // it gets no requests: its release is older or rolled back, or it is a barred sample
+	Excluded  Role = "excluded"   // it gets no requests: its release is older or rolled back, or [Origin] says why
 )
 
 // Differs reports whether an origin in this role has other data than the node serves.

@@ -229,6 +229,8 @@ type Origin struct {
 	FirstPull bool `json:"first_pull,omitempty"`
 	// BarredSample is set if the origin is Excluded because its made-up sample must not stand in for real data.
 	BarredSample bool `json:"barred_sample,omitempty"`
+	// OtherAssembly is set if the origin is Excluded because it mirrors another assembly of the same release.
+	OtherAssembly bool `json:"other_assembly,omitempty"`
 	// OtherKey is set if the origin does not take the lead because it was published with another key.
 	OtherKey bool `json:"other_key,omitempty"`
 	// Instead is set while another program answers in the origin's place, for all endpoints or those of Without.

@@ -14,6 +14,8 @@ func (*View) Role(o status.Origin) string {
 	switch {
 	case o.BarredSample:
 		return "made-up sample"
+	case o.OtherAssembly:
+		return "another assembly"
 	case o.OtherKey && o.Role.Differs():
 		return "published with another key"
 	case o.Role == status.Excluded:

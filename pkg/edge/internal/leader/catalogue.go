@@ -55,6 +55,8 @@ type Keeper struct {
 	noticed atomic.Pointer[string] // the last argument of Notice
 	round   atomic.Int64           // counts the rounds of polls
 
+	inquiries inquiries
+
 	poller atomic.Pointer[poller]        // nil unless Run is active
 	pause  atomic.Pointer[chan struct{}] // closed when the siblings have followed a switch; nil if none is pending
 

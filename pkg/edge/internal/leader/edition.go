@@ -23,6 +23,9 @@ func dataOf(c *apispec.Catalogue) data {
 	if d.Fingerprint == "" { // the mirror of a sample differs from the mirror of the same release
 		d.Fingerprint = c.Data
 	}
+	if d.Fingerprint == "" && humanOf(c).Assembly == "GRCh37" { // so does a mirror of GRCh37
+		d.Fingerprint = "GRCh37"
+	}
 	if c.Published != nil {
 		d.Serial = max(c.Published.Serial, 0)
 	}

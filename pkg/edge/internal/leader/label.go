@@ -66,6 +66,14 @@ func (v *Version) hasRelease(release string) bool {
 	return release == spec.Release || slices.Contains(spec.OtherReleases, release)
 }
 
+// IsOtherRelease reports whether a response with the header h names another release than its species has in use.
+func (v *View) IsOtherRelease(h http.Header) bool {
+	if v.Current == nil {
+		return false
+	}
+	return !slices.Contains(releasesOf(v.Current.Index.Catalogue(), Species(h)), h.Get(apispec.ReleaseField))
+}
+
 // Fingerprint returns the fingerprint of all the data.
 func (v *Version) Fingerprint() string { return v.Index.Catalogue().Fingerprints[apispec.AllData] }
 

@@ -125,6 +125,11 @@ func (s *state) role(o observation) status.Role {
 func (s *state) roleWithOtherData(o observation) status.Role {
 	d := o.version.data
 
+	// The node would store its responses, and give them to clients who expect the assembly in use.
+	if o.version.passesFor(s.current) {
+		return status.Excluded
+	}
+
 	// It can answer for the species that have not changed.
 	if d.Release == s.Data.Release {
 		return status.OtherData
@@ -157,8 +162,8 @@ func (v *View) originStatus(name string) *originStatus {
 	return &unlisted
 }
 
-// Excludes reports whether an origin must get no requests. Its release is older or was rolled back, or it has a sample
-// in place of real data.
+// Excludes reports whether an origin must get no requests. Its release is older or was rolled back, it has a sample
+// in place of real data, or it mirrors another assembly.
 func (v *View) Excludes(origin string) bool { return v.originStatus(origin).role == status.Excluded }
 
 // HasOtherRelease reports whether an origin is a standby that is not excluded, and has another release than the one in

@@ -221,6 +221,12 @@ func (m *miss) judgeAnswer(a *fetch.Answer) leader.Verdict {
 func (m *miss) judge(source fetch.Source, h http.Header, absence bool) leader.Verdict {
 	verdict := m.Catalogue.Judge(m.View, source, h, absence)
 
+	// The rules skip a sibling's or a parent's other data in any case.
+	isSkipped := source.Kind == fetch.Sibling || source.Kind == fetch.Parent
+	if verdict != leader.Refused && !isSkipped && m.Catalogue.HasOtherAssembly(source, m.Method, m.Target, h) {
+		verdict = leader.Refused
+	}
+
 	// The source may be ahead of the catalogue. Its responses are not stored until a poll has shown that.
 	if verdict != leader.Expected {
 		m.Catalogue.PollNow()

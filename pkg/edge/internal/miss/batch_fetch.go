@@ -126,7 +126,14 @@ func (m *miss) collect(ctx context.Context, at attempt, req *httpcache.Request, 
 		m.addNeighbours(source, at)
 	}
 
-	if err := batch.Complete(ctx, from); err != nil {
+	// Another edge takes no element with other data, so only a client's batch can be mixed.
+	err := batch.Complete(ctx, from)
+	if err == nil && to == forClient {
+		source.Neighbours = nil
+		err = m.unmix(ctx, batch, from)
+	}
+
+	if err != nil {
 		batch.Close()
 		return nil, err
 	}

@@ -17,7 +17,8 @@
 // origin's 503 and another's 404, this package sees the 404.
 //
 // A batch is a POST with a list of IDs, its elements (batch.go). An attempt asks only for the elements that no store
-// has (batch_fetch.go). Another edge can get the elements separately (batch_for_edge.go).
+// has (batch_fetch.go). Another edge can get the elements separately (batch_for_edge.go). A batch never joins two
+// versions of the data (batch_mixed.go).
 //
 // parts.go takes the same steps for the missing parts of a file. spares.go asks other steps while a site is silent.
 // old_copies.go falls back on a mirror's softly purged copy while the server behind the mirror fails.

@@ -71,6 +71,14 @@ func (m *miss) sendOnce(ctx context.Context, at attempt, out fetch.Request) (*fe
 	// Package fetch would send even a read-only upload again after a failure, or to several regions at once.
 	out.Repeatable = false
 
+	// The client would not get the response of a node with another assembly, and the body would be used up.
+	if m.Safe {
+		at.sources = m.Catalogue.SkipOtherAssemblies(at.sources, m.Method, m.Target)
+	}
+	if len(at.sources) == 0 {
+		return nil, &fetch.Error{Unsent: true}
+	}
+
 	// A node gives its first sign of life only when it has the whole of a short body. That can take long on a slow link,
 	// and no other node could take over.
 	nodes := slices.Clone(m.withPatience(at.sources, out))

@@ -119,15 +119,34 @@ func (r *Results) lookUpGet(ctx context.Context, i int) *httpcache.Response {
 		return get
 	}
 
-	// The element may have to be fetched. Its result is then stored under one of these requests, with the tags by which
-	// a purge finds the GET's response.
+	r.makeMissing(i, request)
+	return get
+}
+
+// ForgetStored makes each element missing whose answer no origin has just sent, and keeps no stale copy of it.
+func (r *Results) ForgetStored(ctx context.Context) {
+	for i := range r.Elements {
+		e := &r.Elements[i]
+		if e.From == FromOrigin || e.Length == 0 {
+			continue
+		}
+
+		// After these reads, a fetch takes from the store only what arrives there from now on.
+		r.makeMissing(i, r.NewRequest(i, underGetKey))
+		r.Cache.Peek(ctx, e.Get)
+		r.Cache.Peek(ctx, e.Second)
+	}
+}
+
+// makeMissing prepares element i for a fetch. Its result is then stored under the GET's request or the second one, with
+// the tags by which a purge finds the GET's response.
+func (r *Results) makeMissing(i int, request *httpcache.Request) {
 	e := &r.Elements[i]
 	*e = Element{Get: request, Second: r.NewRequest(i, underSecondKey)}
 	if request.Endpoint != nil {
 		e.Get.Tags = cachekey.Canonical{Request: r.Batch.GetRequest(i), Endpoint: request.Endpoint}.Tags()
 		e.Second.Tags = e.Get.Tags
 	}
-	return get
 }
 
 // lookUpSecond reads the second key of element i, and gives the element the better of that response and get. get is the

@@ -17,12 +17,15 @@ import (
 
 // This file draws the networks and the faults of TestWhatCanBeAnsweredIsAnswered.
 
-// The first origin has firstGenomes. Another has the same, or differs by a correction or a release of either species.
+// The first origin has firstGenomes. Another has the same, or differs by a correction, a release or an assembly of either
+// species.
 var (
-	firstGenomes   = genomes{2, 2}
-	standbyGenomes = slices.Concat(genomeHistory, []genomes{firstGenomes, {3, 2}, {3, 2}, {2, 3}})
-	regionGenomes  = []genomes{firstGenomes, firstGenomes, firstGenomes, {3, 2}, {2, 3}, {2, 4}, {4, 2}, {4, 4}}
-	replicaGenomes = []genomes{firstGenomes, firstGenomes, firstGenomes, {3, 2}, {2, 0}, {0, 0}}
+	firstGenomes   = genomes{2, 2, ""}
+	standbyGenomes = slices.Concat(genomeHistory, []genomes{firstGenomes, {3, 2, ""}, {3, 2, ""}, {2, 3, ""}})
+	regionGenomes  = []genomes{firstGenomes, firstGenomes, firstGenomes, {3, 2, ""}, {2, 3, ""}, {2, 4, ""}, {4, 2, ""},
+		{4, 4, ""}, {2, 2, human}, {2, 2, maize}, {4, 2, human}}
+	replicaGenomes = []genomes{firstGenomes, firstGenomes, firstGenomes, {3, 2, ""}, {2, 0, ""}, {0, 0, ""},
+		{2, 2, maize}}
 )
 
 // faultyNetwork is a drawn network, and all that the oracle knows of its faults.

@@ -20,6 +20,12 @@ type exception struct {
 }
 
 var exceptions = []exception{
+	// The client's positions would be wrong.
+	{"the source has another assembly", func(q *trial, w way) bool {
+		differs := func(s species) bool { return q.dataAt(w).assembly(s) != q.inUse[q.node].assembly(s) }
+		return slices.ContainsFunc(q.kind.about, differs)
+	}},
+
 	// Published data has an order, and a client must not get an earlier publication after a later one.
 	{"the origin has another publication of the species", func(q *trial, w way) bool {
 		return q.isPublished && !q.hasDataInUse(q.dataAt(w))
@@ -60,7 +66,7 @@ var exceptions = []exception{
 		return q.isSibling(w.via) && !responds(w.origin) && hasOrigin
 	}},
 
-	// Another node's element with other data would join the stored ones, although that node may only be late in a switch.
+	// A node takes no element with other data from another node, which may only be late in a switch.
 	{"a correction for a batch through another region", func(q *trial, w way) bool {
 		return w.via != q.node && q.kind.form == batch && !q.hasDataInUse(q.dataAt(w))
 	}},
@@ -143,7 +149,8 @@ func (q *trial) dataAt(w way) genomes { return q.origins[w.origin].data }
 
 // hasDataInUse reports whether data is the node's for each species of the request.
 func (q *trial) hasDataInUse(data genomes) bool {
-	return !slices.ContainsFunc(q.kind.about, func(s species) bool { return data.of(s) != q.inUse[q.node].of(s) })
+	inUse := q.inUse[q.node]
+	return !slices.ContainsFunc(q.kind.about, func(s species) bool { return data.result(s) != inUse.result(s) })
 }
 
 // longestRoundTrip is that from a client's node through a sibling and another region to an origin.

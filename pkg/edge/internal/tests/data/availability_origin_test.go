@@ -30,16 +30,30 @@ const (
 )
 
 // genomes is the data of an origin. For each species, an even generation is a new release, and an odd one corrects it.
-type genomes struct{ human, maize generation }
+type genomes struct {
+	human, maize generation
+	rebuilt      species // has its second assembly; may be empty
+}
 
 // genomeHistory lists all data in the order of its publication.
-var genomeHistory = []genomes{{0, 0}, {0, 2}, {2, 0}, {2, 2}, {3, 2}, {2, 3}, {2, 4}, {4, 2}, {4, 4}}
+var genomeHistory = []genomes{
+	{0, 0, ""}, {0, 2, ""}, {0, 2, human}, {2, 0, ""}, {2, 2, maize}, {2, 2, ""}, {3, 2, ""}, {2, 2, human}, {2, 3, ""},
+	{2, 4, ""}, {4, 2, ""}, {4, 2, human}, {4, 4, ""},
+}
 
 func (g genomes) of(s species) generation {
 	if s == human {
 		return g.human
 	}
 	return g.maize
+}
+
+// assembly returns the name of a species' assembly, without its patch level.
+func (g genomes) assembly(s species) string {
+	if g.rebuilt == s {
+		return "second"
+	}
+	return "first"
 }
 
 func (g genomes) release(s species) string {
@@ -52,15 +66,17 @@ func (g genomes) release(s species) string {
 func (g genomes) fingerprints() apispec.Fingerprints {
 	return apispec.Fingerprints{
 		apispec.AllData: strconv.Itoa(slices.Index(genomeHistory, g)),
-		string(human):   fmt.Sprint(g.human),
-		string(maize):   fmt.Sprint(g.maize),
+		string(human):   fmt.Sprint(g.human, g.assembly(human)),
+		string(maize):   fmt.Sprint(g.maize, g.assembly(maize)),
 	}
 }
 
 // result is the answer for any ID of a species.
-func (g genomes) result(s species) string { return fmt.Sprintf(`"%s has data %d"`, s, g.of(s)) }
+func (g genomes) result(s species) string {
+	return fmt.Sprintf(`"%s has data %d of the %s assembly"`, s, g.of(s), g.assembly(s))
+}
 
-var resultPattern = regexp.MustCompile(`"\w+ has data \d"`)
+var resultPattern = regexp.MustCompile(`"(\w+) has data (\d) of the (\w+) assembly"`)
 
 // gives reports whether a body has only results of g.
 func (g genomes) gives(body string) bool {
@@ -81,6 +97,12 @@ func (g genomes) label(method string, about ...species) http.Header {
 	h := http.Header{"Content-Type": {apispec.JSON}}
 	h.Set(apispec.ReleaseField, release)
 	h.Set(apispec.FingerprintField, g.fingerprints().Field(scope))
+
+	var tags []string
+	for _, s := range about {
+		tags = append(tags, "species:"+string(s))
+	}
+	h.Set("Cache-Tag", strings.Join(tags, ", "))
 	return h
 }
 
@@ -161,6 +183,11 @@ func (o *faultyOrigin) catalogue() *apispec.Catalogue {
 	c.Fingerprints = o.data.fingerprints()
 	c.OtherReleases = []string{o.data.release(maize)}
 	c.SpeciesReleases = map[string]string{string(maize): o.data.release(maize)}
+
+	for _, s := range []species{human, maize} {
+		withPatch := fmt.Sprintf("%s.p%d", o.data.assembly(s), o.data.of(s))
+		c.Species = append(c.Species, apispec.Species{Name: string(s), Assembly: withPatch})
+	}
 
 	c.Published.Serial = int64(slices.Index(genomeHistory, o.data)) + 1
 	if !o.isPublished {

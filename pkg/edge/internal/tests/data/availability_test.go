@@ -34,11 +34,12 @@ const (
 	answerTimeout = 30 * time.Second // the default of timeouts.answer
 )
 
-// The promise of availability has three parts:
+// The promise of availability has four parts:
 //
 //  1. If a node can reach an origin that has the release in use and can answer, its client gets an answer.
 //  2. If a node's leading origin is not away and does not fail the request, its client gets only the data in use.
 //  3. A node stores only the data that it then has in use.
+//  4. A client gets another assembly only with a later release or publication, and never two versions of a species.
 //
 // availability_exceptions_test.go lists the exceptions. With -v, the test counts the requests that each has excused.
 func TestWhatCanBeAnsweredIsAnswered(t *testing.T) {
@@ -85,6 +86,7 @@ func playDrawnCase(t *testing.T, n *rig.Network, seed uint64, counts *tally) {
 				q.ask()
 				q.checkAnswered()
 				q.checkData()
+				q.checkAssembly()
 			})
 		}
 	}
@@ -164,6 +166,27 @@ func (q *trial) checkData() {
 		}
 	}
 	q.t.Errorf("%s: got %v, although the leading origin %s serves; %s", q, q.got, q.leader, q.itinerary())
+}
+
+// checkAssembly checks part 4, which has no exceptions.
+func (q *trial) checkAssembly() {
+	inUse, seen := q.inUse[q.node], map[species]string{}
+
+	for _, match := range resultPattern.FindAllStringSubmatch(q.got.Body, -1) {
+		result, s := match[0], species(match[1])
+		if cmp.Or(seen[s], result) != result {
+			q.t.Errorf("%s: got two versions of %s in %v; %s", q, s, q.got, q.itinerary())
+		}
+		seen[s] = result
+
+		isLaterSource := func(g genomes) bool {
+			isLaterPublication := q.isPublished && slices.Index(genomeHistory, g) > slices.Index(genomeHistory, inUse)
+			return g.result(s) == result && (isLaterPublication || g.release(s) > inUse.release(s))
+		}
+		if match[3] != inUse.assembly(s) && !slices.ContainsFunc(genomeHistory, isLaterSource) {
+			q.t.Errorf("%s: got another assembly of %s in %v; %s", q, s, q.got, q.itinerary())
+		}
+	}
 }
 
 // watchedStore checks part 3.
