@@ -89,7 +89,16 @@ func (dp *dispatcher) refusePinned(r *http.Request, ex *exchange) *failure {
 		return nil
 	}
 
-	current := ex.dataset.keeper.Settled(func() {}).Current
+	// Such a source does not describe its data.
+	if dp.mode() == None || ex.dataset.holdsFiles {
+		return nil
+	}
+
+	// A node that has just started would pass the request on, and the origin does not see the client's hostname.
+	current, isLate := ex.dataset.keeper.AwaitCatalogue(r.Context())
+	if isLate {
+		return unavailableForNow("this mirror cannot tell yet whether it has the data that the hostname names; try again")
+	}
 	if current == nil {
 		return nil
 	}

@@ -260,3 +260,36 @@ func TestHostnameBelowTheCanonicalOneGetsItsData(t *testing.T) {
 		}
 	})
 }
+
+func TestPinnedHostnameAtANodeWithoutACatalogue(t *testing.T) {
+	for name, c := range map[string]struct {
+		delay time.Duration // of the catalogue
+		lacks bool
+		want  int
+	}{
+		"it is slow":  {delay: 3 * time.Second, want: http.StatusMisdirectedRequest},
+		"it hangs":    {delay: time.Hour, want: http.StatusServiceUnavailable},
+		"it has none": {lacks: true, want: http.StatusOK},
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			h := inUse.origin(t)
+
+			n.Publish(nil)
+			n.Server("own").Handle(func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Path == apispec.WellKnown && c.lacks {
+					http.NotFound(w, r)
+					return
+				}
+				if r.URL.Path == apispec.WellKnown {
+					rig.Pause(r, c.delay)
+				}
+				h.ServeHTTP(w, r)
+			})
+
+			e := n.Edge("asia-1", rig.Origins("own"))
+			if got := call(e.Caller, "/lookup/id/human1", "", "Host", "grch37.rest.ensembl.org"); got.Status != c.want {
+				t.Errorf("got %v, want %d", got, c.want)
+			}
+		})
+	}
+}
