@@ -50,10 +50,10 @@ func upgradeAndGoBack(t *testing.T, before, now version, withOrigins int) {
 	defer users.stop()
 	users.await("before the upgrade")
 
-	replaceEdges := func(v version, order []*member) {
+	replaceEdges := func(v version, order []*member, flags ...string) {
 		for _, m := range order {
 			m.install(v)
-			m.run(v, "restart")
+			m.run(v, append([]string{"restart"}, flags...)...)
 			wantMembers(t, all)
 			m.wantVersion(v)
 			users.await("after the restart of " + m.name)
@@ -77,7 +77,7 @@ func upgradeAndGoBack(t *testing.T, before, now version, withOrigins int) {
 	users.await("after the rotation")
 
 	replaceOrigins(before)
-	replaceEdges(before, []*member{all[2], all[1], all[0]})
+	replaceEdges(before, []*member{all[2], all[1], all[0]}, "--admin-token-file=state/admin.token")
 }
 
 // at moves a loopback address to a host.
@@ -144,7 +144,7 @@ func (m *member) wantOriginsServing() {
 // clients ask each node for hits, misses and batches until they are stopped. A wrong response fails the test.
 type clients struct {
 	t     *testing.T
-	bases string // the start of chromosome 13
+	bases string // of BRAF
 	gene  string // the response to geneLookup
 	stop  func()
 
@@ -152,11 +152,16 @@ type clients struct {
 	rounds    map[*member]*atomic.Int64
 }
 
-const clientBases = 20_000
+// The clients ask for parts of BRAF, where the sample has real letters.
+const (
+	beforeBRAF  = 42_000
+	clientBases = 12_000
+)
 
 func startClients(t *testing.T, all []*member, origin *machine) *clients {
 	c := &clients{t: t, rounds: map[*member]*atomic.Int64{}, gene: origin.get(origin.origin + geneLookup + asJSON)}
-	c.bases = origin.get(fmt.Sprint(origin.origin, "/sequence/region/human/13:1-", clientBases, asText))
+	c.bases = origin.get(fmt.Sprintf("%s/sequence/region/human/7:%d-%d%s", origin.origin, beforeBRAF+1,
+		beforeBRAF+clientBases, asText))
 
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	var asking sync.WaitGroup
@@ -198,7 +203,7 @@ func (c *clients) newInterval() (interval, bases string) {
 	n := int(c.intervals.Add(1))
 	start := n % (clientBases / 2)
 	end := start + 60 + n/(clientBases/2)
-	return fmt.Sprintf("13:%d-%d", start+1, end), c.bases[start:end]
+	return fmt.Sprintf("7:%d-%d", beforeBRAF+start+1, beforeBRAF+end), c.bases[start:end]
 }
 
 // want sends a request on a new connection, so that Go's client cannot hide a loss by repeating it.
