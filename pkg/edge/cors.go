@@ -5,8 +5,6 @@ import (
 	"net/http"
 	"strings"
 
-	"mirrornet/pkg/edge/internal/filesite"
-	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -65,49 +63,6 @@ func (rs *responder) setSourceCORS(h http.Header, w http.ResponseWriter, ex *exc
 	if rs.mode().opensCORS() && len(source["Access-Control-Allow-Credentials"]) > 0 {
 		h["Access-Control-Allow-Credentials"] = nil // not allowed with "*"
 	}
-}
-
-// askSiteForCORS sets ex.siteCORS if a website wants a mirrored file whose header does not admit it. status and h are
-// those of the file's response.
-//
-// Many private sites send CORS headers only when a request has an Origin that they know. A file is fetched without
-// Origin, so that one copy serves all clients. The site therefore gets a HEAD request with the website's Origin.
-func (srv *apiServer) askSiteForCORS(r *http.Request, ex *exchange, p *plan, status int, h http.Header) {
-	if !p.Public || ex.website() == "" {
-		return
-	}
-
-	admitted := h.Get("Access-Control-Allow-Origin")
-	if admitted == "*" || admitted == ex.website() {
-		return
-	}
-
-	// The site is failing, and would fail again.
-	if httpcache.Unusable(status) {
-		return
-	}
-
-	request := srv.planner.toSources(r, ex, p)
-	head := srv.passRequest(r, p)
-	head.Method = http.MethodHead
-	head.Header = head.Header.Clone()
-	head.Header.Set("Origin", ex.website())
-	for _, name := range httpcache.ConditionalHeaders {
-		head.Header.Del(name)
-	}
-
-	got, err := ex.dataset.misses.Pass(r.Context(), request, httpcache.Lookup{}, head)
-	if err != nil || got.Answer == nil {
-		return
-	}
-	got.Answer.Response.Body.Close()
-
-	// An edge's own errors are open to all websites, and say nothing about the file.
-	hasFailed := got.Answer.Response.StatusCode >= http.StatusBadRequest
-	if hasFailed && got.Answer.Response.StatusCode != status {
-		return
-	}
-	ex.siteCORS = filesite.CORS(got.Answer.Response.Header)
 }
 
 // website returns the Origin of the request as its client sent it, or "".

@@ -27,9 +27,9 @@ func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, ex *exchange,
 	}
 
 	if err == nil && got.Answer == nil {
-		srv.askSiteForCORS(r, ex, p, got.Entry.Status, got.Entry.Header)
+		srv.findSiteCORS(r, ex, p, cachedFile(got.Response))
 	} else if err == nil {
-		srv.askSiteForCORS(r, ex, p, got.Answer.Response.StatusCode, got.Answer.Response.Header)
+		srv.findSiteCORS(r, ex, p, relayedFile(got.Answer))
 	}
 	interim.end()
 	p.Htslib.Answered()

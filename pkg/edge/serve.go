@@ -93,7 +93,7 @@ func (srv *apiServer) serveByKey(w http.ResponseWriter, r *http.Request, ex *exc
 
 	ex.hasFile = p.hasFile(stored)
 	if unchanged := srv.confirmCopy(r, ex, p, stored); unchanged != nil {
-		srv.askSiteForCORS(r, ex, p, unchanged.Response.StatusCode, unchanged.Response.Header)
+		srv.findSiteCORS(r, ex, p, relayedFile(unchanged))
 		interim.end()
 		srv.responder.relay(w, r, ex, unchanged, "uri-miss", nil)
 		return
@@ -126,7 +126,7 @@ func (srv *apiServer) serveByKey(w http.ResponseWriter, r *http.Request, ex *exc
 	}
 	defer res.Close()
 
-	srv.askSiteForCORS(r, ex, p, res.Entry.Status, res.Entry.Header)
+	srv.findSiteCORS(r, ex, p, cachedFile(res.Response))
 	interim.end()
 	srv.responder.write(w, r, ex, p, res)
 }

@@ -37,8 +37,7 @@ func (s *rangeSource) First(ctx context.Context, h http.Header, stale httpcache.
 // Further needs no turn, because a response that has begun cannot be rejected. It may come long after the client's
 // request, so it chooses the sources anew.
 func (s *rangeSource) Further(ctx context.Context, h http.Header) (*fetch.Answer, error) {
-	r := s.request
-	r.Caller, r.Block = admitted{}, nil
+	r := s.request.Admitted()
 	r.Snapshot = s.fetcher.Topology.Snapshot()
 	r.Arrived = s.fetcher.Cache.Settings().Now()
 
@@ -62,6 +61,12 @@ func hasLongRange(h http.Header) bool {
 
 	wanted, hasRange := rfc9111.ParseRange(h)
 	return hasRange && wanted.Last-wanted.First > longestSeek
+}
+
+// Admitted returns the request for work that goes on once its client's response has begun.
+func (r Request) Admitted() Request {
+	r.Caller, r.Block = admitted{}, nil
+	return r
 }
 
 // admitted is the [Caller] whose response has begun.

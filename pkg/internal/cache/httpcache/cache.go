@@ -91,6 +91,7 @@ type Cache struct {
 	lengths     ttlmap.Map[int64] // of the last long body of a key, if its source did not state it
 
 	withdrawals ttlmap.Map[time.Time] // see withdrawals.go
+	renewedCORS ttlmap.Set            // see site_cors.go
 
 	downloads     sync.Map // the *Response that is being written to a body file, by a flightKey without a route
 	revalidations sync.Map // the latest running *revalidation of each key

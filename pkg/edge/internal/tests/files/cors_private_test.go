@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -100,6 +101,102 @@ func TestSiteClosesAStoredFileToWebsites(t *testing.T) {
 		got := s.Want("after a 304", asia.Get(edgetest.MirroredFile, "Origin", stranger))
 		if allowed := got.Header["Access-Control-Allow-Origin"]; allowed != nil {
 			t.Errorf("the file is still open to %q", allowed)
+		}
+	})
+}
+
+func onlyLabViewer(website string) string { return map[string]string{labViewer: labViewer}[website] }
+
+func TestKnownAnswerForAWebsiteNeedsNoSite(t *testing.T) {
+	for name, outage := range map[string]http.HandlerFunc{
+		"hung":        rig.Hang,
+		"down":        nil,
+		"failing":     rig.Respond(503, ""),
+		"maintenance": rig.Respond(200, "<html>", "Content-Type", "text/html"),
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			s := newPrivateSite(t, n, edgetest.MediumFile, onlyLabViewer)
+			e := s.Edge("europe-1")
+
+			read := func(step string) (took time.Duration) {
+				began := time.Now()
+				for _, website := range []string{labViewer, stranger} {
+					got := s.Want(step, e.Get(edgetest.MirroredFile, "Origin", website))
+					if allowed := got.Header.Get("Access-Control-Allow-Origin"); allowed != onlyLabViewer(website) {
+						t.Errorf("%s: %s gets a file for %q", step, website, allowed)
+					}
+				}
+				return time.Since(began)
+			}
+
+			read("at first")
+			asked := s.Count()
+			read("a hit")
+			if s.Count() != asked {
+				t.Errorf("hits have sent the site %d requests", s.Count()-asked)
+			}
+
+			// Another client keeps the file fresh, while the answers expire.
+			time.Sleep(2 * time.Minute)
+			e.Get(edgetest.MirroredFile)
+			time.Sleep(time.Second)
+
+			s.Handle(outage)
+			if took := read("a hit in the outage"); took > time.Second {
+				t.Errorf("hits have waited for %v", took)
+			}
+
+			for range 2 {
+				time.Sleep(time.Hour)
+				read("a stale file")
+			}
+
+			e = e.Restart()
+			read("after a restart")
+		})
+	}
+}
+
+func TestSiteShutsOutAKnownWebsite(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		var isClosed atomic.Bool
+		s := newPrivateSite(t, n, edgetest.ShortFile, func(website string) string {
+			if isClosed.Load() {
+				return ""
+			}
+			return onlyLabViewer(website)
+		})
+		e := s.Edge("europe-1")
+		e.Get(edgetest.MirroredFile, "Origin", labViewer)
+
+		isClosed.Store(true)
+		time.Sleep(2 * time.Minute)
+		e.Get(edgetest.MirroredFile)
+		e.Get(edgetest.MirroredFile, "Origin", labViewer)
+		time.Sleep(time.Second)
+
+		got := s.Want("after the renewal", e.Get(edgetest.MirroredFile, "Origin", labViewer))
+		if allowed := got.Header["Access-Control-Allow-Origin"]; allowed != nil {
+			t.Errorf("the file is still open to %q", allowed)
+		}
+	})
+}
+
+func TestShieldsIgnoranceIsNoRefusal(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newPrivateSite(t, n, edgetest.ShortFile, onlyLabViewer)
+		_, asia := s.TwoRegions()
+		asia.Get(edgetest.MirroredFile)
+
+		site := s.Handler()
+		s.Handle(rig.Respond(503, ""))
+		asia.Get(edgetest.MirroredFile, "Origin", labViewer)
+		s.Handle(site)
+		time.Sleep(30 * time.Second)
+
+		got := s.Want("after the outage", asia.Get(edgetest.MirroredFile, "Origin", labViewer))
+		if allowed := got.Header.Get("Access-Control-Allow-Origin"); allowed != labViewer {
+			t.Errorf("the file is open to %q", allowed)
 		}
 	})
 }
