@@ -53,8 +53,6 @@ type Log struct {
 	issuer   string
 	position atomic.Pointer[Position]
 
-	itemPurges atomic.Pointer[itemPurges] // nil until they are needed
-
 	mu        sync.RWMutex // guards the fields below
 	version   version
 	digest    digest
@@ -133,6 +131,14 @@ func (l *Log) Check(stamp Stamp, s Subject) Verdict {
 		return Soft
 	}
 	return Valid
+}
+
+// LastHard returns a stamp that changes whenever further responses may have become unusable: by a hard purge, or
+// because purges were missed.
+func (l *Log) LastHard() Stamp {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.lastHard
 }
 
 // issue appends a new purge and returns its ID.

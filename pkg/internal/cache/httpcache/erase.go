@@ -21,27 +21,34 @@ import (
 // erasedBlob holds the [purge.Log.LastHard] from before the last complete pass over the disk.
 const erasedBlob = "purges-erased"
 
-// marksPrefix begins the tag that holds the [purge.Marks] of a batch. No tag of a purge has a control character.
-const marksPrefix = "\nitems 1 "
+const (
+	// bodyPrefix begins the tag that holds the request body of a batch, whose key has only a digest of it. No tag of a
+	// purge has a control character.
+	bodyPrefix = "\nbody 1 "
+	// maxKeptBody keeps that tag small beside a response. It allows for a thousand variants.
+	maxKeptBody = 64 << 10
+)
 
-// withMarks adds what tells later, without the request, whether a purge of an item matches a batch.
-func (req *Request) withMarks(tags []string) []string {
-	if req.Body == nil {
+// withBody adds what tells later, without the request, whether a purge of an item matches a batch.
+func (req *Request) withBody(tags []string) []string {
+	if req.Body == nil || len(req.Body) > maxKeptBody {
 		return tags
 	}
-	return append(slices.Clip(tags), marksPrefix+string(purge.MarksOf(req.Target, req.Body)))
+	return append(slices.Clip(tags), bodyPrefix+string(req.Body))
 }
 
-func marksOf(r *store.Response) purge.Marks {
+// bodyOf returns the request body of a stored batch. If that was not kept, the batch counts as having no items: a guess
+// would erase responses that no purge matches, and that an outage needs.
+func bodyOf(r *store.Response) []byte {
 	for _, tag := range r.Tags {
-		if marks, ok := strings.CutPrefix(tag, marksPrefix); ok {
-			return purge.Marks(marks)
+		if body, ok := strings.CutPrefix(tag, bodyPrefix); ok {
+			return []byte(body)
 		}
 	}
-	return ""
+	return []byte("{}")
 }
 
-// isRemoved reports whether a hard purge matches a stored response, which it judges without a client's request.
+// isRemoved reports whether a hard purge matches a stored response. It rebuilds the request, and judges like a lookup.
 func (c *Config) isRemoved(r *store.Response) bool {
 	stamp := StampOf(r)
 	if c.RequestOf == nil || stamp == c.Purges.Position().Stamp() {
@@ -53,7 +60,7 @@ func (c *Config) isRemoved(r *store.Response) bool {
 	req.Dataset, req.purges = dataset, c.Purges
 
 	if req.Method == http.MethodPost {
-		return c.Purges.RemovesBatch(stamp, req.subject(r), marksOf(r))
+		req.Body = bodyOf(r)
 	}
 	return req.purged(stamp, r) == purge.Hard
 }

@@ -86,7 +86,7 @@ func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *
 		entry.Tags = []string{anonymous}
 	}
 	if s.Disk != nil && s.RequestOf != nil {
-		entry.Tags = req.withMarks(entry.Tags)
+		entry.Tags = req.withBody(entry.Tags)
 	}
 	req.Origins.mark(entry, req.Since.Stamp())
 

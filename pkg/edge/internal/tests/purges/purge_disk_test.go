@@ -73,6 +73,9 @@ func TestHardPurgeClearsTheDisk(t *testing.T) {
 		{purge.Request{URLs: []string{"/thing/GET_1"}}, "GET_2 POST_1 POST_2 PAGE_1"},
 		{purge.Request{URLs: []string{"/thing"}}, "GET_1 GET_2 PAGE_1"},
 		{purge.Request{Tags: []string{"id:POST_2"}}, "GET_1 GET_2 POST_1 PAGE_1"},
+		{purge.Request{Prefixes: []string{"/thing/OTHER"}}, all},
+		{purge.Request{Prefixes: []string{"/thing/POST_"}}, "GET_1 GET_2 PAGE_1"},
+		{purge.Request{URLs: []string{"/thing/POST_1"}}, "GET_1 GET_2 POST_2 PAGE_1"},
 		{purge.Request{URLs: []string{"/page?q=PAGE_1"}}, "GET_1 GET_2 POST_1 POST_2"},
 		{purge.Request{Tags: []string{"pages"}}, "GET_1 GET_2 POST_1 POST_2"},
 	} {
@@ -107,6 +110,32 @@ func TestHardPurgeClearsTheDisk(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Such a record has no request body, like those of 0.10.0.
+func TestLongBatchOutlastsThePurgeOfOtherItems(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		origin, folder := n.Origin("origin", rig.Echo), newCacheFolder(t)
+		e := n.Edge("europe-1", func(c *edge.Config) { c.Store = folder.Disk })
+
+		body := `{"ids":["LONG` + strings.Repeat("G", 70<<10) + `"]}`
+		post := func() *rig.Response { return e.Post("/thing", body, "Content-Type", "application/json") }
+		post()
+
+		edgetest.MustPurge(t, e, purge.Request{Tags: []string{"id:OTHER"}, URLs: []string{"/thing/OTHER"},
+			Prefixes: []string{"/thing/7:140753336"}})
+		before := len(folder.records())
+
+		origin.Kill()
+		if got := post(); !got.IsHit() {
+			t.Errorf("in an outage: %d, %s", got.Status, got.CacheStatus())
+		}
+
+		edgetest.MustPurge(t, e, purge.Request{Prefixes: []string{"/thing"}})
+		if after := len(folder.records()); before == 0 || after != 0 {
+			t.Errorf("the purge of its endpoint leaves %d of %d records", after, before)
+		}
+	})
 }
 
 func TestOnePassServesThePurgesOfAnEarlierProcess(t *testing.T) {
