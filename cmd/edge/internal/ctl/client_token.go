@@ -135,7 +135,9 @@ func (r tokenRefusal) Error() string {
 	if r.sent {
 		what = "rejected the token"
 	}
+
+	// The node's user and root get here too, if their command has neither the node's settings nor its home.
 	return fmt.Sprintf("%s %s; the node reads its token from %s\n"+
-		"Run the command as the node's user or with sudo, or give --admin-token-file FILE",
-		r.from, what, cmp.Or(r.File, "admin.token_file"))
+		"As a user who can read that file, add --admin-token-file %s; on another machine, name a copy of it",
+		r.from, what, cmp.Or(r.File, "admin.token_file"), shellWord(cmp.Or(r.File, "FILE")))
 }

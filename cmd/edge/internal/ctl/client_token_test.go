@@ -114,3 +114,15 @@ func TestOwnTokenGoesOnlyToItsListener(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusalAdvisesTheFlagWithTheNodesFile(t *testing.T) {
+	for body, want := range map[string]string{
+		`{"token_file":"/srv/state/admin.token"}`:    "--admin-token-file /srv/state/admin.token;",
+		`{"token_file":"/srv/my state/admin.token"}`: "--admin-token-file '/srv/my state/admin.token';",
+		`{}`: "--admin-token-file FILE;",
+	} {
+		if got := readTokenRefusal("the node", false, []byte(body)).Error(); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q in it", got, want)
+		}
+	}
+}
