@@ -1,6 +1,10 @@
 package vcfscan
 
 import (
+	"bytes"
+	"compress/flate"
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -61,5 +65,35 @@ func TestCommandsThatNameSamples(t *testing.T) {
 		if got := hasSamples([]byte("##bcftools_viewCommand=" + command)); got != want {
 			t.Errorf("%s: got %t, want %t", command, got, want)
 		}
+	}
+}
+
+func TestCopyKeepsNoLineOfTheHeader(t *testing.T) {
+	const freeText = "##GATKCommandLine=<CommandLine=\"--sample-name JANEDOE --input /clinic/JANEDOE.bam\">\n" +
+		"##reference=/clinic/JANEDOE/ref.fa\n##fileDate=JANEDOE\n##contig=<ID=22,URL=JANEDOE>\n# JANEDOE\n"
+	const withSamples = "#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT JANEDOE\n22 1 a A G . . . GT 0/1\n" +
+		"##note=JANEDOE\n22 2 b C G . . . GT 0/1\n"
+
+	idx, err := scanFiles(t, "", compress(t, freeText+withSamples, true))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var copied bytes.Buffer
+	err = idx.eachChunk(func(_ chunkRow, deflated []byte) error {
+		_, err := io.Copy(&copied, flate.NewReader(bytes.NewReader(deflated)))
+		return err
+	})
+	if err != nil || !bytes.Equal(copied.Bytes(), plain(first+second)) {
+		t.Errorf("the copy is %q (%v), want only the sites", &copied, err)
+	}
+	if noted := fmt.Sprintf("%+v", idx.Files); strings.Contains(noted, "JANEDOE") {
+		t.Errorf("the load has noted %s", noted)
+	}
+
+	// dbSNP, ClinVar and gnomAD have command lines too.
+	sites, err := summarize(t, compress(t, freeText+header+first, true))
+	if err != nil || sites.Copied != "" {
+		t.Errorf("without samples: %+v, %v; want the file in place", sites, err)
 	}
 }
