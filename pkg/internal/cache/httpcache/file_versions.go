@@ -244,8 +244,12 @@ func (c *Cache) noteChange(ctx context.Context, req *Request, change versionChan
 	// The operator gets one warning for each period.
 	if change == conflict && !c.passesRanges(req) {
 		c.withoutParts.Add(req.collapseKey(), passRangesFor, c.Settings().Now())
+
+		// Only files get here, so the path is no variant. A query may still hold what a client has sent.
+		file, _, _ := strings.Cut(req.Target, "?")
 		c.Settings().Logger.Warn("passing on the ranges of a file whose versions conflict; "+
-			"the site's machines may have different ETags", "dataset", req.Dataset, "for", passRangesFor.String())
+			"the site's machines may have different ETags",
+			"dataset", req.Dataset, "target", file, "for", passRangesFor.String())
 	}
 
 	// During an outage, htslib would otherwise get an old index for the new file, and read at the wrong offsets.

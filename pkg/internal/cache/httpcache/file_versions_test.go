@@ -126,6 +126,7 @@ func TestWholeFileShowsAConflictOnlyToAnOpening(t *testing.T) {
 			}
 			s.expect(name+": ranges use parts", s.rangesUseParts(), c.warnings == 0)
 			s.expect(name+": warnings", strings.Count(log.String(), "\n"), c.warnings)
+			s.expect(name+": they name the file", strings.Count(log.String(), "target="+s.edited().Target+" "), c.warnings)
 		})
 	}
 }
