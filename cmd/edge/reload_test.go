@@ -136,7 +136,7 @@ func TestReloadSettings(t *testing.T) {
 	e.expect(e.apply(changed), "applied: cache.ignore_query, cache.memory, origins, trusted_proxies\n",
 		"needs a restart: gossip.label\n")
 	e.expect(e.send("GET", "/x?utm_a=1"), "<b /x>")
-	e.expect(e.send("GET", "/kept"), "<a /kept>")
+	e.expect(e.send("GET", "/kept"), "<b /kept>") // the stored response is another site's
 	e.expect(client(), "Client:[192.0.2.1]")
 	if lane.Available() { // it takes a quarter of the memory
 		e.expect(e.get(e.config.Admin, "/status.json"), fmt.Sprint(`"Limit": `, 48<<20))
@@ -146,7 +146,7 @@ func TestReloadSettings(t *testing.T) {
 	e.expect(warnings(), "gossip.label: the setting has changed")
 
 	e.expect(e.apply(b+"cache: {memory: 0, memcached: [./unused.sock]}"), "restart: cache.memcached, cache.memory\n")
-	e.expect(e.send("GET", "/kept"), "<a /kept>")
+	e.expect(e.send("GET", "/kept"), "<b /kept>", "; hit")
 	e.expect(client(), "Client:[127.0.0.1]")
 
 	e.apply(b + "timeouts: {unsafe_answer: 100ms}")
