@@ -43,6 +43,7 @@ type cut struct {
 	version     string
 	at          time.Time
 	first, last int64 // the offsets at which its client may resume
+	likely      int64 // the first offset at which it resumes if it has kept what it got
 }
 
 // Delivery is one response to a client.
@@ -117,7 +118,7 @@ func (c *Clients) narrowCuts(d *Delivery, now time.Time) {
 	cuts = slices.Clone(cuts)
 	for i, earlier := range cuts {
 		if earlier.version != d.version {
-			cuts[i].first = max(earlier.first, earlier.last-lostInBuffers)
+			cuts[i].first = earlier.likely
 		}
 	}
 	c.cuts.Put(d.key, cuts, cuts[len(cuts)-1].at.Add(cutMemory), now)
@@ -137,6 +138,9 @@ func (c *Clients) Cut(d *Delivery, h http.Header, sent int64, now time.Time) {
 	if h.Get("Content-Encoding") != "" {
 		latest.last = math.MaxInt64
 	}
+
+	// A new download in segments asks for the same start again, however little has been sent from there.
+	latest.likely = max(latest.first+min(sent, 1), latest.last-lostInBuffers)
 
 	c.changing.Lock()
 	defer c.changing.Unlock()

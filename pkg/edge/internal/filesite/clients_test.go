@@ -52,3 +52,34 @@ func TestOnlyTheDownloadThatWasCutOffIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestSegmentsBegunAfreshAreNoResumption(t *testing.T) {
+	const segment, sent = 2 << 20, 100_000
+
+	var clients Clients
+	now := time.Unix(1e9, 0)
+
+	begin := func(version string, offset int) *Delivery {
+		r := httptest.NewRequest("GET", "/a.gz", nil)
+		r.Header.Set("Range", fmt.Sprintf("bytes=%d-", offset))
+		return clients.Begin("a", r, http.Header{"Etag": {version}}, now)
+	}
+
+	d := begin("old", segment)
+	clients.End(d, now)
+	clients.Cut(d, http.Header{"Content-Range": {"bytes 2097152-4194303/4194304"}}, sent, now)
+
+	now = now.Add(time.Minute)
+	if begin("new", segment) != nil {
+		t.Error("the segment is repeated beside the old ones")
+	}
+
+	for range 2 {
+		if begin("new", 0) == nil || begin("new", segment) == nil {
+			t.Error("a new download is refused")
+		}
+		if begin("new", segment+1) != nil || begin("new", segment+sent) != nil {
+			t.Error("the old download is resumed")
+		}
+	}
+}
