@@ -70,7 +70,7 @@ func (c *Cache) NextOrigins(last *Origins, dataset string, list []fetch.Source, 
 
 	if catalogue != nil {
 		next.hasFingerprints = len(catalogue.Fingerprints) > 0
-		next.upstream = upstreamID(catalogue.Upstream)
+		next.upstream = upstreamID(catalogue.Upstream, catalogue.Release)
 	}
 	next.label = labelPrefix + next.upstream + " " + strings.Join(next.ids, " ")
 	next.alone = []string{next.label}
@@ -99,11 +99,17 @@ func addressOf(u *url.URL) string {
 
 // upstreamID returns "" unless a catalogue identifies the server behind a mirror. It states no port, so an address or
 // a machine's own name may stand for several servers.
-func upstreamID(u *apispec.Upstream) string {
+func upstreamID(u *apispec.Upstream, release string) string {
 	if u == nil || !strings.Contains(u.Host, ".") || net.ParseIP(u.Host) != nil {
 		return ""
 	}
-	return idOf(strings.ToLower(u.Host))
+
+	// The archive of a release has what its main server had, and the release is part of each key.
+	host := strings.ToLower(u.Host)
+	if main, isArchive := strings.CutPrefix(host, "e"+release+"."); isArchive && strings.Contains(main, ".") {
+		return idOf(main)
+	}
+	return idOf(host)
 }
 
 func idOf(name string) string {

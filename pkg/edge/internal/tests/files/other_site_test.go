@@ -267,7 +267,10 @@ func TestCacheFollowsAMirrorsServer(t *testing.T) {
 	}{
 		{"one", "rest.example.org", false},
 		{"moved", "rest.example.org", true},
+		{"moved", "e" + rig.Catalogue().Release + ".rest.example.org", true},
 		{"moved", "grch37.rest.example.org", false},
+		{"moved", "e" + rig.Catalogue().Release + ".rest.example.org", false},
+		{"moved", "e9999.rest.example.org", false},
 		{"one", "127.0.0.1", false},
 		{"two", "127.0.0.1", false},
 		{"two", "127.0.0.1", true},
