@@ -100,6 +100,8 @@ type Species struct {
 	// Unloaded lists the kinds of data that the origin lacks for the species, such as variation or domains. It refuses
 	// a request that names one, unless it can forward that.
 	Unloaded []string `json:"unloaded,omitempty"`
+	// OnlyLocal is set in [Catalogue.LocalSpecies] if no response about the species comes from the upstream server.
+	OnlyLocal bool `json:"only_local,omitempty"`
 }
 
 // ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].

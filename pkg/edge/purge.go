@@ -62,7 +62,7 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 
 	ds := parts.implied()
 	if ds.hasMirror() {
-		if err := checkMirrorTags(r.Tags); err != nil {
+		if err := ds.checkMirrorTags(r.Tags); err != nil {
 			return purge.Receipt{}, err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/purge"
 )
 
@@ -23,16 +24,27 @@ func (ds *dataset) hasMirror() bool {
 	return forwards || ds.isOfflineMirror()
 }
 
+// isOnlyLocal reports whether a dataset's origin answers for a species from its own data alone.
+func (ds *dataset) isOnlyLocal(name string) bool {
+	current := ds.keeper.Current()
+	if current == nil {
+		return false
+	}
+
+	species, _ := apispec.FindSpecies(current.Index.Catalogue().LocalSpecies, name)
+	return species.OnlyLocal
+}
+
 // checkMirrorTags refuses the tags that a mirror's answers have only if the request has named them.
-func checkMirrorTags(tags []string) error {
+func (ds *dataset) checkMirrorTags(tags []string) error {
 	for i, tag := range tags {
-		kind, _, _ := strings.Cut(strings.ToLower(tag), ":")
+		kind, value, _ := strings.Cut(strings.ToLower(tag), ":")
 
 		var missed string
 		switch {
 		case kind == "id", isBareID(tag):
 			missed = "a lookup by symbol"
-		case kind == "species":
+		case kind == "species" && !ds.isOnlyLocal(value):
 			missed = "a lookup by ID"
 		default:
 			continue

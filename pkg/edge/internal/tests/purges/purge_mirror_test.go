@@ -227,6 +227,8 @@ func TestPurgeThatWouldLeaveAMirrorsAnswerFails(t *testing.T) {
 		"ID":            {purge: purge.Request{Tags: []string{"lookup", "ID:x"}}, want: refused, alternative: "--prefix"},
 		"bare ID":       {purge: purge.Request{Tags: []string{"ENSG1"}}, want: refused, alternative: "--prefix"},
 		"species":       {purge: purge.Request{Tags: []string{"species:human"}}, want: refused, alternative: "--all"},
+		"only local":    {purge: purge.Request{Tags: []string{"species:My_virus"}}, want: confirmed},
+		"partly local":  {purge: purge.Request{Tags: []string{"species:mus_musculus"}}, want: refused},
 		"release":       {purge: purge.Request{Tags: []string{"release:1"}}, want: confirmed},
 		"own data":      {purge: purge.Request{Tags: []string{"id:x"}}, ownData: true, forgets: true, want: confirmed},
 		"prefix":        {purge: purge.Request{Prefixes: things}, want: confirmed},
@@ -241,6 +243,7 @@ func TestPurgeThatWouldLeaveAMirrorsAnswerFails(t *testing.T) {
 			catalogue.Offline = c.offline
 			if !c.offline && !c.ownData {
 				catalogue.Upstream = &apispec.Upstream{Host: "rest.example.org"}
+				catalogue.LocalSpecies = []apispec.Species{{Name: "my_virus", OnlyLocal: true}, {Name: "mus_musculus"}}
 			}
 			n.Publish(catalogue)
 
