@@ -1,6 +1,7 @@
 package apispec
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,9 +12,19 @@ const Human = "homo_sapiens"
 
 var patchLevel = regexp.MustCompile(`(?i)\.p[0-9]+$`)
 
-// SameAssembly reports whether two names stand for the same positions. It ignores case and a patch level such as .p14.
-func SameAssembly(a, b string) bool {
-	return a == b || strings.EqualFold(patchLevel.ReplaceAllString(a, ""), patchLevel.ReplaceAllString(b, ""))
+// SameAssembly reports whether two names stand for the same positions. It ignores case and a patch level such as .p14,
+// and knows the usual names of the human assemblies.
+func SameAssembly(a, b string) bool { return a == b || plainAssembly(a) == plainAssembly(b) }
+
+// plainAssembly keeps any suffix but the patch level, because that may name a version with other positions.
+func plainAssembly(name string) string {
+	name = strings.ToLower(patchLevel.ReplaceAllString(name, ""))
+	return cmp.Or(humanBuilds[name], name)
+}
+
+// HasPositions reports whether the response to a target may depend on an assembly although it names no species.
+func HasPositions(target string) bool {
+	return !slices.Contains([]string{"info", "ontology", "taxonomy"}, ClassOf(target))
 }
 
 // KnownSpecies returns the species of which the catalogue tells. Of the species that a mirror forwards, that is only

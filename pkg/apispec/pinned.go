@@ -3,6 +3,8 @@ package apispec
 import (
 	"cmp"
 	"fmt"
+	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -49,6 +51,7 @@ func LabelPin(host string) (Pin, bool) {
 }
 
 // Refusal returns the message with which a server refuses a request, or "" unless its catalogue contradicts the pin.
+// If only some of the data does, [Pin.AnswerCheck] decides.
 func (p Pin) Refusal(ix *Index, method, target string) string {
 	c := ix.Catalogue()
 	if c.Data == SampleData {
@@ -60,18 +63,71 @@ func (p Pin) Refusal(ix *Index, method, target string) string {
 		return p.refusal(p.human, human.Assembly)
 	}
 
-	// A request without a known species may read any.
-	releases := append([]string{c.Release}, c.OtherReleases...)
-	if species, isKnown := FindSpecies(c.KnownSpecies(), ix.SpeciesIn(method, target)); isKnown {
-		releases = []string{cmp.Or(c.SpeciesReleases[species.Name], c.Release)}
+	releases := c.releasesFor(ix.SpeciesIn(method, target))
+	if slices.ContainsFunc(releases, func(release string) bool { return !p.excludes(release) }) {
+		return ""
+	}
+	return p.refusalOfAny(releases)
+}
+
+// AnswerCheck returns nil unless a request may read both the named release and another. The check takes the header of a
+// successful response, and returns the message with which the server withholds it, or "".
+func (p Pin) AnswerCheck(ix *Index, method, target string) func(http.Header) string {
+	c := ix.Catalogue()
+	if p.refusalOfAny(c.releasesFor(ix.SpeciesIn(method, target))) == "" {
+		return nil
 	}
 
-	for _, release := range releases {
-		if p.excludes(release) {
-			return p.refusal("release "+strconv.Itoa(p.release), "data of release "+release)
+	endpoint, _, _ := ix.Match(method, target)
+	return func(h http.Header) string {
+		// A page comes from no data.
+		if endpoint == nil && h.Get(ReleaseField) == "" {
+			return ""
+		}
+		return p.refusalOfAny(c.releasesBehind(target, h))
+	}
+}
+
+// releasesFor returns the releases that a request may read. Without a known species, that is any.
+func (c *Catalogue) releasesFor(name string) []string {
+	if species, isKnown := FindSpecies(c.KnownSpecies(), name); isKnown {
+		return []string{cmp.Or(c.SpeciesReleases[species.Name], c.Release)}
+	}
+	return append([]string{c.Release}, c.OtherReleases...)
+}
+
+// releasesBehind returns the releases from which a response with the header h may come.
+func (c *Catalogue) releasesBehind(target string, h http.Header) []string {
+	releases, namesSpecies := []string{cmp.Or(h.Get(ReleaseField), c.Release)}, false
+
+	// A response of several releases names the main one in its header, but each in its tags.
+	for tag := range strings.SplitSeq(h.Get("Cache-Tag"), ", ") {
+		if release, isRelease := strings.CutPrefix(tag, "release:"); isRelease {
+			releases = append(releases, release)
+		}
+		namesSpecies = namesSpecies || strings.HasPrefix(tag, "species:")
+	}
+	if namesSpecies || !HasPositions(target) {
+		return releases
+	}
+
+	// Without a species, the main release is only a default. A forwarded response has none of the local species.
+	others := slices.Clone(c.OtherReleases)
+	if h.Get("Ensembl-Source") == "upstream" {
+		for _, local := range c.SpeciesReleases {
+			others = slices.DeleteFunc(others, func(release string) bool { return release == local })
 		}
 	}
-	return ""
+	return append(releases, others...)
+}
+
+// refusalOfAny returns "" unless the pin excludes one of the releases.
+func (p Pin) refusalOfAny(releases []string) string {
+	i := slices.IndexFunc(releases, p.excludes)
+	if i < 0 {
+		return ""
+	}
+	return p.refusal("release "+strconv.Itoa(p.release), "data of release "+releases[i])
 }
 
 func (p Pin) refusal(named, held string) string {

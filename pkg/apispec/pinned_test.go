@@ -10,6 +10,7 @@ func TestSameAssembly(t *testing.T) {
 	for pair, want := range map[[2]string]bool{
 		{"GRCh38.p14", "grch38.P13"}: true, {"GRCh38.p14", "GRCh38"}: true, {"GRCh38", "GRCh37"}: false,
 		{"Sscrofa11.1", "Sscrofa11.2"}: false, {"v1.pilon", "v1"}: false,
+		{"hg38", "GRCh38.p14"}: true, {"hg19", "GRCh38"}: false, {"T2T-CHM13v1.1", "T2T-CHM13v2.0"}: false,
 	} {
 		if got := apispec.SameAssembly(pair[0], pair[1]); got != want {
 			t.Errorf("SameAssembly(%q) = %t, want %t", pair, got, want)
@@ -55,7 +56,8 @@ func TestPinRefusesOnlyAKnownContradiction(t *testing.T) {
 		"beside a lab's genome":        {e105, byID, withMouse(apispec.NoRelease), false},
 		"beside another release":       {e105, "/of/homo_sapiens", withMouse("99"), false},
 		"a species of another release": {e105, "/of/Mouse", withMouse("99"), true},
-		"an ID of either release":      {e105, byID, withMouse("99"), true},
+		"an ID of either release":      {e105, byID, withMouse("99"), false},
+		"an ID of neither release":     {"e98.rest.ensembl.org", byID, withMouse("99"), true},
 		"a division's own number":      {"eg52-plants.ensembl.org", byID, apispec.Catalogue{Release: "52"}, false},
 		"the main site":                {"rest.ensembl.org", byID, human("87", "GRCh37"), false},
 

@@ -81,7 +81,8 @@ func (t *datasetTable) resemblesDataset(host string) bool {
 	return t.pastHosts[host] || (len(t.nonDefault()) > 0 && parentKind == region.Canonical)
 }
 
-// refusePinned returns the failure for a hostname that names other data than the chosen dataset has, or nil.
+// refusePinned returns the failure for a hostname that names other data than the chosen dataset has, or nil. If only
+// the response can tell, it sets ex.pinCheck.
 func (dp *dispatcher) refusePinned(r *http.Request, ex *exchange) *failure {
 	host := hostname(r.Host)
 	pin, isPinned := dp.datasets.table.Load().pinOf(host)
@@ -105,6 +106,7 @@ func (dp *dispatcher) refusePinned(r *http.Request, ex *exchange) *failure {
 
 	message := pin.Refusal(current.Index, r.Method, r.URL.EscapedPath())
 	if message == "" {
+		ex.pinCheck = pin.AnswerCheck(current.Index, r.Method, r.URL.EscapedPath())
 		return nil
 	}
 	return &failure{status: http.StatusMisdirectedRequest, message: message}

@@ -109,6 +109,11 @@ func isOrdinaryRequest(r *http.Request, ex *exchange) bool {
 		return false
 	}
 
+	// The client may get a refusal in place of the recorded response.
+	if ex.pinCheck != nil {
+		return false
+	}
+
 	// A BioMart client gets a translation of the recorded response, not that response itself.
 	if ex.translated {
 		return false

@@ -26,6 +26,7 @@ import (
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/redact"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/respond"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/tracing"
 )
@@ -105,6 +106,8 @@ type exchange struct {
 	siteCORS   http.Header        // the CORS headers that a mirrored site has for the client's website, or nil
 	sender     *spill.Writer      // holds the rest of the body for a slow client; may be nil
 	unpacker   *packed.Writer     // between sender and a client that does not accept gzip, or nil
+
+	pinCheck func(http.Header) string // see [apispec.Pin.AnswerCheck]; nearly always nil
 }
 
 type exchangeKey struct{}
@@ -150,6 +153,10 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		ex.request = *r.WithContext(context.WithValue(ex.span.Context(r.Context()), exchangeKey{}, ex))
 		r = &ex.request
 
+		if refusal == nil && ex.pinCheck != nil {
+			next.ServeHTTP(respond.UnlessMisdirected(&ex.meter, ex.pinCheck), r)
+			return
+		}
 		if refusal == nil {
 			next.ServeHTTP(&ex.meter, r)
 			return

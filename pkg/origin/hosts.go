@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/transport/noproxy"
+	"mirrornet/pkg/respond"
 )
 
 // forHost returns the handler for a request's Host header. It ignores case, the port and a final dot.
@@ -27,22 +28,25 @@ func hostname(authority string) string {
 	return strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
 }
 
-// refusesPinned reports whether it has refused one of Ensembl's hostnames, which names other data than h has.
-func (h *Handler) refusesPinned(w http.ResponseWriter, r *http.Request) bool {
+// serveNamedData serves a request, unless one of Ensembl's hostnames names other data than its response would have.
+func (h *Handler) serveNamedData(w http.ResponseWriter, r *http.Request) {
 	pin, isPinned := apispec.EnsemblPin(hostname(r.Host))
 	isAboutServer := strings.HasPrefix(r.URL.Path, "/-/")
 	if !isPinned || isAboutServer {
-		return false
+		h.router.ServeHTTP(w, r)
+		return
 	}
 
 	s := h.state.Load()
-	message := pin.Refusal(s.index, r.Method, r.URL.EscapedPath())
-	if message == "" {
-		return false
+	if message := pin.Refusal(s.index, r.Method, r.URL.EscapedPath()); message != "" {
+		writeError(w, r, s, apispec.JSON, &ensembl.Error{Status: http.StatusMisdirectedRequest, Message: message})
+		return
 	}
 
-	writeError(w, r, s, apispec.JSON, &ensembl.Error{Status: http.StatusMisdirectedRequest, Message: message})
-	return true
+	if check := pin.AnswerCheck(s.index, r.Method, r.URL.EscapedPath()); check != nil {
+		w = respond.UnlessMisdirected(w, check)
+	}
+	h.router.ServeHTTP(w, r)
 }
 
 // refusesAsProxy takes a request in a proxy's form. It reports whether it has responded with a refusal.

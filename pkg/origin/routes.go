@@ -28,10 +28,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if noproxy.Applies(r) && h.refusesAsProxy(w, r) {
 		return
 	}
-	if h.refusesPinned(w, r) {
-		return
-	}
-	h.router.ServeHTTP(w, r)
+	h.serveNamedData(w, r)
 }
 
 func (h *Handler) routes() http.Handler {

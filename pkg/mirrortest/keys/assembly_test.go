@@ -3,6 +3,7 @@ package keys
 import (
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -38,7 +39,11 @@ var (
 	versionName = regexp.MustCompile(`SYM_[a-z_]+`)
 )
 
-func (v version) load(t *testing.T) *genomedb.Registry {
+func (v version) load(t *testing.T) *genomedb.Registry { return v.loadWithMouseOf(t, v.release) }
+
+func (v version) loadWithMouseOf(t *testing.T, release int) *genomedb.Registry {
+	releases := map[string]int{"human": v.release, "mouse": release}
+
 	dir := t.TempDir()
 	db, gtf, fasta := dir+"/data/", filepath.Join(dir, "genes.gtf"), filepath.Join(dir, "genome.fa")
 	must(t, os.WriteFile(fasta, []byte(">7\nTTTTTTTTTTATGGCTAAATAATTTTTTTT\n"), 0o644))
@@ -50,7 +55,7 @@ func (v version) load(t *testing.T) *genomedb.Registry {
 		must(t, os.WriteFile(gtf, []byte(fmt.Sprintf(line, s.id, 1, v.name)+fmt.Sprintf(line, s.id, 2, v.name)), 0o644))
 
 		_, err := load.Genome(t.Context(), load.GenomeConfig{DB: db, Annotation: gtf, FASTA: fasta, Species: s.name,
-			Assembly: s.assembly, Release: v.release})
+			Assembly: s.assembly, Release: releases[s.id]})
 		must(t, err)
 	}
 	return fixture.Open(t, db)
@@ -291,5 +296,69 @@ func TestPinnedHostnameAtANodeWithoutACatalogue(t *testing.T) {
 				t.Errorf("got %v, want %d", got, c.want)
 			}
 		})
+	}
+}
+
+func TestPinnedHostnameBesideASpeciesOfAnotherRelease(t *testing.T) {
+	const e110, grch37 = "e110.rest.ensembl.org", "grch37.rest.ensembl.org"
+	const answered, refused = http.StatusOK, http.StatusMisdirectedRequest
+
+	for human, cases := range map[string][]struct {
+		host, target, body string
+		want               int
+	}{
+		"GRCh38": {
+			{e110, "/info/ping", "", answered},
+			{e110, "/lookup/id/human1", "", answered},
+			{e110, "/sequence/id/human1", "", answered},
+			{e110, "/lookup/id", idList("human1", "human2"), answered},
+			{e110, "/lookup/id/mouse1", "", refused},
+			{e110, "/sequence/id/mouse1", "", refused},
+			{e110, "/lookup/id", idList("human1", "mouse1"), refused},
+			{e110, "/sequence/id", idList("human1", "mouse1"), refused},
+			{grch37, "/lookup/id/human1", "", refused},
+		},
+		"GRCh37": {{grch37, "/lookup/id/human1", "", answered}, {grch37, "/info/ping", "", answered}},
+	} {
+		rig.RunCase(t, human, func(t *testing.T, n *rig.Network) {
+			t.Cleanup(pools.Empty)
+			genome := version{"SYM_mixed", human, "GRCm39", 110}.loadWithMouseOf(t, 1)
+			h := newBatchOrigin(t, origin.Config{Genome: genome}, "info")
+			addOrigin(t, n, h)
+			e := n.Edge("europe-1")
+
+			for _, c := range cases {
+				r := httptest.NewRequest(http.MethodGet, c.target, strings.NewReader(c.body))
+				if c.body != "" {
+					r.Method = http.MethodPost
+				}
+				r.Host = c.host
+				r.Header.Set("Content-Type", apispec.JSON)
+
+				w := httptest.NewRecorder()
+				if h.ServeHTTP(w, r); w.Code != c.want {
+					t.Errorf("origin: %v: got %d %s", c, w.Code, w.Body)
+				}
+
+				// A miss, hits, and then the fast path.
+				for range 5 {
+					got := call(e.Caller, c.target, c.body, "Host", c.host)
+					if got.Status != c.want || (c.want == refused && versionName.MatchString(got.Body)) {
+						t.Errorf("edge: %v: got %v", c, got)
+					}
+				}
+			}
+		})
+	}
+}
+
+func TestCatalogueTellsWhichSpeciesIsOnlyLocal(t *testing.T) {
+	h := newBatchOrigin(t, origin.Config{Genome: inUse.loadWithMouseOf(t, 1), Fallback: inUse.origin(t)}, "info")
+	h.SetFallbackRelease(fmt.Sprint(inUse.release), "", nil)
+
+	for name, want := range map[string]bool{"homo_sapiens": false, "mus_musculus": true} {
+		if got, isListed := apispec.FindSpecies(h.Catalogue().LocalSpecies, name); !isListed || got.OnlyLocal != want {
+			t.Errorf("%s: got %+v, want only local: %t", name, got, want)
+		}
 	}
 }

@@ -15,9 +15,6 @@ import (
 //
 // The source's catalogue tells its assemblies (inquiry.go). An assembly that neither side names counts as the same.
 
-// classesWithoutPositions have the same meaning in any assembly, unless a request or its response names a species.
-var classesWithoutPositions = []string{"info", "ontology", "taxonomy"}
-
 // HasOtherAssembly reports whether a source's response with the header h has another assembly of a requested species
 // than the data in use, or may have. The node may first have to ask the source for its catalogue.
 func (k *Keeper) HasOtherAssembly(source fetch.Source, method, target string, h http.Header) bool {
@@ -122,7 +119,7 @@ func (v *Version) requestedSpecies(method, target string, h http.Header) (reques
 		return requested
 	}
 
-	if slices.Contains(classesWithoutPositions, apispec.ClassOf(target)) {
+	if !apispec.HasPositions(target) {
 		return nil
 	}
 	return known
