@@ -210,6 +210,10 @@ func wideGenome(t *testing.T, genes, records int) string {
 			for g := range genes {
 				rows = append(rows, fmt.Sprintf(`%d|G%[1]d|1|3|1|9|1|lncRNA|lab|\N|0|1|\N`, g+1))
 			}
+		case "transcript":
+			for g := range genes {
+				rows = append(rows, fmt.Sprintf(`%d|%[1]d|T%[1]d|1|3|1|9|1|lncRNA|lab|\N|\N|1`, g+1))
+			}
 		case "xref":
 			for x := range 4 * records {
 				rows = append(rows, fmt.Sprintf(`%d|%d|X%[1]d|X%[1]d|0|\N`, x+1, []int{1, 2, 5, 8}[x%4]))

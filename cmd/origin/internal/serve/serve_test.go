@@ -16,7 +16,7 @@ func TestSignalDuringTheStartIsNoFailure(t *testing.T) {
 
 	var out strings.Builder
 	c := Command()
-	c.SetArgs([]string{"--listen", "127.0.0.1:0"})
+	c.SetArgs([]string{"--sample", "--listen", "127.0.0.1:0"})
 	c.SetOut(&out)
 	c.SetErr(io.Discard)
 

@@ -85,7 +85,7 @@ func TestPrefixIsFreeWithoutDatasets(t *testing.T) {
 		e := n.Edge("europe-1")
 
 		for _, target := range []string{"/datasets/e115/thing/x", "/datasets/default/thing/x"} {
-			if w := e.Get(target, "Host", "e115.rest.test"); !strings.Contains(w.Body, target) {
+			if w := e.Get(target, "Host", "rest.test"); !strings.Contains(w.Body, target) {
 				t.Errorf("%s: %d %s", target, w.Status, w.Body)
 			}
 		}
