@@ -49,7 +49,9 @@ func TestHandoverKeepsClientsAndState(t *testing.T) {
 	r.eventually("the drain spreads", func() error { return contains(r.europe.command("regions"), "new disks") })
 	var downloads []*http.Response
 	for _, base := range []string{"http://" + r.config.HTTP, "https://" + r.https} {
-		response, err := r.client(false, true).Get(base + "/download")
+		client := r.client(false, true)
+		client.Timeout = 0 // a download lasts through all steps, and each of them has its own limit
+		response, err := client.Get(base + "/download")
 		r.check(err)
 		downloads = append(downloads, response)
 	}

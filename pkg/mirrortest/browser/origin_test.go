@@ -13,7 +13,7 @@ import (
 // TestOriginPages opens the pages that an origin serves by itself.
 func TestOriginPages(t *testing.T) {
 	const port = 8001 // the network's own origin has --site
-	edge := launch(t, mirrortest.Start(t)).startMirror(t, port, 8084)
+	edge := launch(t, mirrortest.Start(t)).startMirror(t, port, 8084, "--sample")
 	c := edge.c
 
 	host := fmt.Sprintf("127.0.0.1:%d", c.n.Port(port))

@@ -27,7 +27,10 @@ func TestPagesLoad(t *testing.T) {
 		{"gene", c.url(europe, "/?gene=BRAF"+ofHuman), readGene},
 		{"variant", c.url(europe, "/?variant=rs699"+ofHuman), func(p *page) { p.shows("#consequences", "missense") }},
 		{"interval", c.url(europe, "/?interval=7:1-150000"+ofHuman), func(p *page) { p.shows("#genes", "BRAF") }},
-		{"annotate", c.url(europe, "/?page=annotate"+ofHuman), annotateFile},
+		{"annotate", c.url(europe, "/?page=annotate"+ofHuman), func(p *page) {
+			annotateFile(p)
+			p.importRemaining("annotate-consent.js", loaded) // it needs this page
+		}},
 		{"tables", c.url(europe, "/?page=tables"+ofHuman), convertSymbol},
 		{"api", c.url(europe, "/?page=api"), filterEndpoints},
 		{"endpoint", c.url(europe, stored), sendLookup},
