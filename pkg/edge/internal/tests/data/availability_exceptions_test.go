@@ -20,9 +20,13 @@ type exception struct {
 }
 
 var exceptions = []exception{
-	// The client's positions would be wrong.
+	// The client's positions would be wrong. Another node is a source too: it answers with the assembly that it has in
+	// use, and refuses that of its standby.
 	{"the source has another assembly", func(q *trial, w way) bool {
-		differs := func(s species) bool { return q.dataAt(w).assembly(s) != q.inUse[q.node].assembly(s) }
+		differs := func(s species) bool {
+			wanted := q.inUse[q.node].assembly(s)
+			return q.dataAt(w).assembly(s) != wanted || q.inUse[w.via].assembly(s) != wanted
+		}
 		return slices.ContainsFunc(q.kind.about, differs)
 	}},
 
