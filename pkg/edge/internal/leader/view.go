@@ -173,6 +173,20 @@ func (v *View) HasOtherRelease(origin string) bool {
 	return o.role == status.OtherData && o.version.data.Release != v.state.Data.Release
 }
 
+// HasSeveralReleases reports whether some species of the data in use count their releases apart.
+func (v *View) HasSeveralReleases() bool {
+	return v.Current != nil && len(v.Current.Index.Catalogue().OtherReleases) > 0
+}
+
+// SharesRelease reports whether an origin has any of the releases in use.
+func (v *View) SharesRelease(origin string) bool {
+	theirs := v.originStatus(origin).version
+	if theirs == nil || v.Current == nil {
+		return false
+	}
+	return slices.ContainsFunc(releasesOf(v.Current.Index.Catalogue(), ""), theirs.hasRelease)
+}
+
 // routesAs reports whether both views exclude and meter the same origins.
 func (v *View) routesAs(other *View) bool {
 	for _, o := range slices.Concat(v.event.origins, other.event.origins) {

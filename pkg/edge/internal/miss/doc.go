@@ -3,6 +3,7 @@
 //	miss.go      serves a stale copy if [httpcache.Decide] says so, or else waits for the client's turn
 //	sources.go   lists the sources, in steps; caches.go chooses the sibling, parent or shield, replicas.go the replicas
 //	stores.go    adds the other nodes' stores, for the case that the origins fail; see also stores_htslib.go
+//	             lost_class.go adds the last resort, for species with a release of their own
 //	once.go      lists them for a form or an upload, which is sent only once
 //	kinds.go     has the rules of each kind of step
 //	walk.go      tries each step until a response is accepted

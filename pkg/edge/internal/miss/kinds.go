@@ -65,6 +65,13 @@ var (
 	// regionStores has the same nodes, for a mirrored file. Each answers from the stores of its region.
 	regionStores = kind{name: "stores of regions", least: 0.5, send: (*miss).sendToStores, asksStores: true, remote: true}
 
+	// lostRegions has one node of each other region that has lost the endpoint class.
+	lostRegions = kind{name: "regions without the class", mayHelp: (*miss).regionsMayHelp,
+		send: (*miss).sendToLostRegions, remote: true}
+
+	// laterStandbys has the origins that serve a lost endpoint class, but with a later main release.
+	laterStandbys = kind{name: "later standbys", send: (*miss).sendInOrder, validates: true}
+
 	// otherNodes has a sibling and one node of each other region, for a request that can be sent only once.
 	otherNodes = kind{name: "other nodes", least: 1, send: (*miss).sendOnce, remote: true}
 )

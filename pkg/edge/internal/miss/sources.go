@@ -66,6 +66,7 @@ const (
 //	siblingStores   each other node of this region, for what it has stored
 //	regions         a node of each other region, unless they have come second
 //	regionStores    the same nodes, for a file that their regions have stored
+//	last resort     the standbys of regions that have lost the endpoint class; see lost_class.go
 func (m *miss) sources(responseIs sharing) []step {
 	if m.StoreOnly {
 		return m.storeOnlySources(responseIs)
@@ -125,6 +126,10 @@ func (m *miss) sources(responseIs sharing) []step {
 	// If the site hangs, the other regions wait for it too, and their step runs out of time before they send their copy.
 	if useRegions && m.Public {
 		steps = append(steps, step{kind: regionStores, sources: forStores(regionsStep.sources)})
+	}
+
+	if last := m.lastResort(); len(last.sources) > 0 {
+		steps = append(steps, last)
 	}
 	return steps
 }

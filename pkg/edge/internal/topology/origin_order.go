@@ -55,6 +55,16 @@ func (snap *Snapshot) ReachableOrigins(class string) []fetch.Source {
 	return sources
 }
 
+// ServingOrigins returns the origins that pass the probe of an endpoint class, even if late.
+func (snap *Snapshot) ServingOrigins(class string) (sources []fetch.Source) {
+	for _, o := range snap.origins {
+		if o.tier(class) <= tierSlow {
+			sources = append(sources, o.source)
+		}
+	}
+	return sources
+}
+
 // orderOrigins precomputes the results of Origins, so that a miss sorts nothing. A class needs an order of its own only
 // if some origin has lost it or is slow at it.
 func (snap *Snapshot) orderOrigins() {

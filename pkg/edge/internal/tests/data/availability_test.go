@@ -62,6 +62,16 @@ func TestWhatCanBeAnsweredIsAnswered(t *testing.T) {
 	}
 }
 
+// These cases are too rare for the usual seeds. A change in how cases are drawn needs new seeds here.
+func TestRareCasesOfAvailability(t *testing.T) {
+	for name, seed := range map[string]uint64{
+		"a region has lost the class, but its later standby has the release of maize": 270393,
+		"only the standby of a region with another assembly has the one in use":       271666,
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) { playDrawnCase(t, n, seed, new(tally)) })
+	}
+}
+
 func playDrawnCase(t *testing.T, n *rig.Network, seed uint64, counts *tally) {
 	m := drawNetwork(t, n, seed, counts)
 	for range 1 + m.random.IntN(3) {
