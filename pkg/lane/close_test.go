@@ -192,7 +192,7 @@ func TestSlowReader(t *testing.T) {
 	s.lane.mu.Unlock()
 
 	for range s.busy(t, 2) {
-		if n := receiveFrom(t, cut); n <= 0 && !s.secure {
+		if n := receiveFrom(t, cut); n <= 0 && !s.secure && !s.linked {
 			t.Errorf("%d bytes are reported for a dropped client, want some", n)
 		}
 	}

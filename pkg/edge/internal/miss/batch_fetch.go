@@ -129,7 +129,11 @@ func (m *miss) collect(ctx context.Context, at attempt, req *httpcache.Request, 
 	// Another edge takes no element with other data, so only a client's batch can be mixed.
 	err := batch.Complete(ctx, from)
 	if err == nil && to == forClient {
-		source.Neighbours = nil
+		// The neighbours have the stored version. The first source stays as it is, because it may still be refreshing.
+		withoutNeighbours := *source
+		withoutNeighbours.Neighbours = nil
+		from.Fetch = withoutNeighbours.Fetch
+
 		err = m.unmix(ctx, batch, from)
 	}
 
