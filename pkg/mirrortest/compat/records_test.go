@@ -42,9 +42,12 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 	first := node(now)
 	first.wantHits(want)
 	first.stop()
+
+	// Each version saves the catalogue under its own name, so each needs the origin once.
+	old := node(before)
+	old.wantHits(server.bodies(purgedLookup))
 	stopOrigin()
 
-	old := node(before)
 	old.wantHits(want)
 	old.stop()
 
