@@ -198,6 +198,8 @@ type Answer struct {
 	// OverLimit marks an answer in which one of the [Limits] refused a part. Another origin may have another limit, so
 	// the response is cached as briefly as a 400.
 	OverLimit bool
+	// NoStore keeps the response out of caches, where a batch would take it for the result of one of its elements.
+	NoStore bool
 }
 
 // JSONAppender is a value that encodes itself as JSON. It is faster than encoding/json on hot paths.

@@ -2,34 +2,57 @@ package origin
 
 import (
 	"context"
+	"encoding/json"
 	"io"
 	"net/http"
+	"slices"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/internal/limit/budget"
 )
 
-// liftParam asks /vep to lift variants from another assembly.
-const liftParam = "input_assembly"
+// liftParam names the assembly of the variants for /vep, and eitherOrderParam lets their alleles be swapped.
+const liftParam, eitherOrderParam = "input_assembly", "either_order"
 
-var errLiftIgnored = ensembl.BadRequest("%s works only for a stream to /vep, on a server with local data. "+
-	"An upstream server may ignore it", liftParam)
+// inputParams change how /vep reads its input. Ensembl and older origins ignore them, and would give the consequences
+// of the wrong positions or alleles.
+var inputParams = []string{liftParam, eitherOrderParam}
 
-// upstreamMayIgnoreLift reports whether a request asks for a lift that the catalogue does not promise. Ensembl and
-// older origins ignore the parameter, and would give the consequences of the wrong positions.
-func (m match) upstreamMayIgnoreLift() bool {
-	if !m.ok {
-		return false
+// ignoredParam returns the error for the first of inputParams that a query or a body sets, or nil.
+func ignoredParam(query apispec.Values, body map[string]json.RawMessage) *ensembl.Error {
+	for _, name := range inputParams {
+		if batch.Flag(ensembl.Call{Request: apispec.Request{Query: query}, Body: body}, name) {
+			return ensembl.BadRequest("%s works only with this server's own data, because an upstream server may ignore "+
+				"it. Send the variants to /vep as a stream, on a server that has their genome", name)
+		}
 	}
-	if from := m.Query.Get(liftParam); from == "" || from == "0" {
-		return false
-	}
-
-	_, isDeclared := m.Endpoint.Param(liftParam)
-	return !isDeclared || !m.Streams()
+	return nil
 }
 
-// forwardUnlessLifted forwards a mirror's request, unless it is a JSON batch that asks for a lift in its body.
+// whyUpstreamMayIgnore returns an error if a request has one of inputParams, which neither local data nor the catalogue
+// promises to follow.
+func (h *Handler) whyUpstreamMayIgnore(m match) *ensembl.Error {
+	if !m.ok {
+		return nil
+	}
+
+	mayFollow := m.Streams() || h.fallback != nil
+	for _, v := range m.Query {
+		if !slices.Contains(inputParams, v.Name) {
+			continue
+		}
+
+		_, isDeclared := m.Endpoint.Param(v.Name)
+		if refusal := ignoredParam(apispec.Values{v}, nil); refusal != nil && (!isDeclared || !mayFollow) {
+			return refusal
+		}
+	}
+	return nil
+}
+
+// forwardUnlessLifted forwards a mirror's request, unless it is a JSON batch with one of inputParams in its body.
 func (h *Handler) forwardUnlessLifted(w http.ResponseWriter, r *http.Request, s *state, m match, to http.Handler) {
 	if !m.postsVariants() {
 		h.forward(w, r, s, m, to)
@@ -43,8 +66,8 @@ func (h *Handler) forwardUnlessLifted(w http.ResponseWriter, r *http.Request, s 
 	}
 
 	fields, _ := parseRequest(body) // the upstream server judges any other body
-	if _, asksForLift := fields[liftParam]; asksForLift {
-		writeError(w, r, s, m.ErrorFormat, errLiftIgnored)
+	if refusal := ignoredParam(nil, fields); refusal != nil {
+		writeError(w, r, s, m.ErrorFormat, refusal)
 		return
 	}
 

@@ -54,6 +54,9 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 	if a.OverLimit {
 		setFreshness(head, req.Endpoint, http.StatusBadRequest)
 	}
+	if a.NoStore {
+		head.Set("Cache-Control", "no-store")
+	}
 	setOwnHeaders(head, s, req, a, tag)
 
 	s.label(req, a.Tags).set(head)

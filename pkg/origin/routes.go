@@ -171,9 +171,11 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 		return
 	}
 
-	if h.forwards() && m.upstreamMayIgnoreLift() {
-		writeError(w, r, s, m.ErrorFormat, errLiftIgnored)
-		return
+	if h.forwards() {
+		if refusal := h.whyUpstreamMayIgnore(m); refusal != nil {
+			writeError(w, r, s, m.ErrorFormat, refusal)
+			return
+		}
 	}
 
 	if m.untranslated {

@@ -6,9 +6,9 @@ import {$, shellWord} from './base.js';
 
 // suitsCurl reports whether a job may go through curl. That would send unchosen cells of a table, and would not notice
 // a server that ignores a lift.
-function suitsCurl({preview, sheet, liftFrom}) {
+function suitsCurl({preview, sheet, liftFrom, isEitherOrder, isOwnAssembly}) {
   if (!preview) return false; // it may be a table
-  return !preview.roles && !sheet.name && !liftFrom;
+  return !preview.roles && !sheet.name && !liftFrom && !isEitherOrder && !isOwnAssembly;
 }
 
 /** writeCommands fills in the commands for a species, and for the job if there is one. */
@@ -24,7 +24,8 @@ export function writeCommands(species, job, annotatesItself) {
   const call = streamCall({species: species.name});
   const switches = Object.keys(call.params).filter((name) => name !== 'species');
   const flags = switches.sort().map((name) => `--${name}`);
-  if (liftFrom) flags.push('--input-assembly', shellWord(liftFrom));
+  if (liftFrom || job?.isOwnAssembly) flags.push('--input-assembly', shellWord(job.stated || liftFrom));
+  if (job?.isEitherOrder) flags.push('--either-order');
 
   const columns = job?.choice?.roles.flatMap((role, i) => (role ? `${role}=${i + 1}` : []));
   if (columns) flags.push('--input-columns', columns.join(','));

@@ -3,6 +3,7 @@ import {RowFault, valueOf} from './annotate-choice.js';
 import {readFile, TooLarge} from './annotate-file.js';
 import {findCells, fixedColumns, fromLine, resemblesVariant, unquote, variantOf} from './annotate-line.js';
 import {isBlank, isRemark, listLines, rowGroups} from './annotate-rows.js';
+import {assemblyError} from './annotate-verdict.js';
 import {headingLines} from './heading.js';
 import {dateCause, looksLikeDate} from './spreadsheet.js';
 
@@ -179,9 +180,9 @@ export async function readInput(blob, preview, choice, signal) {
   return input;
 }
 
-/** annotateBatch has a service annotate some variants. A withheld line stays here, and gets an error. */
+/** annotateBatch has a service annotate some variants. A withheld line and one of another assembly stay here. */
 export async function annotateBatch(service, variants, header, signal) {
-  const sendable = variants.filter(({isWithheld}) => !isWithheld);
+  const sendable = variants.filter((variant) => !variant.isWithheld && !assemblyError(header, variant));
   const response = await service.annotate(sendable, header, signal);
 
   const error = 'This line is no variant, so it was not sent. Write VCF, 7-43810-C-A, an rsID or an HGVS name';
@@ -189,7 +190,11 @@ export async function annotateBatch(service, variants, header, signal) {
   const refusal = {site: '\t\t\t\t', rows: [emptyRow], codes: '', warnings: ''};
 
   let next = 0;
-  const answers = variants.map(({isWithheld, fault = error, hint}) => {
+  const answers = variants.map((variant) => {
+    const {isWithheld, fault = error, hint} = variant;
+    const ofAssembly = assemblyError(header, variant);
+    if (ofAssembly) return [{...refusal, codes: 'other_assembly', warnings: ofAssembly, error: ofAssembly}];
+
     const results = isWithheld ? [{...refusal, error: fault}] : response.answers[next++];
 
     // Only a row that has failed gets its hint, because sep-1 is a gene of the worm.
@@ -200,7 +205,7 @@ export async function annotateBatch(service, variants, header, signal) {
 
 /** assemblyLines returns what the header says about the assembly of some variants. The server checks it. */
 export function assemblyLines({comments, columns}, variants) {
-  const mostContigs = 20; // the server judges the reference alleles mostly by a request's first 50 lines
+  const mostContigs = 20;
   const sequences = new Set(variants.map(({sent}) => sent.split('\t', 1)[0]));
   const samples = columns?.slice(fixedColumns.length + 1) ?? [];
   const contigs = [];

@@ -1,5 +1,6 @@
 // Writes results as TSV and as VCF, in the forms of origin annotate. The VCF is the input with the INFO field CSQ, so
 // it has the columns that were never sent.
+import {isOfOtherAssembly} from './annotate-verdict.js';
 import {pacer} from './annotate-file.js';
 import {commentOf} from './annotate-input.js';
 import {fixedColumns, recordCells} from './annotate-line.js';
@@ -268,7 +269,10 @@ export async function vcfFile(results, service) {
   const {input, list} = results;
   const samples = await countSamples(input);
   const lifted = results.liftedFrom && (await liftedAnnotations(results, service));
-  const infoOf = (result) => (lifted ? lifted.get(result.variant) : annotation(results, result));
+
+  // Only the page has the verdict on the whole list.
+  const infoOf = (result) =>
+    lifted && !isOfOtherAssembly(result) ? lifted.get(result.variant) : annotation(results, result);
   let next = 0;
 
   function records(line, number) {

@@ -7,11 +7,13 @@
 // header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
 // as JSON. ordersAlleles tells that the service reads the roles a1 and a2. annotateRecords(variants)
 // resolves to {release, records}, with the server's line of VCF for each variant. lacksGenome tells that this server
-// has no data of its own for the species, and lifts that it can lift variants.
-import {basesOf, majorityLines, withoutColons} from './annotate-colons.js';
+// has no data of its own for the species, and lifts that it can lift variants. judge(variants, header, signal) resolves
+// to their error if up to judgedVariants variants are of another assembly, and otherwise to ''.
+import {basesOf, countingLines, streamedText, withoutColons} from './annotate-colons.js';
 import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
 import {fixedColumns} from './annotate-line.js';
+import {isOfOtherAssembly} from './annotate-verdict.js';
 import {ApiError, prefix, send, withMANE} from './api.js';
 import {unescapeCell} from './spreadsheet.js';
 
@@ -90,9 +92,11 @@ const fileFormat = '##fileformat=VCFv4.2';
 const vcfHeader = [fileFormat, fixedColumns.join('\t')];
 
 /** streamCall returns the call with which this server annotates some lines itself. */
-export function streamCall({species, liftFrom}, accept, lines = [], missing = []) {
+export function streamCall({species, liftFrom, isEitherOrder}, accept, lines = [], missing = []) {
   const body = [...lines, ''].join('\n');
   const params = {species, ...options, ...(liftFrom && {input_assembly: liftFrom})};
+  if (isEitherOrder) params.either_order = 1;
+
   const call = {endpoint: 'vep_region_post', params, accept, contentType: 'text/plain', body};
 
   // The edge may turn to a standby origin, which may have an upstream server that the user has not heard of.
@@ -115,10 +119,13 @@ function streams(genome, {text: emptyVCF, missing}, {params}) {
   const source = emptyVCF.split('\n').filter((line) => line.startsWith('##VEP'));
 
   async function annotate(variants, header, signal) {
-    const comments = [fileFormat, ...assemblyLines(header, variants), ...majorityLines(header, variants)];
+    // A list that fits into one request is judged there. Any other has its verdict already.
+    const verdict = `##assembly-verdict=${header.verdict ? 'none' : 'whole'}`;
+    const comments = [fileFormat, verdict, ...assemblyLines(header, variants), ...countingLines(header, variants)];
     if (variants[0]?.isUnordered) comments.push('chr\tpos\ta1\ta2');
 
-    const call = streamCall(genome, tsv, [...comments, ...variants.map(({sent}) => sent)], missing);
+    const lines = variants.map((variant) => streamedText(header, variant));
+    const call = streamCall(genome, tsv, [...comments, ...lines], missing);
     const {text, ...data} = await exchange(call, signal);
     const table = readTable(text, comments.length + 1, variants.length);
 
@@ -126,8 +133,17 @@ function streams(genome, {text: emptyVCF, missing}, {params}) {
     return {...data, source, ...table};
   }
 
+  async function judge(variants, header, signal) {
+    const {answers} = await annotate(variants, {...header, verdict: null}, signal);
+    const refused = answers.flat().filter(isOfOtherAssembly);
+
+    // A line that cannot be read has that reason before the verdict.
+    return refused.map(({error}) => error).sort((a, b) => a.length - b.length)[0] ?? '';
+  }
+
   async function annotateRecords(variants) {
-    const call = streamCall(genome, 'text/x-vcf', [...vcfHeader, ...variants.map(({sent}) => sent)], missing);
+    const lines = [fileFormat, '##assembly-verdict=none', vcfHeader[1], ...variants.map(({sent}) => sent)];
+    const call = streamCall(genome, 'text/x-vcf', lines, missing);
     const {text, release} = await exchange(call, new AbortController().signal);
     checkLifted(genome, text);
 
@@ -138,7 +154,10 @@ function streams(genome, {text: emptyVCF, missing}, {params}) {
 
   const callFor = (text) => ({endpoint: 'vep_region_post', body: {variants: [text]}});
   const ordersAlleles = params.some(({name}) => name === 'input_columns');
-  return {batchSize: 2000, mostVariants, upstream: '', ordersAlleles, annotate, annotateRecords, callFor};
+  const takesEitherOrder = params.some(({name}) => name === 'either_order');
+
+  const limits = {batchSize: 2000, judgedVariants: 500, mostVariants};
+  return {...limits, upstream: '', ordersAlleles, takesEitherOrder, annotate, judge, annotateRecords, callFor};
 }
 
 // The Perl server reads each kind of notation only at its own endpoint. The first pattern that fits decides.
@@ -164,14 +183,13 @@ const sitePatterns = [
 ];
 
 // referencesDiffer reports whether the reference alleles of some variants suggest another assembly. The Perl server does
-// not check them. The rule is that of tally.otherAssembly in pkg/ensembl/vep/internal/input, for each first base.
+// not check them. The rule is that of tally.showsOtherAssembly in pkg/ensembl/vep/internal/input, for each first base.
 async function referencesDiffer(species, variants, settled, signal) {
-  const mostRegions = 50;
   const stated = new Map();
 
   for (const [i, {sent}] of settled.entries()) {
     const match = sitePatterns.map((pattern) => pattern.exec(sent)).find(Boolean);
-    if (!match || stated.size === mostRegions) continue;
+    if (!match) continue;
 
     const [, sequence, start, ref, alt] = match;
     const [first, ...alts] = [ref, ...alt.split(',')].map((allele) => allele[0]?.toUpperCase());
@@ -190,24 +208,9 @@ async function referencesDiffer(species, variants, settled, signal) {
   return 2 * differing.length > 2 * (checked.length - differing.length) - lucky.length;
 }
 
-const withWarning = (result, code, sentence) => ({
-  ...result,
-  codes: [result.codes, code].filter(Boolean).join(','),
-  warnings: [result.warnings, sentence].filter(Boolean).join(' | '),
-});
-
-function warnOfAssembly(result) {
-  if (result.codes.includes('other_assembly')) return;
-
-  const sentence = 'Most reference alleles of this input differ from the genome, so it is probably of another assembly';
-  Object.assign(result, withWarning(result, 'other_assembly', sentence));
-}
-
 const mostSent = 20_000; // variants of one job that may go to an upstream server
 
 function batches(species, upstream, batchSize) {
-  let ofOtherAssembly;
-
   // annotateKind returns the results of some texts in one notation, by text.
   async function annotateKind({endpoint, list}, texts, data, signal) {
     const call = withMANE({endpoint, params: {species, ...options, vcf_string: 1}, body: {[list]: texts}});
@@ -222,12 +225,15 @@ function batches(species, upstream, batchSize) {
     }
   }
 
+  async function judge(variants, header, signal) {
+    const settled = await withoutColons(species, variants, header, signal);
+    const differ = await referencesDiffer(species, variants, settled, signal);
+    return differ ? 'Most reference alleles of this input differ from the genome, so it is probably of another assembly' : '';
+  }
+
   async function annotate(variants, header, signal) {
     const settled = await withoutColons(species, variants, header, signal);
-    ofOtherAssembly ??= await referencesDiffer(species, variants, settled, signal);
-
-    const texts = settled.map(({sent}) => spelling(sent));
-    const found = new Map(texts.map((text) => [text, []]));
+    const found = new Map(settled.filter(({error}) => !error).map(({sent}) => [spelling(sent), []]));
     const data = {};
 
     for (const kind of notations) {
@@ -239,12 +245,9 @@ function batches(species, upstream, batchSize) {
 
     for (const results of found.values()) {
       if (results.length === 0) results.push(resultOf({error: `${upstream} returned no result for this line`}));
-      if (ofOtherAssembly) results.forEach(warnOfAssembly);
     }
 
-    const answers = settled.map(({doubt}, i) =>
-      found.get(texts[i]).map((result) => (doubt ? withWarning(result, 'ambiguous_input', doubt) : result)),
-    );
+    const answers = settled.map(({sent, error}) => (error ? [resultOf({error})] : found.get(spelling(sent))));
     return {...data, fields, answers};
   }
 
@@ -253,7 +256,7 @@ function batches(species, upstream, batchSize) {
     return {endpoint, body: {[list]: [spelling(text)]}};
   }
 
-  return {batchSize, mostVariants: mostSent, upstream, annotate, callFor};
+  return {batchSize, judgedVariants: 50, mostVariants: mostSent, upstream, annotate, judge, callFor};
 }
 
 async function readCatalogue(signal) {
@@ -267,8 +270,8 @@ async function readCatalogue(signal) {
 const isID = ({sent, isWithheld}) => !isWithheld && notations[0].pattern.test(sent.trim());
 
 /** findService returns the service for a species, and for some variants if they are known. It sends none of them. */
-export async function findService(species, signal, variants = [], liftFrom = '') {
-  const genome = {species, liftFrom};
+export async function findService(species, signal, variants = [], {liftFrom, isEitherOrder} = {}) {
+  const genome = {species, liftFrom, isEitherOrder};
   const {endpoints, upstream, offline} = await readCatalogue(signal);
   const endpoint = endpoints.find(({id}) => id === 'vep_region_post');
   if (!endpoint) throw new Error('This server does not annotate variants.');
@@ -283,8 +286,9 @@ export async function findService(species, signal, variants = [], liftFrom = '')
       checkLifted(genome, empty.text);
       lacksGenome = false;
 
-      // A stream stays on this server, which may not know the IDs. Only a stream can be lifted.
-      const maySend = upstream && !forbidden && !liftFrom && variants.length <= mostSent;
+      // A stream stays on this server, which may not know the IDs. Only a stream can be lifted or reordered.
+      const needsStream = liftFrom || isEitherOrder;
+      const maySend = upstream && !forbidden && !needsStream && variants.length <= mostSent;
       const forwardsIDs = empty.missing.includes('variation') && maySend && variants.some(isID);
       if (!forwardsIDs) return {...streams(genome, empty, endpoint), lifts: knowsLift};
     } catch (error) {

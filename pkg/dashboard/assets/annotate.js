@@ -1,15 +1,16 @@
 // The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
 import {assembliesIn, otherAssemblyIn, titleOfInput} from './annotate-assembly.js';
 import {showChooser} from './annotate-chooser.js';
-import {findMajority, statedCounting} from './annotate-colons.js';
+import {chosenCounting, findCounting, statedCounting} from './annotate-colons.js';
 import {writeCommands} from './annotate-commands.js';
 import {TooLarge} from './annotate-file.js';
-import {acceptDrops, doubtAbout, focusMenu, show, showForm, showMenu, showProgress} from './annotate-frame.js';
+import {acceptDrops, ask, doubtAbout, focusMenu, show, showForm, showMenu, showProgress} from './annotate-frame.js';
 import {annotateBatch, readInput} from './annotate-input.js';
 import {adviseWithoutLift, AssemblyMenu, titleNote} from './annotate-lift.js';
 import {previewOf} from './annotate-preview.js';
 import {Results} from './annotate-results.js';
 import {findService} from './annotate-service.js';
+import {judgeList} from './annotate-verdict.js';
 import {describeSource, genomeOf, ResultsView} from './annotate-view.js';
 import {$, button, count, el} from './base.js';
 import {hiddenRowsNote, moveFocus, sheetsOf, showSheets} from './sheets.js';
@@ -78,10 +79,13 @@ class Job {
   // Only file is required. text is the Blob of its sheet. stated is the assembly that the visitor has chosen, and
   // proposed one that they have accepted. awaitsSheet tells that they have not yet confirmed one of several sheets.
   // consent is their answer about the lines in no known notation: 'send', 'keep', or none yet.
-  constructor({file, sheet, text, preview, choice, stated, proposed, awaitsSheet, consent}) {
-    Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, consent});
+  // countsFrom and isEitherOrder are their answers about the variants.
+  constructor({file, sheet, text, preview, choice, stated, proposed, awaitsSheet, consent, countsFrom, isEitherOrder}) {
+    Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet});
+    Object.assign(this, {consent, countsFrom, isEitherOrder});
     menu.show(this);
     this.liftFrom = menu.liftFrom;
+    this.isOwnAssembly = Boolean(stated) && !this.liftFrom;
   }
 
   // restart begins a job with the same input, and with some other settings.
@@ -103,7 +107,10 @@ class Job {
     if (job !== this || $('chooser')) return;
 
     this.showResults();
-    if (this.choice && this.results?.done > 0 && this.results.annotated === 0) this.offerColumns();
+    
+    // Wrong columns make all rows fail, unless the page has found another cause.
+    const {done, annotated, ofOtherAssembly, swapped} = this.results ?? {};
+    if (this.choice && done > 0 && annotated + ofOtherAssembly + swapped === 0) this.offerColumns();
   }
 
   // offerColumns shows the chooser in place of the results, but below the errors if there is nothing else.
@@ -120,7 +127,7 @@ class Job {
     // The button does what it says, even if the menu is changed for another input meanwhile.
     let offered;
     this.updateChooser = showChooser(this.preview, (this.choice ?? this.preview).roles, {
-      accept: (choice) => this.restart({choice, awaitsSheet: false, consent: '', ...offered}),
+      accept: (choice) => this.restart({choice, awaitsSheet: false, consent: '', countsFrom: undefined, ...offered}),
       liftOf(choice) {
         const mayLift = menu.proposeFor(choice);
         if (mayLift) $('genome-fields').hidden = false;
@@ -252,7 +259,7 @@ class Job {
     }
 
     const chosen = species;
-    this.service = await findService(chosen.name, signal, this.input.variants, this.liftFrom);
+    this.service = await findService(chosen.name, signal, this.input.variants, this);
     showDestination(this.service);
 
     if (this.choice?.isUnordered && !this.service.ordersAlleles) {
@@ -283,16 +290,46 @@ class Job {
     return this.attempt((signal) => this.sendBatches(signal));
   }
 
+  // settleList gives the whole list its counting and its verdict. It returns false if it must ask the visitor first.
+  async settleList(signal) {
+    const {input, service} = this;
+    const {header} = input;
+    header.isEitherOrder = this.isEitherOrder;
+
+    // The loaded genome's bases cannot tell how the positions of another assembly count.
+    header.counting ??= this.countsFrom === undefined ? statedCounting(input) : chosenCounting(this.countsFrom);
+    header.counting ??= this.liftFrom ? {plain: 1} : await findCounting(this.results.species.name, input, service, signal);
+
+    const {question} = header.counting;
+    const isJudgedByItsRequest = !service.upstream && input.variants.length <= service.batchSize && !question;
+    if (this.isOwnAssembly) header.verdict = {};
+    if (!isJudgedByItsRequest) header.verdict ??= await judgeList(service, input, signal);
+    signal.throwIfAborted();
+
+    // On another assembly, no counting would help.
+    if (!question || header.verdict.chromosomes) return true;
+
+    const answer = (countsFrom) => () => this.restart({countsFrom});
+    this.question = 'How do your positions count?';
+    this.describe(genomeOf(species), '.');
+    showForm(false);
+    ask(question, [
+      ['From 1, as in VCF', answer(1)],
+      ['From 0, as in SPDI', answer(0)],
+      ['Mixed: annotate only the clear ones', answer('both')],
+    ]);
+    return false;
+  }
+
   async sendBatches(signal) {
     const {input, results, service} = this;
     show('running', 'The rows appear as they arrive.', 'Cancel', () => this.controller.abort());
     this.preview.wasSent = true;
     if (this.view) showForm(false);
 
-    // The loaded genome's bases cannot tell how the positions of another assembly count.
-    const stated = statedCounting(input);
-    if (this.liftFrom) input.header.majority = stated ?? {from: 1};
-    input.header.majority ??= stated ?? (await findMajority(results.species.name, input.variants, service, signal));
+    const isSettled = await this.settleList(signal);
+    if (!isSettled) return;
+
     let rowsShown = 0;
 
     while (!results.isComplete) {
@@ -304,7 +341,8 @@ class Job {
       signal.throwIfAborted();
       results.add(response);
 
-      const doubt = doubtAbout(results);
+      // The verdict on the assembly is that of the whole list, so its errors are no reason to stop.
+      const doubt = results.ofOtherAssembly === 0 && doubtAbout(results);
       if (doubt && !this.doubtsWaived && !results.isComplete) {
         await this.conclude(signal, 'stopped', doubt, 'Continue anyway', () => this.waiveDoubts());
         return;
@@ -319,12 +357,21 @@ class Job {
     // Hidden rows may be calls that the visitor has rejected, so they cast doubt on all counts.
     const doubt = `${hiddenRowsNote(this.text)} ${doubtAbout(results)}`.trim();
     await this.conclude(signal, doubt ? 'doubtful' : 'done', doubt);
+    if (results.ofOtherAssembly === 0 && results.swapped > 0) this.offerEitherOrder(doubt);
+  }
+
+  offerEitherOrder(doubt) {
+    const which = count(this.results.swapped, 'variant');
+    const message = `${doubt} The alleles of ${which} look swapped, as they can be in a GWAS list.`.trim();
+
+    if (!this.service.takesEitherOrder || this.isEitherOrder) show('doubtful', message);
+    else show('doubtful', message, 'Read alleles in either order', () => this.restart({isEitherOrder: true}));
   }
 
   // conclude is like show. For variants of another assembly, it adds a button that leads to the menu, or else advice.
   async conclude(signal, ...status) {
     const {input, results, service} = this;
-    if (!results.problems.has('other_assembly')) {
+    if (results.ofOtherAssembly === 0) {
       show(...status);
       return;
     }
@@ -334,7 +381,9 @@ class Job {
     const advice = mayLift ? [] : await adviseWithoutLift(menu, service, input.variants);
     signal.throwIfAborted();
 
-    show(...status);
+    // The genome's own assembly overrides the verdict.
+    const override = [`They are of ${menu.own || 'this genome'}: annotate those that fit`, () => this.overrideVerdict()];
+    show(...status, ...(this.liftFrom ? [] : override));
     $('job-message').append(' ', ...advice);
     $('to-assembly').hidden = !mayLift;
   }
@@ -347,6 +396,10 @@ class Job {
     const mayLift = this.liftFrom || menu.mayLift(this.input.variants);
     if (!mayLift || $('job').dataset.state === 'running') return links;
     return [...links, ...link('change-assembly', 'Change assembly', focusMenu)];
+  }
+
+  overrideVerdict() {
+    this.restart({stated: menu.own, proposed: ''});
   }
 
   waiveDoubts() {

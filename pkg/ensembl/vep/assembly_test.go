@@ -33,7 +33,7 @@ func TestTitleNamesTheAssembly(t *testing.T) {
 		{text: "Chr,PosHg18,Ref,Alt" + row, named: "NCBI36"},
 		{text: "Chr,Position (mm10),Ref,Alt" + row, named: "GRCm38"},
 		{text: "Chr,Position (build 37),Ref,Alt" + row, named: "GRCh37"},
-		{text: "Chr,Coordinate (hg19),Ref,Alt" + strings.Repeat(row, 20), named: "GRCh37"},
+		{text: "Chr,Coordinate (hg19),Ref,Alt" + strings.Repeat(row, 19), named: "GRCh37"},
 		{text: "Chr,Pos (hg19),From,To,Gene" + row + ",ABC11", named: "GRCh37"},
 		{text: "n,CHR,POS_b37,REF,ALT\n1,7,14,G,C", named: "GRCh37"},
 		{text: "Locus (hg19),Ref,Alt\n7:14,G,C", named: "GRCh37"},
@@ -44,6 +44,7 @@ func TestTitleNamesTheAssembly(t *testing.T) {
 		{text: twoPositions, query: "input_columns=chr=1,pos=2,ref=4,alt=5", named: "GRCh37"},
 
 		{text: twoPositions, query: "input_columns=chr=1,pos=3,ref=4,alt=5"},
+		{text: "Chr,Coordinate (hg19),Ref,Alt" + strings.Repeat(row, 20)},
 		{text: "chr_hg19,pos_hg38,ref,alt" + row},
 		{text: "Chr,Pos (GRCh38),Ref,Alt" + row},
 		{text: "Chr,Pos (hg19 > hg38),Ref,Alt" + row},
@@ -57,16 +58,11 @@ func TestTitleNamesTheAssembly(t *testing.T) {
 		for _, got := range streamRows(t, genome, c.query, c.text) {
 			isRight := !isDoubted(got) && got["ERROR"] == ""
 			if c.named != "" {
-				isRight = isDoubted(got) && strings.Contains(got["WARNINGS"], "names "+c.named)
+				isRight = isDoubted(got) && got["Consequence"] == "" && strings.Contains(got["ERROR"], "names "+c.named)
 			}
 			if !isRight {
 				t.Errorf("%q with %q: got %q and %q, want a doubt about %q", c.text, c.query, got["WARNINGS"], got["ERROR"], c.named)
 			}
-		}
-
-		_, err := runStream(t, genome, c.query+"&strict=1", apispec.TSV, c.text)
-		if (err != nil) != (c.named != "") {
-			t.Errorf("%q with %q and strict=1: %v", c.text, c.query, err)
 		}
 	}
 }

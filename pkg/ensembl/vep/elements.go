@@ -24,10 +24,13 @@ func (w *worker) perElement(names []string) ensembl.Elements {
 			if err := r.ReadOne(ctx, name, spelling.ID, found); err != nil {
 				return err
 			}
+			if input.NeedsList(r.All) {
+				return ensembl.BadRequest("A position is judged with its whole batch")
+			}
 			if r.Letters > 2*input.MaxAlleleLength {
 				return ensembl.BadRequest("The alleles of this request are too long together")
 			}
-			a, err := w.respond(ctx)
+			a, err := w.respondToOne(ctx)
 			allSkipped := len(r.All) == 0 && len(r.Skipped) > 0
 			if allSkipped && !r.Options.Strict && errors.As(err, new(*ensembl.Error)) {
 				continue

@@ -210,6 +210,8 @@ func (e *examples) asFile(q *request, input string) (results []string, err error
 	}
 
 	s := &stream{request: q, list: "variants", file: output.NewFile(e.call, &q.data, q.outputOptions())}
+	s.followAssembly(new(ensembl.Lines))
+
 	header, err := s.readHeader(e.Context(), nil, lines[0])
 	e.must(err)
 	appendLine, err := s.prepareLines(e.Context(), lines)

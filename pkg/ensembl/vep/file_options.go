@@ -1,8 +1,10 @@
 package vep
 
 import (
+	"context"
 	"sync/atomic"
 
+	"mirrornet/pkg/ensembl/vep/internal/input"
 	"mirrornet/pkg/ensembl/vep/internal/output"
 )
 
@@ -24,9 +26,13 @@ type FileOptions struct {
 	// OfferColumns, if set beside Remark, is told how the command line chooses other columns of the input's table.
 	OfferColumns func(advice string)
 
-	// ReadsAhead tells that the caller does not wait for a line's result before it gives the next line. So even the
-	// first names such as 7:43810:C:A can count as most of their file does.
-	ReadsAhead bool
+	// Assembly, if set, is told what all lines say about their assembly. The caller must not wait for a line's result
+	// before it gives the next line.
+	Assembly *AssemblyCensus
+	// ReadAgain, if set beside Assembly, runs the request on the whole input once more, with other options and for no
+	// output. It is called if some lines raise a doubt, so that a file is never judged by a part.
+	ReadAgain  func(context.Context, FileOptions) error
+	onlyCounts bool // the lines are read for Assembly alone
 
 	RefAllele bool // add the field REF_ALLELE, which is ref_allele in JSON
 	KeepInput bool // JSON repeats each line of the input as it is, with its tabs
@@ -57,6 +63,9 @@ type FileOptions struct {
 	// Tables, if set, is told what the score tables give.
 	Tables *TableReport
 }
+
+// AssemblyCensus judges the assembly of an input by all its lines.
+type AssemblyCensus = input.Census
 
 // Table is a layout of TSV.
 type Table = output.Table

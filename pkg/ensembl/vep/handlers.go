@@ -79,7 +79,7 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 	columns := []string{on.Name, strconv.Itoa(v.Start), strconv.Itoa(v.End), allele, strconv.Itoa(v.Strand)}
 	w := newWorker(req)
 	w.reader.Add(w.reader.ReadVEP(input.Join(columns), columns))
-	return w.respond(ctx)
+	return w.respondToOne(ctx)
 }
 
 // wholeVariant returns the variant if the path segments are not a region and an allele, but another format. name
@@ -146,7 +146,11 @@ func (m *module) get(ctx context.Context, c ensembl.Call, s source.SpeciesData, 
 	if err := w.reader.ReadOne(ctx, text, usual, found); err != nil {
 		return ensembl.Answer{}, err
 	}
-	return w.respond(ctx)
+
+	// Edges build a batch of IDs from these responses, but a position must be judged with its list.
+	a, err := w.respondToOne(ctx)
+	a.NoStore = usual == spelling.ID && input.NeedsList(w.reader.All)
+	return a, err
 }
 
 var codes = regexp.MustCompile(`INS|DUP|DEL|TDUP`)
@@ -189,6 +193,10 @@ func (m *module) post(list string) func(context.Context, ensembl.Call) (ensembl.
 	return func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		req, items, err := m.readPost(ctx, c, list)
 		if err != nil {
+			return ensembl.Answer{}, err
+		}
+
+		if err := req.acceptOwnAssembly(ctx, c); err != nil {
 			return ensembl.Answer{}, err
 		}
 

@@ -229,6 +229,8 @@ func TestMirrorForwardsNoLift(t *testing.T) {
 		{"/vep/human/id?" + fromGRCh37, plain, http.StatusBadRequest},
 		{"/vep/human/id", lifted, http.StatusBadRequest},
 		{"/variant_recoder/human", lifted, http.StatusBadRequest},
+		{"/vep/human/region?either_order=1", plain, http.StatusBadRequest},
+		{"/vep/human/region", `{"variants": ["7-14-G-C"], "either_order": 1}`, http.StatusBadRequest},
 	} {
 		r, w := httptest.NewRequest(http.MethodPost, c.target, strings.NewReader(c.body)), httptest.NewRecorder()
 		r.Header.Set("Content-Type", apispec.JSON)

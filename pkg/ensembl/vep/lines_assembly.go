@@ -1,42 +1,108 @@
 package vep
 
 import (
+	"context"
+	"slices"
+
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep/internal/input"
-	"mirrornet/pkg/ensembl/vep/internal/variant"
+	"mirrornet/pkg/ensembl/vep/internal/varfile"
 )
 
-// This file words the signs that a stream is of another assembly.
+// This file judges whether a stream is of another assembly. That takes as many lines as can be had:
+//
+//	input             its verdict
+//	a JSON batch      is that on all its elements
+//	a file            is that on all its lines, which are read once more if a sample raises a doubt
+//	a pipe            is that on its first lines together, and then follows the recent samples
+//	any other stream  follows the recent samples, because its client may wait for each result
 
-// headerDoubt returns a sentence if a VCF header or the titles of a table name another assembly, and otherwise "".
-func (s *stream) headerDoubt(first ensembl.Line) string {
-	if s.stated != nil && s.stated.Proven {
-		return s.stated.Summary
+// followAssembly adds the verdict to the steps of a stream.
+func (s *stream) followAssembly(l *ensembl.Lines) {
+	s.checker = input.NewAssemblyChecker(s.data, s.filter, s.input, s.list)
+	if l.Given != nil {
+		s.checker.JudgeTogether(input.WholeList)
 	}
-	return first.Doubt
+	if s.local.Assembly != nil {
+		s.checker.JudgeTogether(input.FirstLines)
+	}
+
+	vote, recount := l.Survey, l.Inspect
+	l.Survey = func(ctx context.Context, lines []ensembl.Line) (ensembl.SurveyState, error) {
+		own := s.checker.Survey(lines)
+		if vote == nil {
+			return own, nil
+		}
+
+		state, err := vote(ctx, lines)
+		return max(own, state), err
+	}
+
+	l.Inspect = func(ctx context.Context, lines []ensembl.Line) error {
+		if recount != nil {
+			if err := recount(ctx, lines); err != nil {
+				return err
+			}
+		}
+		return s.inspect(ctx, lines)
+	}
 }
 
-// doubtsOfFailure returns the warning for a line with an error, if its assembly may be the cause. A name with colons or
-// with g. fails if its reference allele is wrong, so a short list may have no result that could carry the warning.
-func (s *stream) doubtsOfFailure(in *inputLine) (doubts variant.Warnings) {
-	if in.doubt != "" {
-		doubts.Add(variant.OtherAssembly, "%s", in.doubt)
-		return doubts
+// readClaims compares what the header and the titles say about the assembly with the genome.
+func (s *stream) readClaims(ctx context.Context, comments []string, h *varfile.Header, first ensembl.Line) (err error) {
+	s.isJudged = s.checker.ReadHeader(comments)
+	if !s.isJudged {
+		return nil
 	}
 
-	if input.FailsOnWrongRef(in.Text) && s.checker.Verdicts().At(in.Number) == input.OfOtherAssembly {
-		doubts.Add(variant.OtherAssembly, "%s", input.AllelesDoubt(&s.data))
+	// The alleles of the first lines may overrule them.
+	s.stated, err = input.CheckStatedAssembly(ctx, &s.data, h)
+	if s.stated != nil || first.Doubt != "" {
+		s.checker.JudgeTogether(input.FirstLines)
 	}
-	return doubts
+	return err
 }
 
-// notifyOfFailure reports the warning of doubtsOfFailure. The origin reports the error itself.
-func (s *stream) notifyOfFailure(in *inputLine) {
-	if s.notify == nil {
-		return
+// claimsOf returns what contradicts the genome in the header, and in the title above a line.
+func (s *stream) claimsOf(line ensembl.Line) input.Claims {
+	if !s.isJudged {
+		return input.Claims{}
+	}
+	return input.Claims{Header: s.stated, Title: line.Doubt}
+}
+
+// inspect samples a group of lines, and judges a whole file if they raise a doubt.
+func (s *stream) inspect(ctx context.Context, lines []ensembl.Line) error {
+	if s.local.onlyCounts || s.wasReadAgain || !s.isJudged {
+		return nil
 	}
 
-	for _, w := range s.doubtsOfFailure(in) {
-		s.notify(ensembl.Notice{Line: in.Number, Code: string(w.Code), Message: w.Sentence})
+	doubts, err := s.checker.Inspect(ctx, lines)
+	if err != nil || s.local.ReadAgain == nil {
+		return err
 	}
+
+	hasClaim := func(line ensembl.Line) bool { return s.claimsOf(line).ContradictGenome() }
+	if !doubts && !slices.ContainsFunc(lines, hasClaim) {
+		return nil
+	}
+	return s.judgeFile(ctx)
+}
+
+// judgeFile ends the stream if its whole input is of another assembly.
+func (s *stream) judgeFile(ctx context.Context) error {
+	s.wasReadAgain = true
+
+	// A table is read in the same way only if a command would be told about it.
+	whole, ignore := new(input.Census), func(string) {}
+	again := FileOptions{Assembly: whole, onlyCounts: true, Remark: ignore, OfferColumns: ignore}
+	if err := s.local.ReadAgain(ctx, again); err != nil {
+		return err
+	}
+
+	s.checker.Settle(s.local.Assembly.Adopt(whole))
+	if reason := whole.OtherAssembly(); reason != "" {
+		return ensembl.BadRequest("%s", reason)
+	}
+	return nil
 }

@@ -373,15 +373,15 @@ func testOtherAssemblyNeedsEvidence(t *testing.T) {
 
 		n := 0
 		for line := range strings.Lines(got) {
-			n += min(strings.Count(line, `"other_assembly"`), 1)
+			n += min(strings.Count(line, "another assembly"), 1)
 		}
-		if n != want || strings.Contains(got, `"error"`) {
-			t.Errorf("%.90q: %d warnings, want %d: %.300s", input, n, want, got)
+		if n != want {
+			t.Errorf("%.90q: %d doubts, want %d: %.300s", input, n, want, got)
 		}
 	}
 
 	_, results := postList(t, l.testServer, "/vep/homo_sapiens/region", strings.Split(strings.TrimSpace(swapped), "\n")...)
-	if !slices.Equal(results[0].Codes, []string{"ref_mismatch"}) {
+	if !slices.Equal(results[0].Codes, []string{"ref_mismatch", "not_annotated"}) {
 		t.Errorf("a list of swapped alleles gives %+v", results[0])
 	}
 }

@@ -27,7 +27,8 @@ func readOptions(c ensembl.Call) (o options, err error) {
 	on := func(name string) bool { return batch.Flag(c, name) }
 	o.local, _ = c.Local.(FileOptions)
 	o.filter = source.Filter{Basic: on("gencode_basic"), Primary: on("gencode_primary")}
-	o.input = input.Options{Strict: on("strict"), Minimal: on("minimal"), AmbiguousHGVS: on("ambiguous_hgvs")}
+	o.input = input.Options{Strict: on("strict"), Minimal: on("minimal"), AmbiguousHGVS: on("ambiguous_hgvs"),
+		EitherOrder: on(input.EitherOrderParam)}
 
 	a := &o.annotate
 	*a = annotate.Options{

@@ -2,6 +2,7 @@ package vep
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"mirrornet/pkg/ensembl"
@@ -21,7 +22,7 @@ type recoder struct {
 
 	fields               []string // the requested fields of recoded
 	vcf, synonyms, ga4gh bool     // fields that have their own parameters
-	reported             int      // number of skip reasons already in the response
+	reported             int      // number of omitted IDs that are already in the response
 
 	size   result.Size
 	listed map[listedName]bool // see add
@@ -61,9 +62,45 @@ func (r *recoder) lookUpEntries(ctx context.Context, all []spelling.Entry) (inpu
 func (r *recoder) recodeAll(ctx context.Context, all []spelling.Entry, found input.IDLookup) ([]recoding, error) {
 	r.size, r.listed = result.Size{}, map[listedName]bool{}
 
-	var variants []*variant.Variant
+	variants, err := r.readAll(ctx, all, found)
+	if err != nil {
+		return nil, err
+	}
+	r.reader.JudgeBatch(variants)
+	if err := r.checkValid(variants); err != nil {
+		return nil, err
+	}
+
 	byInput := map[string]recoding{}
 	list := []recoding{}
+	for i, v := range variants {
+		if err := result.Interrupted(ctx, i); err != nil {
+			return nil, err
+		}
+
+		if reason := v.WhyNotAnnotated(); reason != "" {
+			refused := recoding{"input": v.Input}
+			refused.setWarnings(v.Warnings.With(variant.Warning{Code: variant.NotAnnotated, Sentence: reason}))
+			list = append(list, refused)
+			continue
+		}
+
+		if byInput[v.Input] == nil {
+			byInput[v.Input] = recoding{}
+			list = append(list, byInput[v.Input])
+		}
+		if err := r.recodeVariant(ctx, v, byInput[v.Input]); err != nil {
+			return nil, err
+		}
+	}
+	return list, r.addWarnings(slices.DeleteFunc(variants, isRefused), byInput)
+}
+
+func isRefused(v *variant.Variant) bool { return v.WhyNotAnnotated() != "" }
+
+// readAll returns the checked variants of the inputs. Each warns of the unknown IDs before it.
+func (r *recoder) readAll(ctx context.Context, all []spelling.Entry, found input.IDLookup) (
+	variants []*variant.Variant, _ error) {
 	for i, e := range all {
 		if err := result.Interrupted(ctx, i); err != nil {
 			return nil, err
@@ -75,39 +112,44 @@ func (r *recoder) recodeAll(ctx context.Context, all []spelling.Entry, found inp
 		}
 
 		for _, v := range r.reader.All {
-			ok, err := r.recodes(ctx, v)
+			v, err := r.checked(ctx, v)
 			if err != nil {
 				return nil, err
 			}
-			if !ok {
-				continue
-			}
-
-			if byInput[v.Input] == nil {
-				byInput[v.Input] = recoding{}
-				list = append(list, byInput[v.Input])
-			}
-			if err := r.recodeVariant(ctx, v, byInput[v.Input]); err != nil {
-				return nil, err
+			if !isRefused(v) {
+				v.Warnings = append(r.unreported(), v.Warnings...)
 			}
 			variants = append(variants, v)
 		}
 	}
 
-	if len(r.reader.Skipped) > 0 && (len(list) == 0 || r.reader.Options.Strict) {
-		return nil, r.reader.SkipError()
+	for _, v := range slices.Backward(variants) {
+		if !isRefused(v) {
+			v.Warnings = append(slices.Clip(v.Warnings), r.unreported()...)
+			break
+		}
 	}
-	if len(variants) > 0 {
-		last := variants[len(variants)-1]
-		last.Warnings = append(slices.Clip(last.Warnings), r.unreported()...)
-	}
-	return list, r.addWarnings(variants, byInput)
+	return variants, nil
 }
 
-// recodeVariant adds the names of a variant, and warns of the inputs that were skipped before it.
-func (r *recoder) recodeVariant(ctx context.Context, v *variant.Variant, to recoding) error {
-	v.Warnings = append(r.unreported(), v.Warnings...)
+// checkValid returns the first reason if no input is valid, or with strict=1 if any is not.
+func (r *recoder) checkValid(variants []*variant.Variant) error {
+	hasValid := slices.ContainsFunc(variants, func(v *variant.Variant) bool { return !isRefused(v) })
+	if hasValid && !r.reader.Options.Strict {
+		return nil
+	}
 
+	if i := slices.IndexFunc(variants, func(v *variant.Variant) bool { return v.Misfit != "" }); i >= 0 {
+		return input.SkippedError(variants[i].Input, variants[i].Misfit)
+	}
+	if len(r.reader.Skipped) > 0 {
+		return r.reader.SkipError()
+	}
+	return nil
+}
+
+// recodeVariant adds the names of a variant.
+func (r *recoder) recodeVariant(ctx context.Context, v *variant.Variant, to recoding) error {
 	if err := r.alleles(ctx, v, to); err != nil {
 		return err
 	}
@@ -119,19 +161,17 @@ func (r *recoder) recodeVariant(ctx context.Context, v *variant.Variant, to reco
 	return r.alleles(ctx, twin, to)
 }
 
-// unreported returns a warning for each input that was skipped since the last call.
+// unreported returns a warning for each ID that was omitted since the last call.
 func (r *recoder) unreported() (list variant.Warnings) {
-	for _, reason := range r.reader.Skipped[r.reported:] {
-		list = append(list, variant.Warning{Code: variant.InputSkipped, Sentence: reason.Message})
+	for _, reason := range r.reader.Omitted[r.reported:] {
+		list = append(list, variant.Warning{Code: variant.InputSkipped, Sentence: reason})
 	}
-	r.reported = len(r.reader.Skipped)
+	r.reported = len(r.reader.Omitted)
 	return list
 }
 
 // addWarnings gives each recoding the warnings of its variants.
 func (r *recoder) addWarnings(variants []*variant.Variant, byInput map[string]recoding) error {
-	r.reader.CheckAssembly(variants)
-
 	collected := map[string]variant.Warnings{}
 	for _, v := range variants {
 		list, err := v.AllWarnings(r.request.warnings, r.reader.Options.Strict)
@@ -154,22 +194,30 @@ func (r *recoder) addWarnings(variants []*variant.Variant, byInput map[string]re
 	return nil
 }
 
-// recodes reports whether a variant can be recoded.
-func (r *recoder) recodes(ctx context.Context, v *variant.Variant) (bool, error) {
-	if ok, err := r.reader.Usable(ctx, v); !ok || err != nil {
-		return false, err
+// checked returns a variant if it can be recoded, and otherwise the one that keeps its place.
+func (r *recoder) checked(ctx context.Context, v *variant.Variant) (*variant.Variant, error) {
+	if v.Refusal != "" {
+		return v, nil
 	}
+
+	ok, err := r.reader.Usable(ctx, v)
 	switch {
+	case err != nil:
+		return nil, err
+	case !ok:
+		return r.reader.All[len(r.reader.All)-1], nil
 	case v.Unsupported != "":
-		r.reader.Skip(v, "%s", v.Unsupported)
+		return r.refuse(v.Input, v.Unsupported), nil
 	case len(v.Each) == 0:
-		r.reader.Skip(v, "there is no alternative allele")
+		return r.refuse(v.Input, "there is no alternative allele"), nil
 	case v.Structural && r.synonyms:
-		r.reader.Skip(v, "a structural variant has no synonyms: remove the var_synonyms parameter")
-	default:
-		return true, nil
+		return r.refuse(v.Input, "a structural variant has no synonyms: remove the var_synonyms parameter"), nil
 	}
-	return false, nil
+	return v, nil
+}
+
+func (r *recoder) refuse(text, reason string) *variant.Variant {
+	return r.reader.KeepPlace(text, input.SkippedError(text, reason))
 }
 
 // entries returns the lines of the items, without comments and headers.
@@ -198,8 +246,7 @@ func (r *recoder) readInput(ctx context.Context, e spelling.Entry, found input.I
 		start, _ := spelling.Position(e.Fields[1])
 		end, _ := spelling.Position(e.Fields[2])
 		if end-start >= hgvs.MaxBases && plainAllele.MatchString(e.Fields[4]) {
-			r.reader.Skip(&variant.Variant{Input: e.Text}, "more than %d bases change: write DEL, INS or DUP for the allele",
-				hgvs.MaxBases)
+			r.refuse(e.Text, fmt.Sprintf("more than %d bases change: write DEL, INS or DUP for the allele", hgvs.MaxBases))
 			return nil
 		}
 	}

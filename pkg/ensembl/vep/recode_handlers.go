@@ -24,6 +24,7 @@ const defaultFields = "id,hgvsg,hgvsc,hgvsp,spdi"
 
 var (
 	recoderParams = []apispec.Param{
+		eitherOrderParam,
 		{Name: "failed", In: apispec.InQuery, Type: apispec.Boolean, Default: "1",
 			Description: "Include known variants that failed Ensembl's quality control"},
 		{Name: "fields", In: apispec.InQuery, Type: apispec.String, Default: defaultFields,
@@ -52,7 +53,7 @@ var (
 		ID: "variant_recoder_post", Group: "Variation", Method: "POST", Path: "/variant_recoder/{species}",
 		Summary: "Translate multiple variants to IDs, HGVS and SPDI",
 		Aliases: []string{"/variant_recoder/{species}/{rest...}"},
-		Params:  append([]apispec.Param{pathSpecies, pathRest, columnsParam}, recoderParams...),
+		Params:  append([]apispec.Param{pathSpecies, pathRest, columnsParam, assemblyParam}, recoderParams...),
 		Body: &apispec.Body{ListOf: "ids", MaxItems: 1000, Safe: true, Fields: []apispec.Param{
 			{Name: "ids", Type: apispec.String, Required: true, Repeated: true,
 				Description: "Variant IDs, HGVS notations or SPDI notations"}}},
@@ -110,6 +111,10 @@ func (m *module) postRecoded(ctx context.Context, c ensembl.Call) (ensembl.Answe
 	}
 	lines, err := postedLines(c)
 	if err != nil {
+		return ensembl.Answer{}, err
+	}
+
+	if err := r.reader.Vote(ctx, lines, spelling.Unknown); err != nil {
 		return ensembl.Answer{}, err
 	}
 
@@ -194,9 +199,8 @@ func (r *recoder) prepareLines(ctx context.Context, lines []ensembl.Line) (ensem
 		if errs[i] != nil {
 			return nil, errs[i]
 		}
-		r.reader.Skipped = nil
+		r.reader.Reset(lines[i])
 		r.reported = 0
-		r.reader.Letters = 0
 
 		list, err := r.recodeAll(ctx, each[i], found)
 		if err != nil {
@@ -221,6 +225,11 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 		input:      input.Options{Minimal: on("minimal"), Strict: on("strict"), AmbiguousHGVS: true, NamesOnly: true},
 		annotate:   annotate.Options{Failed: on("failed") || (!inBody && !c.Query.Has("failed"))},
 	}}
+	wanted.input.EitherOrder = on(input.EitherOrderParam)
+	if err := wanted.acceptOwnAssembly(ctx, c); err != nil {
+		return nil, err
+	}
+
 	wanted.warnOfMisspellings(c)
 	wanted.warnOfUnusedColumns(c)
 	wanted.warnOfMissingData(c)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/ensembl/vep/internal/input"
 	"mirrornet/pkg/ensembl/vep/internal/result"
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
@@ -93,7 +94,7 @@ func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) 
 		}
 		onGenome[i] = v.OnGenome(a, title, genome)
 		r.add("hgvsg", &names[i].HGVSg, onGenome[i])
-		if err := r.addSPDIName(ctx, names[i], a, title); err != nil {
+		if err := r.addSPDIName(names[i], a, title); err != nil {
 			return err
 		}
 	}
@@ -113,7 +114,7 @@ func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) 
 const maxSPDIDeleted = 20
 
 // addSPDIName adds an allele's SPDI name and the GA4GH VRS allele derived from it.
-func (r *recoder) addSPDIName(ctx context.Context, to *recoded, a *variant.Allele, title string) error {
+func (r *recoder) addSPDIName(to *recoded, a *variant.Allele, title string) error {
 	if a.Start < 1 || a.End < 1 || strings.Trim(a.Ref+a.Alt, "ACGTN") != "" {
 		return nil
 	}
@@ -123,11 +124,7 @@ func (r *recoder) addSPDIName(ctx context.Context, to *recoded, a *variant.Allel
 		n.Deleted = ""
 	}
 
-	text, err := r.reader.WriteSPDI(ctx, n)
-	if err != nil {
-		return err
-	}
-	r.add("spdi", &to.SPDI, text)
+	r.add("spdi", &to.SPDI, input.WriteSPDI(n))
 	if !r.ga4gh {
 		return nil
 	}

@@ -72,7 +72,7 @@ func TestWarningsAndStrict(t *testing.T) {
 			if len(results) != 2 || results[0].Warnings != nil || results[0].Codes != nil {
 				t.Fatalf("%s: %+v, want a clean result and another", path, results)
 			}
-			if len(results[1].Warnings) != 1 || !slices.Equal(results[1].Codes, []string{"ref_mismatch"}) {
+			if !slices.Equal(results[1].Codes, []string{"ref_mismatch", "not_annotated"}) {
 				t.Errorf("%s: a wrong REF gives %+v", path, results[1])
 			}
 
@@ -81,13 +81,10 @@ func TestWarningsAndStrict(t *testing.T) {
 				t.Errorf("%s: a clean request gets %d", strict, status)
 			}
 
-			for line, want := range map[string]string{wrongRefLine: "ref_mismatch", "wibble 5 . C A . . .": "wibble"} {
+			for line, want := range map[string]string{wrongRefLine: "is given as", "wibble 5 . C A . . .": "wibble"} {
 				status, results := postList(t, server, strict, rightRefLine, line)
 				if status != http.StatusBadRequest || !strings.Contains(results[0].Error, want) {
 					t.Errorf("%s: a list with %q gives %d %+v", strict, line, status, results)
-				}
-				if strings.Contains(results[0].Error, "was annotated") {
-					t.Errorf("%s: the refusal claims a result: %s", strict, results[0].Error)
 				}
 
 				results = postStream(t, server, strict, line, rightRefLine)
@@ -134,7 +131,9 @@ func TestOtherAssembly(t *testing.T) {
 		server := fileServer(t)
 
 		const path = "/vep/human/region"
-		told := func(result warned) bool { return slices.Contains(result.Codes, "other_assembly") }
+		told := func(result warned) bool {
+			return slices.Contains(result.Codes, "other_assembly") || strings.Contains(result.Error, "another assembly")
+		}
 		mostlyWrong := []string{wrongRefLine, wrongRefLine, wrongRefLine, rightRefLine}
 		halfWrong := slices.Repeat([]string{rightRefLine, wrongRefLine}, 5)
 

@@ -93,6 +93,18 @@ func (w *worker) respond(ctx context.Context) (ensembl.Answer, error) {
 	return ensembl.Answer{Value: list, Tags: []string{"species:" + w.request.data.Species.Name}, OverLimit: overLimit}, nil
 }
 
+// respondToOne is like respond for a request of one variant, whose status can tell that it does not fit.
+func (w *worker) respondToOne(ctx context.Context) (ensembl.Answer, error) {
+	a, err := w.respond(ctx)
+	all := w.reader.All
+
+	mayFit := len(all) == 0 || slices.ContainsFunc(all, func(v *variant.Variant) bool { return v.Misfit == "" })
+	if err != nil || mayFit {
+		return a, err
+	}
+	return ensembl.Answer{}, ensembl.BadRequest("%s", all[0].WhyNotAnnotated())
+}
+
 // encoded is a result in JSON.
 type encoded []byte
 

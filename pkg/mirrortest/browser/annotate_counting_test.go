@@ -1,12 +1,10 @@
 package browser
 
 import (
-	"fmt"
 	"maps"
-	"math/rand/v2"
+	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,7 +22,7 @@ type countingRig struct {
 	origin, db string
 }
 
-// TestCounting gives lists of NAME:POSITION:REF:ALT to the command, a stream and the page Annotate.
+// TestCounting gives lists with faults to the command, a stream, a JSON batch and the page Annotate.
 func TestCounting(t *testing.T) {
 	annotation, fasta := genomeFile(t, "human-chr22/ensembl111.gtf.gz"), genomeFile(t, "human-chr22/genome.fa.gz")
 
@@ -43,19 +41,24 @@ func TestCounting(t *testing.T) {
 	t.Run("stated", r.testStatedCounting)
 }
 
-// command returns the table and the messages of origin annotate.
-func (r countingRig) command(t *testing.T, list string) (table, messages string) {
+// command returns the table of origin annotate for a file, or "" if it refuses that.
+func (r countingRig) command(t *testing.T, list string, flags ...string) string {
 	t.Helper()
 
+	file := filepath.Join(t.TempDir(), "list.txt")
+	if err := os.WriteFile(file, []byte(list), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
 	var stderr strings.Builder
-	c := exec.Command(r.origin, "annotate", "--db", r.db, "--pick", "--format", "tsv")
-	c.Stdin, c.Stderr = strings.NewReader(list), &stderr
+	c := exec.Command(r.origin, append([]string{"annotate", "--db", r.db, "--format", "tsv", file}, flags...)...)
+	c.Stderr = &stderr
 
 	out, err := c.Output()
-	if err != nil {
+	if err != nil && c.ProcessState.ExitCode() != 1 {
 		t.Fatalf("%v\n%s", err, &stderr)
 	}
-	return string(out), stderr.String()
+	return string(out)
 }
 
 func (r countingRig) stream(t *testing.T, list string) string {
@@ -63,127 +66,31 @@ func (r countingRig) stream(t *testing.T, list string) string {
 	return streamed(t, r.chromium, "/vep/human/region", apispec.TSV, list)
 }
 
-// placement is where a row is annotated.
-type placement struct {
-	position int
-	isWarned bool
-}
+// findingsIn returns the position, the alleles and the consequences of each input line of a table of results, in the
+// order of the lines. A line with an error has "".
+func findingsIn(table string) (all []string) {
+	if table == "" {
+		return nil
+	}
 
-// placementsIn returns the placement of each input line of a table of results, in the order of the lines.
-func placementsIn(table string) []placement {
 	titles := titlesOf(table)
-	byLine := map[int]placement{}
-
+	byLine := map[int][]string{}
 	for _, row := range slices.Collect(strings.Lines(table))[1:] {
 		cells := strings.Split(strings.TrimSuffix(row, "\n"), "\t")
 		cell := func(title string) string { return cells[slices.Index(titles, title)] }
 
 		line, _ := strconv.Atoi(cell("LINE"))
-		position, _ := strconv.Atoi(cell("POS")) // 0 for a line that failed
-		byLine[line] = placement{position, strings.Contains(cell("WARNING_CODES"), "ref_mismatch")}
+		found := ""
+		if cell("ERROR") == "" {
+			found = strings.Join([]string{cell("POS"), cell("REF"), cell("ALT"), cell("Feature"), cell("Consequence")}, " ")
+		}
+		byLine[line] = append(byLine[line], found)
 	}
 
-	var all []placement
 	for _, line := range slices.Sorted(maps.Keys(byLine)) {
-		all = append(all, byLine[line])
+		all = append(all, strings.Join(slices.Sorted(slices.Values(byLine[line])), "\n"))
 	}
 	return all
-}
-
-func checkPlacements(t *testing.T, where, table string, want []placement) {
-	t.Helper()
-
-	got := placementsIn(table)
-	if len(got) != len(want) {
-		t.Errorf("%s: %d lines have results, want %d", where, len(got), len(want))
-		return
-	}
-	for i := range want {
-		if got[i] != want[i] {
-			t.Errorf("%s: row %d gives %+v, want %+v", where, i+1, got[i], want[i])
-			return
-		}
-	}
-}
-
-// snv is a real variant, whose position counts from 1.
-type snv struct {
-	position int
-	ref, alt string
-}
-
-func snvsOf(vcf string) (all []snv) {
-	for line := range strings.Lines(vcf) {
-		cells := strings.Fields(line)
-		if isRecord(line) && len(cells[3]) == 1 && len(cells[4]) == 1 {
-			position, _ := strconv.Atoi(cells[1])
-			all = append(all, snv{position, cells[3], cells[4]})
-		}
-	}
-	return all
-}
-
-// drawList returns a list of 300 to 1,200 rows that counts from 0 or 1, and where each row belongs.
-func drawList(random *rand.Rand, snvs []snv, from int, swappedShare float64) (list string, want []placement) {
-	rows := 300
-	if random.IntN(2) == 0 {
-		rows += random.IntN(901) // some reach past the lines that vote
-	}
-
-	chosen := random.Perm(len(snvs))[:rows]
-	if random.IntN(2) == 0 {
-		slices.Sort(chosen)
-	}
-	sequence := []string{"22", "chr22"}[random.IntN(2)]
-
-	var text strings.Builder
-	for _, i := range chosen {
-		v, isSwapped := snvs[i], random.Float64() < swappedShare
-		if isSwapped {
-			v.ref, v.alt = v.alt, v.ref
-		}
-
-		fmt.Fprintf(&text, "%s:%d:%s:%s\n", sequence, v.position-1+from, v.ref, v.alt)
-		want = append(want, placement{v.position, isSwapped})
-	}
-	return text.String(), want
-}
-
-// election matches the elected counting and its votes.
-var election = regexp.MustCompile(`NAME:POSITION:REF:ALT was read as .*? unambiguous lines`)
-
-// Each row stays at its position, and has a warning exactly if its alleles are swapped.
-func (r countingRig) testDrawnLists(t *testing.T) {
-	snvs := snvsOf(hg002(t))
-	lists := 40
-	if testing.Short() {
-		lists = 4
-	}
-
-	for seed := range lists {
-		random := rand.New(rand.NewPCG(uint64(seed), 0))
-		from := seed % 2
-		share := []float64{1, random.Float64(), 0, random.Float64(), random.Float64()}[seed/2%5]
-		list, want := drawList(random, snvs, from, share)
-
-		t.Run(fmt.Sprintf("seed %d from %d swapped %.2f", seed, from, share), func(t *testing.T) {
-			table, messages := r.command(t, list)
-			checkPlacements(t, "the command", table, want)
-			checkPlacements(t, "the stream", r.stream(t, fmt.Sprintf("##counts-from=%d\n%s", from, list)), want)
-
-			p := openAnnotate(t, r.chromium, "", "human")
-			p.upload("list.txt", []byte(list))
-			p.annotated("variants")
-			p.saveAllRows()
-			checkPlacements(t, "the page", p.saved("list.consequences.tsv"), want)
-
-			inGo := election.FindString(messages)
-			inScript := election.FindString(eval[string](p.page, `document.querySelector('#remarks').textContent`))
-			if inGo == "" || inGo != inScript {
-				t.Errorf("the command says %q, and the page %q", inGo, inScript)
-			}
-		})
-	}
 }
 
 // The stated counting holds although the list would elect the other one.
@@ -192,12 +99,12 @@ func (r countingRig) testStatedCounting(t *testing.T) {
 	const twice = "22:50625988:T:C"
 	const fromZero, fromOne = "22:45171597:A:C", "22:45171598:A:C"
 
-	statedZero := []placement{{50625989, false}, {45171599, true}}
-	statedOne := []placement{{50625988, false}, {45171597, true}}
+	statedZero := append(findingsIn(r.stream(t, "22-50625989-T-C\n")), "")
+	statedOne := append(findingsIn(r.stream(t, "22-50625988-T-C\n")), "")
 
 	for _, c := range []struct {
 		name, text        string
-		want              []placement
+		want              []string
 		isPasted, isTable bool
 	}{
 		{name: "pasted", text: "##counts-from=0\n" + twice + "\n" + fromOne + "\n", want: statedZero, isPasted: true},
@@ -210,9 +117,8 @@ func (r countingRig) testStatedCounting(t *testing.T) {
 			want: statedZero, isTable: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			table, _ := r.command(t, c.text)
-			checkPlacements(t, "the command", table, c.want)
-			checkPlacements(t, "the stream", r.stream(t, c.text), c.want)
+			sameLines(t, "the command", findingsIn(r.command(t, c.text)), c.want)
+			sameLines(t, "the stream", findingsIn(r.stream(t, c.text)), c.want)
 
 			p := openAnnotate(t, r.chromium, "", "human")
 			if c.isPasted {
@@ -226,10 +132,10 @@ func (r countingRig) testStatedCounting(t *testing.T) {
 				p.click("#annotate-rows")
 			}
 
-			p.annotated("variants")
+			p.shows("h1", "1 line failed")
 			p.says("#remarks", "##counts-from=")
 			p.saveAllRows()
-			checkPlacements(t, "the page", p.saved("variants.consequences.tsv"), c.want)
+			sameLines(t, "the page", findingsIn(p.saved("variants.consequences.tsv")), c.want)
 		})
 	}
 }

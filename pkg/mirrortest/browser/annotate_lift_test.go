@@ -166,7 +166,7 @@ func testLiftedTable(p annotatePage) {
 	p.lift()
 	p.annotated("of 12 variants")
 
-	// Names with g. get the warning, but cannot be lifted.
+	// Names with g. get the verdict, but cannot be lifted.
 	list, _ = oldVariants(p.c, "22:g.%d%s>%s\n")
 	p.drop("names.txt", list)
 	p.shows("#job", "would be wrong. In this form they cannot be lifted")
@@ -186,7 +186,7 @@ func testAssemblyMenu(p annotatePage) {
 
 	// The next input starts at the server's assembly. One misfit and a footnote urge no lift.
 	p.drop("few.txt", onNewAssembly+"\n"+onOldAssembly+"\n* Confirmed in a second sample")
-	p.annotated("of 2 variants")
+	p.shows("h1", "2 lines failed")
 	p.shows("#table", onOldAssembly)
 	p.until("no lift is offered", offersNoLift)
 
@@ -213,8 +213,8 @@ func testAssemblyInTitles(p annotatePage) {
 	p.click("#change-columns")
 	p.choose("#assembly", "GRCh38")
 	p.click("#annotate-rows")
-	p.shows("#table", onOldAssembly)
-	p.until("no doubt is raised", `document.querySelector('#job').hidden`)
+	p.notes("[data-code=error]", "The reference allele is given as")
+	p.until("no lift is offered", offersNoLift)
 
 	// Only the column in use counts.
 	p.drop("both.csv", bothAssemblies)
@@ -257,7 +257,7 @@ func testLiftedVCF(p annotatePage) {
 	}
 
 	p.upload("old.vcf", []byte(vcf))
-	p.shows("#job-action", "Continue anyway")
+	p.shows("#job-action", "annotate those that fit")
 	p.review("lift-stopped")
 	p.lift()
 	p.annotated("of 1,920 variants")

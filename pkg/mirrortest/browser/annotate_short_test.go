@@ -23,35 +23,44 @@ func (p annotatePage) finish(name, list string) {
 	p.shows("h1", "impact")
 }
 
-// A list with too few misfits for the server's verdict gets the page's doubt, which neither stops nor offers a lift.
+// A misfit gets an error and leaves its neighbours alone, unless there are enough to show another assembly.
 func testShortLists(p annotatePage) {
-	for i, c := range []struct{ list, doubted, failed string }{
+	for i, c := range []struct{ list, offer, failed string }{
 		{fittingLine, "", ""},
-		{foreignLine, "the variant", ""},
-		{fittingLine + foreignLine, "1 of 2 variants", ""},
-		{fittingLine + fittingLine + foreignLine, "", ""},
-		{fittingLine + swappedLine, "", ""},
-		{strings.Repeat(fittingLine, 3) + swappedLine + swappedLine + foreignLine, "3 of 6 variants", ""},
-		{swappedLine + swappedLine + swappedLine + foreignLine, "", ""},
+		{fittingLine + foreignLine, "", "1 line failed"},
 		{fittingLine + failingLine + "22 50625999 . G .\n", "", "1 line failed"},
-		{fittingLine + foreignLine + foreignLine + failingLine + failingLine, "2 of 3 variants", "2 lines failed"},
+		{fittingLine + foreignLine + foreignLine + failingLine + failingLine, "", "4 lines failed"},
+		{fittingLine + swappedLine, "Read alleles in either order", "1 line failed"},
 	} {
 		p.finish(fmt.Sprintf("list%d.txt", i), c.list)
 
-		doubt := p.text("#job:not([hidden])")
-		if (doubt == "") != (c.doubted == "") || !strings.Contains(doubt, c.doubted) {
-			p.Errorf("%q has the doubt %q, want one about %q", c.list, doubt, c.doubted)
-		}
 		if _, failed, _ := strings.Cut(p.text("h1"), "; "); failed != c.failed {
 			p.Errorf("the heading of %q ends with %q, want %q", c.list, failed, c.failed)
 		}
-		p.until("the job offers no step", offersNoLift+` && document.querySelector('#job-action').hidden`)
+		p.until("the job offers "+quote(c.offer),
+			offersNoLift+` && document.querySelector('#job-action').textContent === `+quote(c.offer))
 	}
-	p.review("annotate-short-doubt")
+	p.review("annotate-swapped")
+	p.click("#job-action")
+	p.annotated("of 2 variants")
+	p.says("#local-command", "--either-order")
 
-	// isForeign in annotate-results.js recognises a swap by these words of the server.
-	p.finish("swapped.txt", swappedLine)
-	p.notes("[data-code=ref_mismatch]", "may be swapped")
+	// The first line fits by chance, and the saved table must not have its consequences either.
+	p.drop("other.txt", fittingLine+strings.Repeat(foreignLine, 3))
+	p.shows("#job", "4 variants, probably of another assembly")
+	p.shows("h1", "No variant could be annotated")
+	p.review("annotate-other-assembly")
+	p.click("#job-action")
+	p.shows("h1", "3 lines failed")
+
+	// These swapped names fit the genome one base further on.
+	p.drop("colons.txt", "22:45287423:C:G\n22:45426076:G:C\n22:45332489:G:A\n")
+	p.shows("h1", "How do your positions count?")
+	p.review("annotate-counting")
+	p.click("#job-answers button")
+	p.shows("#job-action", "either order")
+	p.click("#job-action")
+	p.shows("#table", "22-45287423-G-C")
 }
 
 // If all rows fail, the page points to their columns, and the visitor can mend those in place.
@@ -88,10 +97,10 @@ func testAnnotateOnPhone(p annotatePage) {
 	p.finish("list.txt", fittingLine+"22-50625999-G-T\n")
 	measure("list")
 
-	// A table has one more link, and the failure and the warning lengthen the heading and the notes.
-	p.drop("candidates.csv", "Chr,Pos,Ref,Alt\n22,50625999,G,A\n22,50625999,A,G\n99,100,G,A\n")
+	// A table has one more link, and the failures lengthen the heading and the notes.
+	p.drop("candidates.csv", "Chr,Pos,Ref,Alt\n22,50625999,G,A\n22,50625999,T,A\n99,100,G,A\n")
 	p.click("#annotate-rows")
-	p.shows("h1", "1 line failed")
+	p.shows("h1", "2 lines failed")
 	measure("table")
 
 	p.tabTo("#show-filters")

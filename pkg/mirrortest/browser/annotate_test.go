@@ -310,16 +310,16 @@ func testAnnotateList(t *testing.T, c *chromium) {
 	p.tabTo("#job-action")
 	p.keys(kb.Enter)
 
-	p.annotated("of 4 variants")
-	p.shows("#notes-title", "1 variant not annotated")
+	p.annotated("of 3 variants")
+	p.shows("#notes-title", "2 variants not annotated")
 	p.until("the results come first, and the notes are folded", `document.querySelector('#job').hidden &&
 		Boolean(document.querySelector('#tiles:first-child + #notes:not([open])'))`)
 	p.review("annotate-folded")
 
 	p.tabTo("#notes-title")
 	p.keys(kb.Enter)
-	p.shows("[data-code=error]", "Not annotated: 1 variant")
-	p.shows("[data-code=ref_mismatch]", "Line 2:")
+	p.shows("[data-code=error]", "Not annotated: 2 variants")
+	p.shows("[data-code=error]", "Line 2:")
 	p.shows("[data-code=error]", "Line 4:")
 	p.review("annotate-list")
 
@@ -328,7 +328,7 @@ func testAnnotateList(t *testing.T, c *chromium) {
 		sortedLines(streamed(t, c, sampleData+"/vep/human/region", apispec.VCF, list), isRecord))
 
 	p.click("[data-code=error] button")
-	p.shows("#table .head", "1 variant that passes")
+	p.shows("#table .head", "2 variants that pass")
 
 	p.drop("markers.csv", "Marker,SECRET\nrs699,AG\nTotal,SECRET\n")
 	p.click("#annotate-rows")

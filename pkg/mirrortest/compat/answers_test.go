@@ -2,11 +2,13 @@ package compat_test
 
 import (
 	"net/http"
+	"regexp"
 	"slices"
 	"testing"
 )
 
-// TestAnswersStay checks that each request that gets 200 from the latest release still gets 200.
+// TestAnswersStay checks that each request that gets 200 from the latest release still gets 200, unless that
+// answer was wrong.
 func TestAnswersStay(t *testing.T) { withLatest(t, compareAnswers) }
 
 func compareAnswers(t *testing.T, before, now version) {
@@ -27,6 +29,9 @@ func compareAnswers(t *testing.T, before, now version) {
 			{"loaded again", files.loadGenome(t, now, g)},
 		} {
 			for _, l := range lostBy(t, now, folder.db, answered) {
+				if l.wasWrong() {
+					continue
+				}
 				t.Errorf("%s, %s: %.300q as %s gives %d %.200q, want 200", g.name, folder.name,
 					l.question, l.accept, l.status, l.reply)
 			}
@@ -59,6 +64,28 @@ type loss struct {
 	question
 	status int
 	reply  string
+}
+
+// wrongAnswers lists the errors that replace a wrong answer of the latest release.
+var wrongAnswers = []struct {
+	kind    string
+	pattern *regexp.Regexp // of the reply
+	reason  string
+}{
+	{"a wrong reference allele", regexp.MustCompile(`The reference allele is given as`),
+		"its consequences were those of another change"},
+	{"a position outside its sequence", regexp.MustCompile(`has the positions 1 to`), "it was called intergenic"},
+	{"another assembly", regexp.MustCompile(`probably of another assembly`), "all its consequences were false"},
+	{"a name with colons that fits twice", regexp.MustCompile(`its bases fit two positions`), "its position was a guess"},
+}
+
+func (l loss) wasWrong() bool {
+	for _, wrong := range wrongAnswers {
+		if l.status == http.StatusBadRequest && wrong.pattern.MatchString(l.reply) {
+			return true
+		}
+	}
+	return false
 }
 
 func lostBy(t *testing.T, v version, db string, questions []question) (losses []loss) {

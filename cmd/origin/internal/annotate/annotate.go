@@ -77,8 +77,8 @@ An output file appears only when it is complete.
 
 Each line of the output carries its own warnings and errors, and the summary counts
 them. You also get a warning if a flag needs data that is not loaded. The exit code
-is 1 if no line could be annotated, or with --strict after any warning or error. No
-output file is written then.
+is 1 if the input is of another assembly, if no line could be annotated, or with
+--strict after any warning or error. No output file is written then.
 
 A command line of Ensembl's VEP works if you add --db. VEP's flags, such as -i, --vcf,
 --tab and --everything, are not listed here. If you give --vcf, --tab or --json, then
@@ -128,8 +128,8 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 	cfg.vepLine = vepflags.Declare(f)
 
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 5,
-		Flags: "db species output format raw input-columns input-assembly vep-cache scores hgvs canonical " +
-			"pick-allele-gene pick-order strict"})
+		Flags: "db species output format raw input-columns input-assembly either-order vep-cache scores hgvs " +
+			"canonical pick-allele-gene pick-order strict"})
 
 	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return cli.Usagef("%w", vepflags.Explain(err)) })
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -246,7 +246,7 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 
 	var common atomic.Int64
 	cfg.fileOptions.CommonLines = &common
-	cfg.fileOptions.ReadsAhead = true
+	cfg.fileOptions.Assembly = new(vep.AssemblyCensus)
 	cfg.fileOptions.Command = cfg.vepLine.Command()
 	cfg.fileOptions.Unmet = func() []string { return cfg.unmet }
 	cfg.fileOptions.EmptyField = func(name string) {
@@ -264,8 +264,15 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 	cfg.fileOptions.LoadedFields = func(names []string) { fields = names }
 
 	batch := origin.Batch{Target: "/vep/" + url.PathEscape(species.Name) + "/region?" + query.Encode(),
-		Format: format.mediaType, Local: cfg.fileOptions, Memory: cfg.memory.Bytes(), Notify: report.note,
-		Progress: report.count}
+		Format: format.mediaType, Memory: cfg.memory.Bytes(), Notify: report.note, Progress: report.count}
+	if in.again != nil {
+		cfg.fileOptions.ReadAgain = func(ctx context.Context, options vep.FileOptions) error {
+			again := origin.Batch{Target: batch.Target, Format: apispec.NDJSON, Local: options, Memory: batch.Memory}
+			return again.Run(ctx, data, in.again, io.Discard)
+		}
+	}
+
+	batch.Local = cfg.fileOptions
 	err = batch.Run(ctx, data, in, out)
 	report.progress.End()
 	cfg.noteRenamed(&report.tables, format)
@@ -273,9 +280,12 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 		return err
 	}
 
+	otherAssembly := cfg.fileOptions.Assembly.OtherAssembly()
 	switch {
 	case ctx.Err() != nil:
 		return fmt.Errorf("interrupted%s", cfg.notWrittenNote())
+	case otherAssembly != "":
+		return cfg.refuseAssembly(ctx, in, otherAssembly)
 	case err != nil:
 		message := cfg.adaptAdvice(strings.TrimSpace(err.Error()))
 		if advice.EndsInCommand(message) || strings.Contains(message, "--input-columns") {
@@ -308,9 +318,12 @@ func (cfg *config) checkStrict() error {
 	return fmt.Errorf("--strict refuses an output that lacks what a flag asks for%s", cfg.notWrittenNote())
 }
 
+var flagsForParams = strings.NewReplacer("input_assembly", "--input-assembly",
+	"either_order=1, or the flag --either-order", "--either-order", "either_order", "--either-order")
+
 // adaptAdvice adapts the parameter and the command in a message of the API to this command line.
 func (cfg *config) adaptAdvice(message string) string {
-	message = strings.ReplaceAll(message, "input_assembly", "--input-assembly")
+	message = flagsForParams.Replace(message)
 	return advice.ForAnnotate(message, cfg.source.DB)
 }
 
@@ -353,6 +366,7 @@ type input struct {
 	io.Reader
 	name  string
 	info  os.FileInfo // nil unless it is a regular file
+	again io.Reader   // that file from the same start
 	done  atomic.Int64
 	close func() error
 }
@@ -370,6 +384,16 @@ func openInput(name string, stdin io.Reader) (*input, error) {
 	}
 
 	in.info = regularFile(in.Reader)
+	if in.info == nil {
+		return in, nil
+	}
+
+	// A shell may have read a part of standard input.
+	f := in.Reader.(*os.File)
+	start, err := f.Seek(0, io.SeekCurrent)
+	if err == nil {
+		in.again = io.NewSectionReader(f, start, in.info.Size()-start)
+	}
 	return in, nil
 }
 

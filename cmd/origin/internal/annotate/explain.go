@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"mirrornet/cmd/origin/internal/vepflags"
-	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/words"
 )
@@ -65,57 +64,57 @@ func (cfg *config) explainFrequencies(ctx context.Context, report *summary, fiel
 // likelyOtherAssembly holds, for a loaded assembly, the one that most other files of its species are on.
 var likelyOtherAssembly = map[string]string{"GRCh38": "GRCh37", "GRCh37": "GRCh38", "GRCm39": "GRCm38"}
 
-// explainAssembly tells of a lift, and advises one if the variants seem to be of another assembly.
+// explainAssembly tells of a lift.
 func (cfg *config) explainAssembly(ctx context.Context, report *summary) error {
-	named := cfg.options.given().Get("input_assembly")
-	doubts := cmp.Or(report.codes[assemblyCode], &codeCount{})
-	isDoubted := doubts.lines > 0
-	if named == "" && !isDoubted {
+	if cfg.options.given().Get("input_assembly") == "" {
 		return nil
 	}
 
+	_, lift, err := cfg.openLift(ctx)
+	if lift != nil {
+		report.remark("The positions were lifted from " + lift.Name + ".")
+	}
+	return err
+}
+
+// openLift returns the genome's mappings, and the one that the command line asks for, if any.
+func (cfg *config) openLift(ctx context.Context) (*assembly.Liftover, *assembly.Lift, error) {
 	species := cfg.loaded.Species
 	liftover, err := assembly.LiftoverOf(ctx, species)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	// The batch has already refused a name without a mapping.
+	lift, _ := liftover.From(cmp.Or(cfg.options.given().Get("input_assembly"), species.Assembly))
+	return liftover, lift, nil
+}
+
+// refuseAssembly returns the error for an input of another assembly.
+func (cfg *config) refuseAssembly(ctx context.Context, in *input, reason string) error {
+	liftover, lift, err := cfg.openLift(ctx)
 	if err != nil {
 		return err
 	}
 
-	// The batch has already refused a name without a mapping.
-	lift, _ := liftover.From(cmp.Or(named, species.Assembly))
-	if lift != nil {
-		report.remark("The positions were lifted from " + lift.Name + ".")
+	remedy := "Correct or remove --input-assembly."
+	if lift == nil {
+		remedy = fmt.Sprintf("If the variants are on %s after all, --input-assembly %[1]s annotates those that fit.\n%s",
+			cfg.loaded.Species.Assembly, cfg.adviseLift(liftover, reason))
 	}
-
-	if !isDoubted {
-		return nil
-	}
-
-	const doubt = "The variants with " + assemblyCode + " are probably not on %s, and then their consequences " +
-		"are wrong.\n"
-	if lift != nil {
-		report.assemblyAdvice = fmt.Sprintf(doubt, lift.Name) + "Correct or remove --input-assembly."
-		return nil
-	}
-	report.assemblyAdvice = fmt.Sprintf(doubt, species.Assembly) + cfg.adviseLift(liftover, doubts.examples)
-	return nil
+	return fmt.Errorf("%s was refused%s. %s.\n%s", in.name, cfg.notWrittenNote(), reason, remedy)
 }
 
-var titleDoubt = regexp.MustCompile(`^The title '.*' names ([\w-]+),`)
-
-// assemblyOfTitle returns the assembly that the title of a table names, according to some warnings, or "".
-func assemblyOfTitle(doubts []ensembl.Notice) string {
-	for _, doubt := range doubts {
-		if match := titleDoubt.FindStringSubmatch(doubt.Message); match != nil {
-			return match[1]
-		}
-	}
-	return ""
-}
+// namedAssembly finds the assembly that a title or a header names, in the reason for a refusal.
+var namedAssembly = regexp.MustCompile(`^The (?:title '.*'|header) names ([\w-]+)`)
 
 // adviseLift names the flag that lifts variants, and the load if their mapping is missing.
-func (cfg *config) adviseLift(liftover *assembly.Liftover, doubts []ensembl.Notice) string {
+func (cfg *config) adviseLift(liftover *assembly.Liftover, reason string) string {
 	species := cfg.loaded.Species
-	other := cmp.Or(assemblyOfTitle(doubts), likelyOtherAssembly[species.Assembly])
+	other := likelyOtherAssembly[species.Assembly]
+	if match := namedAssembly.FindStringSubmatch(reason); match != nil {
+		other = match[1]
+	}
 	if other == "" {
 		return "To lift them, name their assembly with --input-assembly."
 	}

@@ -67,7 +67,7 @@ var groups = []group{
 	{treatment: differs, flags: "keep_csq|keep_ann", why: "an earlier CSQ is replaced"},
 	{treatment: differs, flags: "delimiter=", why: "tabs, spaces, commas and semicolons all separate columns"},
 	{treatment: differs, flags: "check_ref lookup_ref",
-		why: "a variant with another reference allele than the genome's is annotated as written, and gets a warning"},
+		why: "a variant with another reference allele than the genome's always gets an error"},
 
 	{treatment: refused, flags: "check_frequency freq_filter= freq_freq= freq_gt_lt= freq_pop=",
 		why: "write --filter_common, or filter the output with bcftools +split-vep"},

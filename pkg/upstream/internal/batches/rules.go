@@ -32,6 +32,8 @@ type Rule struct {
 	nulls bool
 	// renames means that an element which is a synonym appears under its main name.
 	renames bool
+	// judgesLists means that a result can depend on the other elements; see dependsOnList.
+	judgesLists bool
 
 	// A result is the response to the element's GET if the batch has no other options than these. They are listed by
 	// where a combined POST carries them.
@@ -61,9 +63,9 @@ var rules = map[string]*Rule{
 		inBody: []string{"type=cds"}, combines: plainID, limit: 50},
 	"/sequence/region/{species}": {list: "regions", echo: "query", NoResults: noSequences,
 		inBody: []string{"mask=hard"}, combines: shortInterval, limit: 50},
-	"/vep/{species}/id": {list: "ids", echo: "input", several: true, asList: true,
+	"/vep/{species}/id": {list: "ids", echo: "input", several: true, asList: true, judgesLists: true,
 		inBody: []string{"hgvs=1"}, combines: rsID, limit: 25},
-	"/vep/{species}/hgvs": {list: "hgvs_notations", echo: "input", several: true, asList: true},
+	"/vep/{species}/hgvs": {list: "hgvs_notations", echo: "input", several: true, asList: true, judgesLists: true},
 }
 
 // RuleOf returns the rule for the path of a POST endpoint, or nil.

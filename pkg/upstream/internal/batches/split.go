@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/internal/cache/elements"
 )
@@ -83,9 +84,13 @@ func (rule *Rule) splitList(ids []string, text []byte) (portions []Portion, exac
 	byID := make(map[string][][]byte, len(ids))
 	for _, item := range items {
 		var id string
-		if json.Unmarshal(resultFields(item)[rule.echo], &id) != nil {
+		fields := resultFields(item)
+		if json.Unmarshal(fields[rule.echo], &id) != nil {
 			exact = false
 			continue
+		}
+		if rule.judgesLists && dependsOnList(id, fields) {
+			return nil, false
 		}
 		byID[id] = append(byID[id], item)
 	}
@@ -112,6 +117,12 @@ func (rule *Rule) splitList(ids []string, text []byte) (portions []Portion, exac
 		guess(portions, nil)
 	}
 	return portions, exact
+}
+
+// dependsOnList reports whether an origin of this project may have given a result of /vep because of the other inputs.
+// It refuses all positions of a list of another assembly, and lets NAME:POSITION:REF:ALT count as its list does.
+func dependsOnList(input string, result map[string]json.RawMessage) bool {
+	return bytes.Contains(result["warning_codes"], []byte(`"not_annotated"`)) || strings.Count(input, ":") >= 3
 }
 
 func (rule *Rule) splitObject(ids []string, text []byte) (portions []Portion, exact bool) {

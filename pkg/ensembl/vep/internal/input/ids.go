@@ -70,9 +70,13 @@ func (w *WantedIDs) LookUp(ctx context.Context, data *source.Data) (found IDLook
 func (r *Reader) skipID(ctx context.Context, name, reason string) {
 	genomedb.TraceOf(ctx).Miss(name)
 
+	// Without the data, an omission would read as "not found".
 	_, err := r.Data.Variants(ctx, nil)
-	missing, _ := errors.AsType[*ensembl.Error](err)
-	r.Skipped = append(r.Skipped, cmp.Or(missing, ensembl.BadRequest("%s", reason)))
+	if missing, isMissing := errors.AsType[*ensembl.Error](err); isMissing {
+		r.KeepPlace(name, missing)
+		return
+	}
+	r.omit(ensembl.BadRequest("%s", reason))
 }
 
 // addNamed adds one variant for each mapping of an ID.
@@ -97,7 +101,7 @@ func (r *Reader) addNamed(ctx context.Context, name string, in IDLookup) {
 	}
 
 	if len(places) == 0 {
-		r.skipText("No mappings found for variant '" + name + "'")
+		r.omit(ensembl.BadRequest("No mappings found for variant '%s'", name))
 	}
 	for _, p := range places {
 		v := placed(name, class, p)

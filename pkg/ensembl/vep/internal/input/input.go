@@ -34,6 +34,10 @@ func (r *Reader) ReadAll(ctx context.Context, items []string, usual spelling.For
 		return err
 	}
 
+	if err := r.Vote(ctx, items, usual); err != nil {
+		return err
+	}
+
 	for _, item := range items {
 		if err := r.Read(ctx, item, usual, found); err != nil {
 			return err
@@ -127,7 +131,7 @@ func (r *Reader) AddPlain(line string, separator byte) { r.Add(r.readVCF(r.split
 func (r *Reader) ReadOne(ctx context.Context, item string, usual spelling.Format, found IDLookup) error {
 	err := r.Read(ctx, item, usual, found)
 	if len(r.All)+len(r.Skipped) == 0 && strings.TrimSpace(item) != "" {
-		r.skipText("No variant found in '" + item + "'")
+		r.omit(ensembl.BadRequest("No variant found in '%s'", item))
 	}
 	return err
 }
@@ -232,7 +236,7 @@ func (r *Reader) readAs(ctx context.Context, e spelling.Entry, usual spelling.Fo
 		r.Add(v)
 		return err
 	case spelling.ID:
-		r.addNamed(ctx, e.Text, found)
+		r.addID(ctx, e.Text, usual, found)
 	case spelling.ClinGen:
 		return r.addClinGenID(ctx, e.Text, found)
 	case spelling.HGVS:
@@ -240,11 +244,23 @@ func (r *Reader) readAs(ctx context.Context, e spelling.Entry, usual spelling.Fo
 	case spelling.SPDI:
 		return r.addSPDI(ctx, e.Text)
 	default:
-		r.skipText("ERROR: Can't detect input format of '" + e.Text + "'. Write a line of VCF, " +
-			"chromosome-position-REF-ALT, a variant ID, or HGVS or SPDI notation")
+		r.KeepPlace(e.Text, ensembl.BadRequest("ERROR: Can't detect input format of '%s'. Write a line of VCF, "+
+			"chromosome-position-REF-ALT, a variant ID, or HGVS or SPDI notation", e.Text))
 	}
 
 	return nil
+}
+
+// addID adds the variants of a word. Among positions, an unknown word that has the form of no ID is an unreadable line.
+func (r *Reader) addID(ctx context.Context, word string, usual spelling.Format, found IDLookup) {
+	omitted := len(r.Omitted)
+	r.addNamed(ctx, word, found)
+
+	isUnreadable := len(r.Omitted) > omitted && usual != spelling.ID && !spelling.IsKnownID(word)
+	if isUnreadable {
+		r.All = append(r.All, &variant.Variant{Input: word, Refusal: r.Omitted[omitted]})
+		r.Omitted = r.Omitted[:omitted]
+	}
 }
 
 // isOnTranscript reports whether an entry such as X:123A>G is a loose HGVS name, because X is no sequence.

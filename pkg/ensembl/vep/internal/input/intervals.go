@@ -40,6 +40,10 @@ func (r *Reader) ReadVEP(input string, f []string) *variant.Variant {
 	}
 
 	v.State(all[0])
+	if len(all) == 2 {
+		v.Stated.Alt = all[1]
+	}
+
 	v.Alleles = strings.Join(all, "/")
 	v.SetAlleles(v.Alleles, r.Options.Minimal)
 	v.WarnOfCodes()
@@ -70,7 +74,7 @@ func Join(fields []string) string {
 	return string(b)
 }
 
-// place parses a variant's coordinates. If they are invalid, it skips the variant and returns false.
+// place parses a variant's coordinates. If they are invalid, it refuses the variant and returns false.
 func (r *Reader) place(v *variant.Variant, start, end string) bool {
 	var validStart bool
 	v.Start, validStart = spelling.Position(start)
@@ -83,7 +87,7 @@ func (r *Reader) place(v *variant.Variant, start, end string) bool {
 
 	inRange := max(v.Start, v.End) <= maxPlace && min(v.Start, v.End) >= -maxPlace
 	if !validStart || !validEnd || !inRange {
-		r.Skip(v, "Invalid start '%s' or end '%s' coordinate. Write a whole number with all its digits", start, end)
+		r.refuse(v, "Invalid start '%s' or end '%s' coordinate. Write a whole number with all its digits", start, end)
 		return false
 	}
 	return true
@@ -96,7 +100,7 @@ const maxPlace = 1 << 32
 // start, end, strand and allele. With the strand -1, the allele is that of the reverse strand.
 func (r *Reader) readRegion(ctx context.Context, input string, f []string) (*variant.Variant, error) {
 	if r.Data.Lift != nil {
-		r.Skipped = append(r.Skipped, errNotLiftable)
+		r.KeepPlace(input, errNotLiftable)
 		return nil, nil
 	}
 
@@ -109,7 +113,7 @@ func (r *Reader) readRegion(ctx context.Context, input string, f []string) (*var
 	if strings.Trim(alt, "ACGTN-") != "" {
 		v.Class = variant.TermOf(alt)
 		if v.Class == "" {
-			r.Skip(v, "%s is not a supported structural variant type", alt)
+			r.refuse(v, "%s is not a supported structural variant type", alt)
 			return nil, nil
 		}
 		v.SetStructural()
@@ -118,7 +122,7 @@ func (r *Reader) readRegion(ctx context.Context, input string, f []string) (*var
 
 	v.On, _ = r.Data.Assembly.Find(ctx, v.Sequence, nil)
 	if v.On == nil || v.End-v.Start >= MaxAlleleLength {
-		r.Skip(v, "Could not fetch reference allele for %s:%d-%d(%d)", v.Sequence, v.Start, v.End, v.Strand)
+		r.refuse(v, "Could not fetch reference allele for %s:%d-%d(%d)", v.Sequence, v.Start, v.End, v.Strand)
 		return nil, nil
 	}
 
@@ -128,7 +132,7 @@ func (r *Reader) readRegion(ctx context.Context, input string, f []string) (*var
 	}
 	if _, ok := r.Data.Species.Database("otherfeatures"); r.Data.Collection == annotation.RefSeq && !ok && ref != "" {
 		// With refseq=1, the Perl server reads bases through the otherfeatures database.
-		r.Skip(v, "Could not fetch reference allele for %s:%d-%d(%d)", v.Sequence, v.Start, v.End, v.Strand)
+		r.refuse(v, "Could not fetch reference allele for %s:%d-%d(%d)", v.Sequence, v.Start, v.End, v.Strand)
 		return nil, nil
 	}
 
@@ -137,7 +141,7 @@ func (r *Reader) readRegion(ctx context.Context, input string, f []string) (*var
 	return v, nil
 }
 
-// check reports whether a variant's coordinates and alleles are consistent. If not, it skips the variant.
+// check reports whether a variant's coordinates and alleles are consistent. If not, it refuses the variant.
 func (r *Reader) check(v *variant.Variant) bool {
 	if v.Start == v.End && variant.Substitution(v.Alleles) && variant.IsACGT(v.Alleles[:1]) { // the common case
 		return true
@@ -146,18 +150,19 @@ func (r *Reader) check(v *variant.Variant) bool {
 	length := v.End - v.Start + 1
 	switch {
 	case length < 0:
-		r.Skip(v, "start > end+1 : (START=%d, END=%d)", v.Start, v.End)
+		r.refuse(v, "start > end+1 : (START=%d, END=%d)", v.Start, v.End)
 	case v.Structural:
 		return true
 	case strings.Trim(v.Alleles, "ACGTN-/*") != "" && !spelling.IsBases(ref):
-		r.Skip(v, "Invalid allele string %s or possible parsing error", v.Alleles)
+		r.refuse(v, "Invalid allele string %s or possible parsing error", v.Alleles)
 	case ref == "-" && length != 0:
-		r.Skip(v, "Alleles look like an insertion (%s) but coordinates are not start = end + 1 (START=%d, END=%d) for "+
+		r.refuse(v, "Alleles look like an insertion (%s) but coordinates are not start = end + 1 (START=%d, END=%d) for "+
 			"variant (%s) ",
 			v.Alleles, v.Start, v.End, v.Identity())
 	case strings.Trim(ref, "ACGT-") == "" && length != len(strings.ReplaceAll(ref, "-", "")):
 		ref = strings.ReplaceAll(ref, "-", "")
-		r.Skip(v, "Length of reference allele (%s length %d) does not match coordinates %d-%d", ref, len(ref), v.Start, v.End)
+		r.refuse(v, "Length of reference allele (%s length %d) does not match coordinates %d-%d", ref, len(ref),
+			v.Start, v.End)
 	default:
 		return true
 	}

@@ -1,279 +1,245 @@
 package input
 
 import (
-	"context"
-	"errors"
+	"cmp"
 	"fmt"
-	"slices"
 	"strings"
-	"sync"
 
-	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
-	"mirrornet/pkg/genomedb/annotation/database"
+	"mirrornet/pkg/genomedb/assembly"
 )
 
 // On another assembly, three of four reference alleles differ from the genome. The fourth matches by chance, so the
-// verdict is given to every variant and not only to those that differ.
+// verdict concerns every variant with a position, and not only those that differ.
 
-// minMismatches is the smallest number of wrong reference alleles that suggests another assembly.
-const minMismatches = 3
+const (
+	// minMismatches is the smallest number of wrong reference alleles that shows another assembly.
+	minMismatches = 3
+	// minConfirming is the smallest number of alleles that overrules a header.
+	minConfirming = 20
+)
+
+// genomePart is what gets a verdict of its own. hg19 and GRCh37 differ only in the mitochondrion, and GRCh37 and
+// GRCh38 in all but it.
+type genomePart int
+
+const (
+	chromosomes genomePart = iota
+	mitochondrion
+)
+
+func partNamed(sequence string) genomePart {
+	if assembly.IsMitochondrion(sequence) {
+		return mitochondrion
+	}
+	return chromosomes
+}
+
+// partOfText is like partNamed for a line that begins with the name of its sequence.
+func partOfText(text string) genomePart {
+	rest := text
+	if beginsWithChr(text) {
+		rest = text[len("chr"):]
+	}
+	if rest == "" || rest[0]|' ' != 'm' {
+		return chromosomes
+	}
+
+	end := strings.IndexAny(text, "\t :-_,;")
+	return partNamed(text[:max(end, 0)])
+}
+
+func partOf(v *variant.Variant) genomePart {
+	if v.On == nil {
+		return partOfText(v.Input)
+	}
+	if len(v.On.Name) <= len("22") && v.On.Name[0] <= '9' { // the common case
+		return chromosomes
+	}
+	return partNamed(v.On.Name)
+}
 
 // tally counts reference alleles.
 type tally struct {
 	checked    int
 	mismatches int
 	foreign    int // the mismatches at which the genome has no allele of the variant
-	lucky      int // the alleles that fit, but had two positions to fit at
+	lucky      int // the alleles that fit, but had two chances to
 }
 
-// evidence is what the reference allele of one input says about the assembly.
-type evidence int
+func (t *tally) add(e variant.Evidence) {
+	switch e {
+	case variant.NoEvidence:
+		return
+	case variant.RefFitsEither:
+		t.lucky++
+	case variant.RefIsSwapped:
+		t.mismatches++
+	case variant.RefIsForeign:
+		t.mismatches++
+		t.foreign++
+	}
+	t.checked++
+}
+
+func (t *tally) merge(other tally) {
+	t.checked += other.checked
+	t.mismatches += other.mismatches
+	t.foreign += other.foreign
+	t.lucky += other.lucky
+}
+
+// misfit returns the evidence of a reference allele in whose place the genome has found.
+func misfit(found, alt string) variant.Evidence {
+	switch {
+	case found == "" || !variant.IsACGT(found): // an N of the genome contradicts nothing
+		return variant.NoEvidence
+	case found == alt:
+		return variant.RefIsSwapped
+	}
+	return variant.RefIsForeign
+}
+
+// finding is what the reference alleles say about the assembly of a part.
+type finding int
 
 const (
-	noEvidence evidence = iota
-	refFits
-	refFitsEither // NAME:POSITION:REF:ALT fits if it counts from 0 or from 1
-	refIsSwapped  // the genome has the alternative allele
-	refIsForeign  // the genome has no allele of the variant
+	undecided  finding = iota
+	mostlyFits         // a length in the header that proves nothing needs no warning
+	confirmed          // whatever the header says
+	ofOtherAssembly
 )
 
-func evidenceOf(v *variant.Variant) evidence {
+func (t tally) finding() finding {
 	switch {
-	case !v.RefChecked:
-		return noEvidence
-	case v.ContradictsGenome():
-		return misfit(v.Swapped)
-	case v.TwoReadings:
-		return refFitsEither
+	case t.showsOtherAssembly():
+		return ofOtherAssembly
+	case t.checked >= minConfirming && 10*t.foreign <= t.checked:
+		return confirmed
+	case 3*t.foreign < t.checked: // on another assembly, the genome has no allele of half the variants
+		return mostlyFits
 	}
-	return refFits
+	return undecided
 }
 
-func misfit(isSwapped bool) evidence {
-	if isSwapped {
-		return refIsSwapped
-	}
-	return refIsForeign
-}
-
-func tallyOf(all []evidence) (t tally) {
-	for _, e := range all {
-		switch e {
-		case noEvidence:
-			continue
-		case refFitsEither:
-			t.lucky++
-		case refIsSwapped:
-			t.mismatches++
-		case refIsForeign:
-			t.mismatches++
-			t.foreign++
-		}
-		t.checked++
-	}
-	return t
-}
-
-// otherAssembly reports whether most reference alleles are wrong. PLINK and tables of associations swap alleles on the
-// right assembly too. On another, chance makes only one mismatch in three look swapped.
-func (t tally) otherAssembly() bool {
+// showsOtherAssembly reports whether most reference alleles are wrong.
+func (t tally) showsOtherAssembly() bool {
+	// PLINK and tables of associations swap alleles on the right assembly too. On another, chance makes only one
+	// mismatch in three look swapped.
 	if t.mismatches < minMismatches || 3*t.foreign < t.mismatches {
 		return false
 	}
 
-	// With two positions to fit at, almost half of another assembly's alleles fit. So such a fit counts half.
+	// With two chances, almost half of another assembly's alleles fit. So such a fit counts half.
 	fitting := t.checked - t.mismatches
 	return 2*t.mismatches > 2*fitting-t.lucky
 }
 
-// fits reports whether the genome mostly has an allele of the variants. On another assembly, it has none for half.
-func (t tally) fits() bool { return 3*t.foreign < t.checked }
+// Verdict holds the finding for each part of the genome.
+type Verdict [2]finding
 
-// AllelesDoubt returns the sentence for an input of which most reference alleles are wrong.
-func AllelesDoubt(data *source.Data) string {
-	if data.Lift != nil {
+func verdictOf(parts [2]tally) Verdict {
+	return Verdict{parts[chromosomes].finding(), parts[mitochondrion].finding()}
+}
+
+func (v Verdict) findsOther() bool {
+	return v[chromosomes] == ofOtherAssembly || v[mitochondrion] == ofOtherAssembly
+}
+
+// allelesDoubt returns the sentence for a part of which most reference alleles are wrong.
+func allelesDoubt(data *source.Data, part genomePart) string {
+	switch {
+	case data.Lift != nil:
 		return fmt.Sprintf("Most reference alleles of this input differ from %s after the lift, so it is probably not of %s",
 			data.Version, data.Lift.Name)
+	case part == mitochondrion:
+		return fmt.Sprintf("Most mitochondrial reference alleles of this input differ from %s, so they are probably of "+
+			"another sequence, such as hg19's chrM", data.Version)
 	}
 	return fmt.Sprintf("Most reference alleles of this input differ from %s, so it is probably of another assembly",
 		data.Version)
 }
 
-// WarnOfAssembly tells a variant that most reference alleles of its input are wrong.
-func (r *Reader) WarnOfAssembly(v *variant.Variant) {
-	if v.Lifted != 0 || v.RefChecked {
-		v.Warn(variant.OtherAssembly, "%s", AllelesDoubt(r.Data))
+func assemblyRemedy(data *source.Data, part genomePart) string {
+	if data.Lift != nil {
+		return "Correct or remove " + AssemblyParam
 	}
+
+	override := fmt.Sprintf("To annotate the variants that fit all the same, write %s=%s", AssemblyParam, data.Version)
+	if part == mitochondrion {
+		return "Convert their positions. " + override
+	}
+	return "To lift it over, name its assembly with " + AssemblyParam + ". " + override
 }
 
-// CheckAssembly warns all variants of a batch if most of their reference alleles are wrong.
-func (r *Reader) CheckAssembly(all []*variant.Variant) {
-	found := slices.Clone(r.misfits)
+// Claims holds what an input says about its assembly, if that contradicts the genome.
+type Claims struct {
+	Header *StatedAssembly // may be nil
+	Title  string          // see [ensembl.Line.Doubt]
+}
+
+// against returns the sentence by which a part is of another assembly, or "".
+func (c Claims) against(part genomePart) string {
+	if part == mitochondrion {
+		return c.Header.againstMitochondrion()
+	}
+	return cmp.Or(c.Title, c.Header.againstChromosomes())
+}
+
+// ContradictGenome reports whether the claims would reject any variant.
+func (c Claims) ContradictGenome() bool {
+	return c.against(chromosomes) != "" || c.against(mitochondrion) != ""
+}
+
+// ApplyVerdict rejects those of some variants whose position is of another assembly.
+func (r *Reader) ApplyVerdict(all []*variant.Variant, verdict Verdict, claims Claims) {
+	if !verdict.findsOther() && claims == (Claims{}) {
+		return
+	}
+
 	for _, v := range all {
-		found = append(found, evidenceOf(v))
-	}
-
-	if tallyOf(found).otherAssembly() {
-		for _, v := range all {
-			r.WarnOfAssembly(v)
-		}
-	}
-}
-
-// FailsOnWrongRef reports whether a line is in a form that gets an error, and no result, for a wrong reference allele.
-func FailsOnWrongRef(text string) bool {
-	if PlainSeparator(text) != 0 {
-		return false
-	}
-	return isGenomicName(text) || strings.Count(text, ":") == 3
-}
-
-// noteMisfit counts a name that is refused because the genome has other bases than its reference allele.
-func (r *Reader) noteMisfit(found, alt string) {
-	// An N of the genome contradicts nothing.
-	if found != "" && variant.IsACGT(found) {
-		r.misfits = append(r.misfits, misfit(found == alt))
-	}
-}
-
-const (
-	// A stream's first sampleAll lines are sampled, and then one line in sampleEvery.
-	sampleAll   = 50
-	sampleEvery = 100
-
-	recentSamples = 64
-)
-
-// AssemblyChecker samples a stream in input order. The verdict on a line depends on the recent samples up to that
-// line, and not on how the lines are grouped.
-type AssemblyChecker struct {
-	sampler *Reader
-	list    string // the endpoint's list field
-	recent  []evidence
-
-	mu      sync.Mutex
-	changes assemblyVerdicts
-}
-
-// NewAssemblyChecker returns a checker that reads lines as the workers of a request do.
-func NewAssemblyChecker(own source.Data, filter source.Filter, options Options, list string) *AssemblyChecker {
-	own.Recent, options.Strict = &source.RecentReads{}, false
-
-	// On the workers' source, the samples would read all bases ahead, and so on only one core.
-	databases, ok := own.Source.(*database.Source)
-	if ok {
-		own.Source = databases.Only(database.Details{})
-	}
-	sampler := &Reader{Data: &own, Filter: filter, Options: options, Genome: new(source.Window)}
-	return &AssemblyChecker{sampler: sampler, list: list}
-}
-
-// Inspect samples a group of lines. It implements [ensembl.Lines.Inspect].
-func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Line) error {
-	for _, line := range lines {
-		if line.Number > sampleAll && line.Number%sampleEvery != 0 {
+		if !dependsOnAssembly(v) {
 			continue
 		}
 
-		found, err := checker.read(ctx, line)
-		reportedLater := errors.As(err, new(*ensembl.Error))
-		if err != nil && !reportedLater {
-			return err
+		part := partOf(v)
+		cause := claims.against(part)
+		switch {
+		case verdict[part] == confirmed:
+			continue
+		case verdict[part] == ofOtherAssembly:
+			cause = cmp.Or(cause, allelesDoubt(r.Data, part))
+		case cause == "" && verdict[part] == undecided:
+			claims.Header.warnOfLength(v)
 		}
-		if found != noEvidence {
-			checker.add(line, found)
+
+		if cause != "" {
+			v.Reject(variant.OtherAssembly, cause, assemblyRemedy(r.Data, part))
 		}
 	}
-	return nil
 }
 
-// read returns the evidence of a line's first variant. A line with an error may have some too.
-func (checker *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (evidence, error) {
-	r := checker.sampler
-	text, err := r.OrderedElement(ctx, line, checker.list)
-	if errors.Is(err, errNeitherFits) {
-		return refIsForeign, nil
-	}
-
-	// Other lines would need a costly search.
-	if err != nil || !hasPosition(text) {
-		return noEvidence, err
-	}
-
-	r.Reset()
-	if err := r.Read(ctx, text, UsualFormat(checker.list), IDLookup{}); err != nil {
-		return noEvidence, err
-	}
-	if len(r.misfits) > 0 {
-		return r.misfits[0], nil
-	}
-
-	if err := r.Validate(ctx); err != nil || len(r.All) == 0 {
-		return noEvidence, err
-	}
-	return evidenceOf(r.All[0]), nil
-}
-
-func (checker *AssemblyChecker) add(line ensembl.Line, found evidence) {
-	if len(checker.recent) == recentSamples {
-		checker.recent = slices.Delete(checker.recent, 0, 1)
-	}
-	checker.recent = append(checker.recent, found)
-
-	t := tallyOf(checker.recent)
-	now := undecided
+// dependsOnAssembly tells a position on the genome from an ID, and from a name on a transcript.
+func dependsOnAssembly(v *variant.Variant) bool {
 	switch {
-	case line.Unordered && !t.fits() && t.foreign >= minMismatches:
-		now = LacksAlleles
-	case t.otherAssembly():
-		now = OfOtherAssembly
-	case t.fits():
-		now = ofThisAssembly
+	case v.Evidence != variant.NoEvidence:
+		return true
+	case v.Refusal != "" || v.Stored:
+		return hasPosition(v.Input)
 	}
-
-	checker.mu.Lock()
-	defer checker.mu.Unlock()
-	if now != checker.changes.At(line.Number) {
-		checker.changes = append(checker.changes, verdictChange{line.Number, now})
-	}
+	return true
 }
 
-// Verdict is what the reference alleles say about the assembly of an input.
-type Verdict int
-
-const (
-	undecided Verdict = iota
-	ofThisAssembly
-	OfOtherAssembly
-	LacksAlleles // like OfOtherAssembly, for unordered alleles
-)
-
-// assemblyVerdicts lists the lines at which the verdict changes.
-type assemblyVerdicts []verdictChange
-
-type verdictChange struct {
-	line int
-	to   Verdict
-}
-
-// Verdicts returns the verdicts on all inspected lines. The checker may be nil.
-func (checker *AssemblyChecker) Verdicts() assemblyVerdicts {
-	if checker == nil {
-		return nil
+// JudgeBatch rejects the variants of a batch if most of their reference alleles are wrong.
+func (r *Reader) JudgeBatch(all []*variant.Variant) {
+	if r.Options.OwnAssembly {
+		return
 	}
 
-	checker.mu.Lock()
-	defer checker.mu.Unlock()
-	return checker.changes
-}
-
-// At returns the verdict on a line.
-func (changes assemblyVerdicts) At(line int) Verdict {
-	before, _ := slices.BinarySearchFunc(changes, line+1, func(c verdictChange, line int) int { return c.line - line })
-	if before == 0 {
-		return undecided
+	var parts [2]tally
+	for _, v := range all {
+		parts[partOf(v)].add(v.Evidence)
 	}
-	return changes[before-1].to
+	r.ApplyVerdict(all, verdictOf(parts), Claims{})
 }

@@ -2,8 +2,11 @@ package input
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"strings"
 
+	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 )
 
@@ -46,14 +49,13 @@ func (r *Reader) checkAlleles(v *variant.Variant, ref string, alts []string) boo
 	return true
 }
 
-// checkGenome warns if a located variant is not on its sequence, or if its reference allele is not the genome's.
+// checkGenome rejects a located variant that is not on its sequence, or whose reference allele is not the genome's.
 func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
 	if v.Stored {
 		return nil
 	}
 	if v.IsOutside() {
-		v.Warn(variant.OutsideSequence, "The variant is at %s, but %s has the positions 1 to %d in %s. Nothing is annotated "+
-			"outside them", variant.Places(v.Start, v.End), v.Sequence, v.On.Length, r.Data.Version)
+		r.rejectOutside(v)
 		return nil
 	}
 
@@ -68,10 +70,14 @@ func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
 			continue
 		}
 
-		v.RefChecked = true
+		v.Evidence = variant.RefFits
 		matches = matches && stated == onStrand(found, v.Strand)
 	}
 
+	hadTwoChances := v.TwoReadings || r.isUnordered
+	if hadTwoChances && v.Evidence == variant.RefFits {
+		v.Evidence = variant.RefFitsEither
+	}
 	if unknown {
 		r.fillRef(v)
 	}
@@ -80,11 +86,24 @@ func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
 	case genome.Err != nil:
 		return genome.Err
 	case !matches:
-		return r.warnOfRef(ctx, v)
+		return r.rejectRef(ctx, v)
 	case v.Stated.MayCountFromZero:
 		return r.warnOfOtherStart(ctx, v)
 	}
 	return nil
+}
+
+func (r *Reader) rejectOutside(v *variant.Variant) {
+	cause := fmt.Sprintf("The variant is at %s, but %s has the positions 1 to %d in %s",
+		variant.Places(v.Start, v.End), v.Sequence, v.On.Length, r.Data.Version)
+
+	// Callers let a structural variant reach past the end, which does not change what it covers. A breakend has a mate.
+	hasPartInside := int64(v.Start) <= v.On.Length+1 && v.End >= 0
+	if v.Structural && (hasPartInside || variant.KindOf(v.Class) == effect.Breakpoint) {
+		v.Warn(variant.OutsideSequence, "%s. Nothing is annotated outside them", cause)
+		return
+	}
+	v.Reject(variant.OutsideSequence, cause, "Check the position and the assembly")
 }
 
 // warnOfOtherStart warns if the genome cannot tell whether a row counts from 1 or from 0.
@@ -144,8 +163,8 @@ func onStrand(base byte, strand int) byte {
 	return base
 }
 
-// warnOfRef adds the warning for a wrong reference allele, with the likely cause.
-func (r *Reader) warnOfRef(ctx context.Context, v *variant.Variant) error {
+// rejectRef rejects a variant with a wrong reference allele, and names the likely cause.
+func (r *Reader) rejectRef(ctx context.Context, v *variant.Variant) error {
 	stated := v.Stated.Bases
 	at := variant.RangeOf(v.Stated.Start, v.Stated.Start+len(stated)-1)
 	found, err := r.Data.Reference(ctx, v.On, at, v.Strand)
@@ -153,24 +172,33 @@ func (r *Reader) warnOfRef(ctx context.Context, v *variant.Variant) error {
 		return err
 	}
 
-	cause := ""
-	for _, a := range v.Each {
-		v.Swapped = v.Swapped || (a.Range == at && a.Text == found)
-	}
-	if v.Swapped {
-		cause = " The genome has the alternative allele, so the two may be swapped."
-	}
-	if cause == "" && variant.Forward(found, -1) == stated {
-		cause = " The alleles may be those of the other strand."
+	cause := fmt.Sprintf("The reference allele is given as %s, but %s has %s at %s:%s", shortened(stated),
+		r.Data.Version, shortened(found), v.Sequence, variant.Places(at.Start, at.End))
+	remedy := "Check the alleles and the assembly"
+	v.Evidence = variant.RefIsForeign
+
+	isAlt := func(a *variant.Allele) bool { return a.Range == at && a.Text == found }
+	switch {
+	case slices.ContainsFunc(v.Each, isAlt):
+		v.Evidence = variant.RefIsSwapped
+		cause += ". The genome has the alternative allele, so the two may be swapped"
+		remedy = swapRemedy
+	case variant.Forward(found, -1) == stated:
+		cause += ". The alleles may be those of the other strand"
 	}
 
-	outcome := "The variant was annotated as written"
-	if r.Options.Strict {
-		outcome = "Check the alleles and the assembly"
+	// Such a name may count otherwise than its list, which says nothing about the assembly.
+	if v.Neighbour != "" {
+		v.Evidence = variant.NoEvidence
+		remedy += ". If the name means the neighbouring position, write " + v.Neighbour
 	}
 
-	v.Warn(variant.RefMismatch, "The reference allele is given as %s, but %s has %s at %s:%s.%s %s", shortened(stated),
-		r.Data.Version, shortened(found), v.Sequence, variant.Places(at.Start, at.End), cause, outcome)
+	// The base before a structural variant does not change its consequences.
+	if v.Structural {
+		v.Warn(variant.RefMismatch, "%s. The variant was annotated as written", cause)
+		return nil
+	}
+	v.Reject(variant.RefMismatch, cause, remedy)
 	return nil
 }
 

@@ -77,8 +77,7 @@ func (t *titles) readClaims(own string) {
 
 		claim := titleClaim{namesOne: true}
 		if other := otherAssemblyOf(named, own); other != "" {
-			claim.doubt = fmt.Sprintf("The title '%.60s' names %s, but this genome is %s. State the assembly of the "+
-				"positions with %s", title, other, own, AssemblyParam)
+			claim.doubt = fmt.Sprintf("The title '%.60s' names %s, but this genome is %s", title, other, own)
 		}
 		t.claims[column] = claim
 	}

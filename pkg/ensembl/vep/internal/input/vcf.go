@@ -87,6 +87,10 @@ func (r *Reader) readSmall(v *variant.Variant, ref string, alts []string) *varia
 		return nil
 	}
 
+	if len(alts) == 1 {
+		v.Stated.Alt = alts[0]
+	}
+
 	v.End += len(ref) - 1
 	all := append([]string{ref}, alts...)
 	original := strings.Join(all, "/")
@@ -140,6 +144,7 @@ func (r *Reader) readPlain(input string, f []string, ref, alt string) *variant.V
 	}
 
 	v.State(ref)
+	v.Stated.Alt = alt
 	if len(ref) == len(alt) {
 		v.Alleles = snvAlleles[12*(variant.BaseIndex[ref[0]]-1)+3*(variant.BaseIndex[alt[0]]-1):][:3]
 	} else {

@@ -1,6 +1,7 @@
 package output
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"strconv"
@@ -99,6 +100,35 @@ func newTable(o *Options, fields []string) *varfile.Table {
 		t.Columns = slices.Index(tableStart, "IMPACT")
 	}
 	return t
+}
+
+// appendTableError appends the row of VEP's table for a line without a result. Only Extra has a place for the reason.
+func (f *File) appendTableError(dst []byte, in *Line, remarks varfile.Remarks) []byte {
+	values := map[string]string{nameColumn: strings.Join(strings.Fields(variant.Abridged(in.Shown())), "_")}
+	if site := in.Record.Site(); in.IsVCF {
+		values["Location"] = site[0] + ":" + site[1]
+		if site[2] != "." && site[2] != "" {
+			values[nameColumn] = site[2]
+		}
+	}
+
+	var cells []byte
+	for _, name := range f.Fields {
+		cells = append(f.escape.Apply(append(cells, values[name]...), len(cells)), '\t')
+	}
+	cells[len(cells)-1] = '\n'
+
+	// A row that begins with # would pass for a comment.
+	cells = bytes.TrimLeft(cells, "#")
+
+	codes := append([]string{string(variant.NotAnnotated)}, remarks.Codes...)
+	dst = f.table.AppendRows(dst, cells, strings.Join(codes, ","))
+	if f.table.Columns == len(f.table.Fields) {
+		return dst
+	}
+
+	dst = append(dst[:len(dst)-1], ";ERROR="...)
+	return append(f.escape.Apply(append(dst, remarks.Error...), len(dst)), '\n')
 }
 
 // appendTableRows appends a row of VEP's table for each consequence of some variants.

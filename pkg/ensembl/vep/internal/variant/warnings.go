@@ -96,7 +96,11 @@ func (list *Warnings) Add(code WarningCode, format string, args ...any) {
 	*list = list.With(Warning{code, fmt.Sprintf(format, args...)})
 }
 
-func (v *Variant) ContradictsGenome() bool { return v.RefChecked && v.Warnings.Has(RefMismatch) }
+// Reject withholds the consequences of a variant, because they would be false. Its result keeps the cause as a warning.
+func (v *Variant) Reject(code WarningCode, cause, remedy string) {
+	v.Warn(code, "%s", cause)
+	v.Misfit = cause + ". " + remedy
+}
 
 // WarnOfCodes warns of the first allele that has an ambiguity code.
 func (v *Variant) WarnOfCodes() {

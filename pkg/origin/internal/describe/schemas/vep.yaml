@@ -7,7 +7,7 @@ shared:
     warnings:
       type: array
       items: {type: string}
-      description: Reasons why the result may not be what was asked for, such as a wrong reference allele.
+      description: Reasons why the result may not be what was asked for, or why the input has none.
     warning_codes:
       type: array
       items: {type: string}

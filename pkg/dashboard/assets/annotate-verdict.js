@@ -1,0 +1,30 @@
+// Gives a list one verdict on its assembly, although it is sent in several requests.
+import {hasPosition} from './annotate-assembly.js';
+
+/** spread returns up to so many items, from all parts of a list. */
+export function spread(list, most) {
+  if (list.length <= most) return list;
+  return Array.from({length: most}, (_, i) => list[Math.floor((i * list.length) / most)]);
+}
+
+// The mitochondrion has its own verdict, because hg19 has another than GRCh37 and GRCh38.
+const partOf = ({sent}) => (/^(?:(?:chr)?MT?|NC_012920[.\d]*)[\s:_-]/i.test(sent) ? 'mitochondrion' : 'chromosomes');
+
+const isPlaced = ({sent, isWithheld}) => !isWithheld && hasPosition(sent);
+
+export const isOfOtherAssembly = ({codes, error}) => Boolean(error) && codes.includes('other_assembly');
+
+/** judgeList resolves to the error for each part of the genome whose variants are of another assembly. */
+export async function judgeList(service, {variants, header}, signal) {
+  const placed = Object.groupBy(variants.filter(isPlaced), partOf);
+  const errors = {};
+
+  for (const [part, own] of Object.entries(placed)) {
+    errors[part] = await service.judge(spread(own, service.judgedVariants), header, signal);
+  }
+  return errors;
+}
+
+/** assemblyError returns the error that a variant gets from judgeList's verdict, if any. */
+export const assemblyError = ({verdict}, variant) =>
+  verdict?.[partOf(variant)] && isPlaced(variant) ? verdict[partOf(variant)] : '';

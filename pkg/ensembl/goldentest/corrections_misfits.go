@@ -1,0 +1,90 @@
+package goldentest
+
+import (
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// misfit matches our errors for a variant whose consequences would be false.
+var misfit = regexp.MustCompile(`The reference allele is given as|has the positions 1 to|of another assembly|` +
+	`its bases fit two positions`)
+
+func init() {
+	corrections = append(corrections,
+		correction{"a variant that does not fit the genome gets no consequences", maskMisfits},
+		correction{"an unreadable input keeps its place", maskKeptPlaces},
+	)
+
+	replacements = append(replacements,
+		replacement{"a 400 for a variant that does not fit the genome", func(x exchange) bool {
+			return x.rec.Status == http.StatusOK && misfit.MatchString(errorText(x.got))
+		}, exchange.isBadRequest},
+		replacement{"the error about a variant adds a remedy", exchange.addsRemedy, exchange.isBadRequest},
+	)
+}
+
+var remedy = regexp.MustCompile(`^(.*)\. (?:Write its name as \S+ has it|The genome has the alternative allele, .*)$`)
+
+// addsRemedy reports whether our error is the recorded one, followed by what to do.
+func (ex exchange) addsRemedy() bool {
+	m := remedy.FindStringSubmatch(errorText(ex.got))
+	return m != nil && ex.rec.Status == http.StatusBadRequest && ex.recordHas(m[1])
+}
+
+// whyNotAnnotated returns the reason that one of our results has in place of consequences, or "".
+func whyNotAnnotated(ours object) string {
+	i := slices.Index(ours.list("warning_codes"), any("not_annotated"))
+	if i < 0 || i >= len(ours.list("warnings")) {
+		return ""
+	}
+
+	reason, _ := ours.list("warnings")[i].(string)
+	return reason
+}
+
+// recordedFor returns the index of the recorded result for the input of one of ours, or -1. The recoder repeats the
+// input under each allele.
+func (a *answers) recordedFor(ours object) int {
+	return slices.IndexFunc(a.recorded, func(recorded object) bool {
+		for _, value := range recorded {
+			if allele, ok := value.(map[string]any); ok && object(allele).text("input") == ours.text("input") {
+				return true
+			}
+		}
+		return recorded.text("input") == ours.text("input")
+	})
+}
+
+// maskMisfits removes both results of an input that we refuse as a misfit.
+func maskMisfits(a *answers) {
+	a.ours = slices.DeleteFunc(a.ours, func(ours object) bool {
+		i := a.recordedFor(ours)
+		if i < 0 || !misfit.MatchString(whyNotAnnotated(ours)) {
+			return false
+		}
+
+		a.recorded = slices.Delete(a.recorded, i, i+1)
+		return true
+	})
+}
+
+// maskKeptPlaces removes our results for the inputs that the Perl server leaves out. Its recoder warns of them in the
+// result of a neighbour.
+func maskKeptPlaces(a *answers) {
+	a.ours = slices.DeleteFunc(a.ours, func(ours object) bool {
+		if whyNotAnnotated(ours) == "" || a.recordedFor(ours) >= 0 {
+			return false
+		}
+
+		namesInput := func(sentence any) bool {
+			text, _ := sentence.(string)
+			return strings.Contains(text, ours.text("input"))
+		}
+		for _, recorded := range a.recorded {
+			setList(recorded, "warnings", slices.DeleteFunc(slices.Clone(recorded.list("warnings")), namesInput))
+		}
+		return true
+	})
+}
