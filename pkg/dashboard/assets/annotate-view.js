@@ -48,7 +48,8 @@ function remarksOn({species, fields, filled, isComplete, skipped, input}) {
   const without = skipped + input.referenceRecords;
 
   sentences.push(header.counting.sentence);
-  if (header.isEitherOrder) sentences.push('In each variant, the allele that the genome has was taken as the reference.');
+  if (header.isEitherOrder)
+    sentences.push('In each variant, the allele that the genome has was taken as the reference.');
   if (without) sentences.push(`Skipped ${count(without, 'line')} without an alternative allele.`);
   if (headings.length > 0) sentences.push(skippedNote(headings));
 

@@ -107,7 +107,7 @@ class Job {
     if (job !== this || $('chooser')) return;
 
     this.showResults();
-    
+
     // Wrong columns make all rows fail, unless the page has found another cause.
     const {done, annotated, ofOtherAssembly, swapped} = this.results ?? {};
     if (this.choice && done > 0 && annotated + ofOtherAssembly + swapped === 0) this.offerColumns();
@@ -298,7 +298,9 @@ class Job {
 
     // The loaded genome's bases cannot tell how the positions of another assembly count.
     header.counting ??= this.countsFrom === undefined ? statedCounting(input) : chosenCounting(this.countsFrom);
-    header.counting ??= this.liftFrom ? {plain: 1} : await findCounting(this.results.species.name, input, service, signal);
+    header.counting ??= this.liftFrom
+      ? {plain: 1}
+      : await findCounting(this.results.species.name, input, service, signal);
 
     const {question} = header.counting;
     const isJudgedByItsRequest = !service.upstream && input.variants.length <= service.batchSize && !question;
@@ -382,7 +384,10 @@ class Job {
     signal.throwIfAborted();
 
     // The genome's own assembly overrides the verdict.
-    const override = [`They are of ${menu.own || 'this genome'}: annotate those that fit`, () => this.overrideVerdict()];
+    const override = [
+      `They are of ${menu.own || 'this genome'}: annotate those that fit`,
+      () => this.overrideVerdict(),
+    ];
     show(...status, ...(this.liftFrom ? [] : override));
     $('job-message').append(' ', ...advice);
     $('to-assembly').hidden = !mayLift;

@@ -470,7 +470,7 @@ func testAnnotateUpstream(t *testing.T, c *chromium) {
 	p.upload("swapped.vcf", []byte(swapped(vcf)))
 	p.shows("#job-action", "Send to")
 	p.click("#job-action")
-	p.annotated("variants")
+	p.shows("#job", "look swapped")
 	if eval[bool](p.page, `document.body.innerText.includes('another assembly')`) {
 		t.Error("swapped alleles are taken for another assembly")
 	}

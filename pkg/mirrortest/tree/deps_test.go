@@ -239,7 +239,8 @@ origin/internal/coverage: advice apispec ensembl ensembl/batch genomedb
 origin/internal/describe: apispec ensembl internal/page/tried origin/internal/render snippet go.yaml.in/yaml/v4
 	internal/page/docpages internal/page/frame internal/page/offer internal/page/shellquote
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	advice internal/genomics/datakind internal/page/frame internal/genomics/idlist internal/collection/lists
+	advice ensembl/batch internal/genomics/datakind internal/page/frame internal/genomics/idlist
+	internal/collection/lists
 	internal/limit/ahead internal/limit/budget internal/cache/elements internal/limit/spill internal/limit/turns
 	internal/transport/urlpath internal/page/docpages genomedb/fingerprint internal/genomics/martquery
 	internal/transport/noproxy fetch lane link observe ratelimit sockets spool textfile tracing vouch respond store

@@ -128,6 +128,8 @@ func TestSplit(t *testing.T) {
 		{"/sequence/id", 404, `{"error":"No results found"}`, "||", true},
 		{"/sequence/id", 404, `{"error":"page not found"}`, "", false},
 		{"/vep/{species}/id", 200, `[{"input":"a"}]`, `[{"input":"a"}]||`, true},
+		{"/vep/{species}/hgvs", 200, `[{"input":"a"},{"input":"b","warning_codes":["not_annotated"]}]`, "", false},
+		{"/vep/{species}/id", 200, `[{"input":"a"},{"input":"7:100:C:A"}]`, "", false},
 		{"/archive/id", 200, `[{"id":"a"},{"id":"a"}]`, `?{"id":"a"}|?|`, false},
 		{"/archive/id", 200, `[{"id":"c"}]`, "?|?|", false},
 		{"/archive/id", 200, `null`, "||", true},
