@@ -9,23 +9,22 @@
 // resolves to {release, records}, with the server's line of VCF for each variant. lacksGenome tells that this server
 // has no data of its own for the species, and lifts that it can lift variants. judge(variants, header, signal) resolves
 // to their error if up to judgedVariants variants are of another assembly, and otherwise to ''.
-import {basesOf, countingLines, streamedText, withoutColons} from './annotate-colons.js';
+import {countingLines, streamedText} from './annotate-colons.js';
 import {assemblyLines, mostVariants} from './annotate-input.js';
-import {fields, resultOf} from './annotate-json.js';
 import {fixedColumns} from './annotate-line.js';
 import {isOfOtherAssembly} from './annotate-verdict.js';
 import {ApiError, prefix, send, withMANE} from './api.js';
 import {unescapeCell} from './spreadsheet.js';
 
-const options = {canonical: 1, hgvs: 1, numbers: 1};
+export const options = {canonical: 1, hgvs: 1, numbers: 1};
 
 const tsv = 'text/tab-separated-values';
 const cellsBefore = 7; // LINE to ALT
 const cellsAfter = 3; // WARNING_CODES to ERROR
 const patienceMinutes = 3;
 
-// exchange returns the text of a response and what its headers say about the data.
-async function exchange(call, signal) {
+/** exchange returns the text of a response and what its headers say about the data. */
+export async function exchange(call, signal) {
   const timeout = AbortSignal.timeout(patienceMinutes * 60_000);
 
   try {
@@ -160,106 +159,10 @@ function streams(genome, {text: emptyVCF, missing}, {params}) {
   return {...limits, upstream: '', ordersAlleles, takesEitherOrder, annotate, judge, annotateRecords, callFor};
 }
 
-// The Perl server reads each kind of notation only at its own endpoint. The first pattern that fits decides.
-const notations = [
-  {pattern: /^[A-Za-z]\w*$(?<!_[ACGT]+)/, endpoint: 'vep_id_post', list: 'ids'},
-  {pattern: /:[cgmnp]\./, endpoint: 'vep_hgvs_post', list: 'hgvs_notations'},
-  {pattern: /^/, endpoint: 'vep_region_post', list: 'variants'},
-];
+/** mostSent is the number of variants of one job that may go to an upstream server. */
+export const mostSent = 20_000;
 
-const notationOf = (text) => notations.find(({pattern}) => pattern.test(text));
-
-// spelling writes a variant as the Perl server reads it, and as it repeats it in the field input.
-function spelling(text) {
-  const short = /^([^\s:]+)[-_\s](\d+)[-_\s]([ACGTN]+)[-_\s]([ACGTN]+)$/i.exec(text);
-  return short ? `${short[1]} ${short[2]} . ${short[3]} ${short[4]} . . .` : text.trim().split(/\s+/).join(' ');
-}
-
-// These match a sequence, a position, REF and ALT: in VCF, in a g. name, and between any other separators.
-const sitePatterns = [
-  /^(\S+)\t(\d+)\t[^\t]*\t([ACGT])\w*\t(\S+)/i,
-  /^([\w.]+):g\.(\d+)([ACGT])>([ACGT])$/,
-  /^([\w.]+)[-_:\s](\d+)[-_:\s]([ACGT])[ACGT]*[-_:\s>/]([ACGT,]+)$/i,
-];
-
-// referencesDiffer reports whether the reference alleles of some variants suggest another assembly. The Perl server does
-// not check them. The rule is that of tally.showsOtherAssembly in pkg/ensembl/vep/internal/input, for each first base.
-async function referencesDiffer(species, variants, settled, signal) {
-  const stated = new Map();
-
-  for (const [i, {sent}] of settled.entries()) {
-    const match = sitePatterns.map((pattern) => pattern.exec(sent)).find(Boolean);
-    if (!match) continue;
-
-    const [, sequence, start, ref, alt] = match;
-    const [first, ...alts] = [ref, ...alt.split(',')].map((allele) => allele[0]?.toUpperCase());
-    stated.set(`${sequence}:${start}..${start}`, {ref: first, alts, hadColons: sent !== variants[i].sent});
-  }
-  if (stated.size === 0) return false;
-
-  const found = await basesOf(species, [...stated.keys()], signal);
-
-  const checked = found.filter(({query, seq}) => /^[ACGT]{2}$/.test(seq + stated.get(query)?.ref));
-  const differing = checked.filter(({query, seq}) => seq !== stated.get(query).ref);
-  const foreign = differing.filter(({query, seq}) => !stated.get(query).alts.includes(seq));
-  if (differing.length < 3 || 3 * foreign.length < differing.length) return false;
-
-  const lucky = checked.filter(({query}) => stated.get(query).hadColons);
-  return 2 * differing.length > 2 * (checked.length - differing.length) - lucky.length;
-}
-
-const mostSent = 20_000; // variants of one job that may go to an upstream server
-
-function batches(species, upstream, batchSize) {
-  // annotateKind returns the results of some texts in one notation, by text.
-  async function annotateKind({endpoint, list}, texts, data, signal) {
-    const call = withMANE({endpoint, params: {species, ...options, vcf_string: 1}, body: {[list]: texts}});
-
-    try {
-      const {text, release, sample} = await exchange(call, signal);
-      Object.assign(data, {release, sample});
-      return JSON.parse(text).map((variant) => [spelling(variant.input), resultOf(variant)]);
-    } catch (error) {
-      if (error.status !== 400) throw error;
-      return texts.map((text) => [text, resultOf({error: error.message})]);
-    }
-  }
-
-  async function judge(variants, header, signal) {
-    const settled = await withoutColons(species, variants, header, signal);
-    const differ = await referencesDiffer(species, variants, settled, signal);
-    return differ
-      ? 'Most reference alleles of this input differ from the genome, so it is probably of another assembly'
-      : '';
-  }
-
-  async function annotate(variants, header, signal) {
-    const settled = await withoutColons(species, variants, header, signal);
-    const found = new Map(settled.filter(({error}) => !error).map(({sent}) => [spelling(sent), []]));
-    const data = {};
-
-    for (const kind of notations) {
-      const own = [...found.keys()].filter((text) => notationOf(text) === kind);
-      if (own.length === 0) continue;
-
-      for (const [text, result] of await annotateKind(kind, own, data, signal)) found.get(text)?.push(result);
-    }
-
-    for (const results of found.values()) {
-      if (results.length === 0) results.push(resultOf({error: `${upstream} returned no result for this line`}));
-    }
-
-    const answers = settled.map(({sent, error}) => (error ? [resultOf({error})] : found.get(spelling(sent))));
-    return {...data, fields, answers};
-  }
-
-  function callFor(text) {
-    const {endpoint, list} = notationOf(spelling(text));
-    return {endpoint, body: {[list]: [spelling(text)]}};
-  }
-
-  return {batchSize, judgedVariants: 50, mostVariants: mostSent, upstream, annotate, judge, callFor};
-}
+export const idPattern = /^[A-Za-z]\w*$(?<!_[ACGT]+)/;
 
 async function readCatalogue(signal) {
   const response = await fetch(`${prefix}/.well-known/catalogue.json`, {signal}).catch(() => null);
@@ -269,7 +172,7 @@ async function readCatalogue(signal) {
   return response.json();
 }
 
-const isID = ({sent, isWithheld}) => !isWithheld && notations[0].pattern.test(sent.trim());
+const isID = ({sent, isWithheld}) => !isWithheld && idPattern.test(sent.trim());
 
 /** findService returns the service for a species, and for some variants if they are known. It sends none of them. */
 export async function findService(species, signal, variants = [], {liftFrom, isEitherOrder} = {}) {
@@ -302,6 +205,9 @@ export async function findService(species, signal, variants = [], {liftFrom, isE
   if (liftFrom) throw new Error('This server has no data of its own with which to lift these variants.');
   if (offline) throw new Error('This mirror is offline, and has no data of its own with which to annotate variants.');
   if (forbidden) throw new Error(`This server has no data of its own, and may not send variants to ${upstream.host}.`);
+
+  const {batches} = await import('./annotate-upstream.js');
+  signal.throwIfAborted();
 
   const host = upstream?.host ?? 'an unnamed upstream server';
   return {

@@ -7,36 +7,49 @@ export const longList = 20;
 const fewestVotes = 3;
 const fewestJoined = 5;
 
-export const eitherOf = ({ref, alt}) => [0, 1].filter((from) => ref.includes(from) || alt.includes(from));
+const eitherOf = ({ref, alt}) => [0, 1].filter((from) => ref.includes(from) || alt.includes(from));
 
 // votesOf returns how many names fit only if they count from 0, and from 1.
 const votesOf = (fits) => [0, 1].map((from) => fits.filter((list) => list.length === 1 && list[0] === from).length);
 
-function showsTwoLists([zero, one], misfits, names) {
+function showsTwoLists([zero, one], byEither, misfits, names) {
   const minority = Math.min(zero, one);
   if (4 * minority < zero + one || minority < 4 * misfits) return false;
-  return names >= longList ? minority >= fewestJoined : minority >= 2 || zero + one === 2;
+  if (names >= longList) return minority >= fewestJoined && Math.min(...byEither) >= 2;
+  return minority >= 2 || zero + one === 2;
 }
+
+// beatsChance reports whether more names fit a counting than do at any position.
+function beatsChance(names, from) {
+  const refFits = names.filter(({ref}) => ref.includes(from)).length;
+  const eitherFits = names.filter((name) => eitherOf(name).includes(from)).length;
+  return 2 * refFits > names.length || 5 * eitherFits >= 4 * names.length;
+}
+
+/** fitsOf returns the countings by which a name fits the genome. */
+export const fitsOf = (name, isEitherOrder) => (isEitherOrder ? eitherOf(name) : name.ref);
 
 /**
  * vote takes for each name the countings by which the genome has its {ref} and its {alt}. It returns {isSplit: true},
  * {from, majority, total}, or {} if no name votes.
  */
-export function vote(readings) {
-  const misfits = readings.filter(({ref}) => ref.length === 0);
+export function vote(names, isEitherOrder) {
+  const misfits = names.filter((name) => fitsOf(name, isEitherOrder).length === 0);
   const swapped = misfits.filter(({alt}) => alt.length > 0);
-  const byRef = votesOf(readings.map(({ref}) => ref));
-  const votes = swapped.length >= fewestVotes ? votesOf(readings.map(eitherOf)) : byRef;
+  const byRef = votesOf(names.map((name) => fitsOf(name, isEitherOrder)));
+  const byEither = votesOf(names.map(eitherOf));
+  const votes = swapped.length >= fewestVotes ? byEither : byRef;
 
   const [minority, majority] = votes.toSorted((a, b) => a - b);
   const [total, lead] = [majority + minority, majority - minority];
   if (total === 0) return {};
 
+  const from = votes[1] > votes[0] ? 1 : 0;
   const hasFaults = minority + misfits.length > 0;
-  const mayBeChance = readings.length >= longList && hasFaults && (lead < fewestVotes || lead < minority);
+  const isWeak = lead < fewestVotes || lead < minority || !beatsChance(names, from);
+  const mayBeChance = names.length >= longList && hasFaults && isWeak;
+
   const isDisputed = minority > misfits.length + Math.min(2, Math.floor(total / 10));
-  if (lead === 0 || mayBeChance || isDisputed || showsTwoLists(byRef, misfits.length, readings.length)) {
-    return {isSplit: true};
-  }
-  return {from: votes[1] > votes[0] ? 1 : 0, majority, total};
+  const isJoined = showsTwoLists(byRef, byEither, misfits.length, names.length);
+  return lead === 0 || mayBeChance || isDisputed || isJoined ? {isSplit: true} : {from, majority, total};
 }

@@ -180,7 +180,7 @@ func testAnswersFromFiles(t *testing.T) {
 		"/overlap/translation/p1?feature=translation_exon;feature=transcript_variation",
 		"/variation/homo_sapiens/rs1?pops=1",
 		"/variation/homo_sapiens/poor",
-		"/variant_recoder/homo_sapiens/22%201004%20.%20C%20A", // the wrong reference allele adds warnings
+		"/variant_recoder/homo_sapiens/22%201004%20.%20N%20R", // the code for two bases adds warnings
 	} {
 		path, _, _ := strings.Cut(target, "?")
 		e, _, _ := c.index.Match(http.MethodGet, path)

@@ -114,7 +114,7 @@ func (r countingRig) batch(t *testing.T, rows []string) (all []string) {
 	}
 
 	for _, result := range results {
-		all = append(all, strings.TrimSpace(result.Site+" "+result.Worst))
+		all = append(all, strings.TrimSpace(strings.TrimPrefix(result.Site, "chr")+" "+result.Worst))
 	}
 	return all
 }

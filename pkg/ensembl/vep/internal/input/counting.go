@@ -87,7 +87,7 @@ func (o outcome) place(fits positions, usual counting) counting {
 	return fits.only()
 }
 
-// votes counts the names that fit only one position.
+// votes holds a number of names for each counting.
 type votes struct{ zero, one int }
 
 func (v *votes) add(vote counting) {
@@ -99,6 +99,22 @@ func (v *votes) add(vote counting) {
 	}
 }
 
+func (v *votes) addEach(p positions) {
+	if p.zero {
+		v.zero++
+	}
+	if p.one {
+		v.one++
+	}
+}
+
+func (v votes) of(c counting) int {
+	if c == fromZero {
+		return v.zero
+	}
+	return v.one
+}
+
 func (v votes) total() int    { return v.zero + v.one }
 func (v votes) majority() int { return max(v.zero, v.one) }
 func (v votes) minority() int { return min(v.zero, v.one) }
@@ -108,14 +124,25 @@ type ballot struct {
 	names    int
 	byRef    votes
 	byEither votes // a position counts if it has REF or ALT
-	misfits  int   // names whose REF fits neither position
+	misfits  int   // names that fit neither position
 	swapped  int   // those of them whose ALT fits one
+
+	// These also count the names that fit both positions.
+	refFits, eitherFits votes
 }
 
-func (b *ballot) add(ref, alt positions) {
+// add counts a name, given the positions at which the genome has its alleles.
+func (b *ballot) add(ref, alt positions, isEitherOrder bool) {
+	either := ref.or(alt)
 	b.names++
+	b.refFits.addEach(ref)
+	b.eitherFits.addEach(either)
+
+	if isEitherOrder {
+		ref = either
+	}
 	b.byRef.add(ref.only())
-	b.byEither.add(ref.or(alt).only())
+	b.byEither.add(either.only())
 
 	if ref.neither() {
 		b.misfits++
@@ -123,6 +150,12 @@ func (b *ballot) add(ref, alt positions) {
 	if ref.neither() && !alt.neither() {
 		b.swapped++
 	}
+}
+
+// beatsChance reports whether a counting fits more names than any position would. That has REF of a quarter of them,
+// and either allele of half.
+func (b ballot) beatsChance(c counting) bool {
+	return 2*b.refFits.of(c) > b.names || 5*b.eitherFits.of(c) >= 4*b.names
 }
 
 const (
@@ -152,16 +185,16 @@ func (b ballot) outcome() outcome {
 		return outcome{kind: joined}
 	}
 
-	lead := v.majority() - v.minority()
-	hasFaults := v.minority()+b.misfits > 0
-	mayBeChance := b.names >= longList && hasFaults && (lead < fewestVotes || lead < v.minority())
-	if lead == 0 || mayBeChance {
-		return outcome{kind: disputed}
-	}
-
 	leader := fromOne
 	if v.zero > v.one {
 		leader = fromZero
+	}
+
+	lead := v.majority() - v.minority()
+	hasFaults := v.minority()+b.misfits > 0
+	isWeak := lead < fewestVotes || lead < v.minority() || !b.beatsChance(leader)
+	if lead == 0 || (b.names >= longList && hasFaults && isWeak) {
+		return outcome{kind: disputed}
 	}
 
 	// Faults that fit the neighbour are fewer than those that fit nowhere, apart from one or two.
@@ -178,8 +211,9 @@ func (b ballot) showsTwoLists() bool {
 		return false
 	}
 
+	// A swapped name has its ALT at the true position, so it casts no vote by either allele.
 	if b.names >= longList {
-		return minority >= fewestJoined
+		return minority >= fewestJoined && b.byEither.minority() >= 2
 	}
 	return minority >= 2 || b.byRef.total() == 2
 }

@@ -24,7 +24,7 @@ func TestVote(t *testing.T) {
 		"one vote":              {[]names{{5, both, none}, {1, one, none}}, outcome{settled, fromOne, true}},
 		"unanimous":             {[]names{{5, both, none}, {15, zero, none}}, outcome{settled, fromZero, false}},
 		"a typing error":        {[]names{{30, one, none}, {1, zero, none}}, outcome{settled, fromOne, false}},
-		"many typing errors": {[]names{{30, one, none}, {8, zero, none}, {20, none, none}},
+		"many typing errors": {[]names{{40, one, none}, {8, zero, none}, {20, none, none}},
 			outcome{settled, fromOne, false}},
 		"all swapped": {[]names{{8, zero, one}, {12, none, one}}, outcome{settled, fromOne, false}},
 		"a few of another list": {[]names{{100, one, none}, {6, zero, none}},
@@ -32,13 +32,16 @@ func TestVote(t *testing.T) {
 		"two against one": {[]names{{2, one, none}, {1, zero, none}}, outcome{kind: disputed, leader: fromOne}},
 		"another assembly": {[]names{{9, one, none}, {7, zero, none}, {24, none, none}},
 			outcome{kind: disputed}},
+		"all mistyped": {[]names{{6, zero, none}, {6, none, zero}, {8, none, none}}, outcome{kind: disputed}},
+		"swapped, not joined": {[]names{{14, one, none}, {5, zero, one}, {1, none, one}},
+			outcome{kind: disputed, leader: fromOne}},
 		"two long lists":  {[]names{{60, one, none}, {30, zero, none}, {2, none, none}}, outcome{kind: joined}},
 		"two short lists": {[]names{{3, one, none}, {2, zero, none}}, outcome{kind: joined}},
 	} {
 		var b ballot
 		for _, some := range c.list {
 			for range some.count {
-				b.add(some.ref, some.alt)
+				b.add(some.ref, some.alt, false)
 			}
 		}
 

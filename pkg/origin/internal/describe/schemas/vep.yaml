@@ -251,7 +251,9 @@ schemas:
     type: object
     description: The names of one variant. Each alternative allele is a key.
     additionalProperties: {$ref: RecodedAllele}
-    properties: *warnings
+    properties:
+      <<: *warnings
+      input: {type: string, description: The input as it was given. Only a result without names has it here.}
 
   RecodedAllele:
     go: vep.recoded
