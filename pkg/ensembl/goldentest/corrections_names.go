@@ -11,7 +11,6 @@ func init() {
 		correction{"an intron beside the last base of the CDS is no 3' UTR", maskIntronAsUTR},
 		correction{"HGVS names do not depend on the other alleles or the class", maskUnshifted},
 		correction{"HGVS names do not depend on padding or alignment", maskOtherSpelling},
-		correction{"an allele that equals the genome is named with =", maskUnchanged},
 	)
 }
 
@@ -98,17 +97,6 @@ func maskUnshifted(a *answers) {
 var byID = regexp.MustCompile(`^/variant_recoder/[^/]+/\w+(\?|$)`)
 
 func basesIn(allele string) int { return len(strings.Trim(allele, "-")) }
-
-// maskUnchanged covers a wrong reference allele whose alternative is the genome's. The Perl server gives no name or,
-// with minimal=1 after a deletion on the same line, that of a substitution at the deletion's shifted position.
-func maskUnchanged(a *answers) {
-	a.eachConsequence(func(result, recorded, ours object) {
-		misplaced := result.text("minimised") != "" && recorded.text("hgvs_offset") != ""
-		if strings.HasSuffix(ours.text("hgvsc"), "=") && (recorded.text("hgvsc") == "" || misplaced) {
-			mask(recorded, ours, "hgvsc", "hgvs_offset")
-		}
-	})
-}
 
 // borderTerms are the terms of a variant whose spellings may lie on both sides of a border of the CDS or an exon.
 var borderTerms = regexp.MustCompile(`^(start_|stop_|splice_|[35]_prime_UTR|incomplete_terminal)`)

@@ -47,6 +47,15 @@ func TestBatchEqualsSingleRequests(t *testing.T) {
 					succeeded++
 				}
 				single = append(single, list...)
+
+				// An unreadable element keeps its place in a list, with the error that it gets alone.
+				if status == http.StatusBadRequest && c.list != "ids" {
+					var refusal struct{ Error json.RawMessage }
+					_ = json.Unmarshal([]byte(got), &refusal) // the comparison fails without it
+					single = append(single, json.RawMessage(`{"input":"`+e+`","warnings":[`+string(refusal.Error)+
+						`],"warning_codes":["not_annotated"]}`))
+				}
+
 				_, alone := post(t, server, c.path, apispec.NDJSON, e)
 				annotated := len(list) > 0 && !strings.Contains(got, "not_annotated")
 				if (annotated && alone != join(list)) || strings.Count(alone, "\n") != max(len(list), 1) {

@@ -134,14 +134,3 @@ func TestLongDuplication(t *testing.T) {
 		}
 	}
 }
-
-func TestNameOfTheGenomesOwnBase(t *testing.T) {
-	n := newNamer(t)
-
-	// The genome has C at 43810.
-	anchor := n.bases(43809, 43809)
-	line := fmt.Sprintf("7 43809 . %[1]sT %[1]s,%[1]sTT,%[1]sC . . .", anchor)
-	if got := strings.Join(n.predicted("minimal=1", line), " "); !strings.Contains(got, ":c.2326= ") {
-		t.Errorf("%s: %s, want c.2326=", line, got)
-	}
-}

@@ -65,9 +65,12 @@ func TestRecoder(t *testing.T) {
 				fmt.Sprintf(known, "7 43810 . C A . . .") + "," + fmt.Sprintf(known, "7 43810 43810 C/A +") + "," +
 				fmt.Sprintf(known, "7:43810-43810:1/A") + "]"},
 		// The warning for a skipped input is attached to the next result.
-		{"human", `{"ids":["wibble","rs699"],"fields":["id","spdi"]}`, 200, "[" +
+		{"human", `{"ids":["rs1","rs699"],"fields":["id","spdi"]}`, 200, "[" +
 			strings.TrimSuffix(fmt.Sprintf(known, "rs699"),
-				"}") + `,"warning_codes":["input_skipped"],"warnings":["No variant found with ID 'wibble'"]}]`},
+				"}") + `,"warning_codes":["input_skipped"],"warnings":["No variant found with ID 'rs1'"]}]`},
+		{"human", `{"ids":["wibble","rs699"],"fields":["id","spdi"]}`, 200,
+			`[{"input":"wibble","warning_codes":["not_annotated"],"warnings":["No variant found with ID 'wibble'"]},` +
+				fmt.Sprintf(known, "rs699") + "]"},
 		{"human", `{"ids":["BRAF:c.2326G>T"],"fields":"mane_select"}`, 200,
 			`[{"T":{"input":"BRAF:c.2326G>T","mane_select":[` + names + `]},` +
 				`"warning_codes":["ambiguous_input"],"warnings":["Possible invalid use of gene or protein identifier 'BRAF' as HGVS reference; BRAF:c.2326G>T may resolve to multiple genomic locations"]}]`},

@@ -110,11 +110,8 @@ func TestEverySequenceNameCanBeAskedFor(t *testing.T) {
 			t.Errorf("POST of %s: %v", region, sequences)
 		}
 
-		// Both 103 and 104 are G, so a name with chr counts from 1 unless it has the number of the deleted bases.
-		spdi := ":103:G:A"
-		if strings.HasPrefix(name, "chr") {
-			spdi = ":103:1:A"
-		}
+		// Both 103 and 104 are G, so only the number of the deleted bases tells that the name counts from 0.
+		const spdi = ":103:1:A"
 
 		for _, change := range []string{
 			"\t104\t.\tG\tA", " 104 . G A . . A=1;B=2;C=3;D=4", " 104 104 G/A +", ":104-104:1/A", "-104-G-A", spdi,

@@ -128,8 +128,8 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 	cfg.vepLine = vepflags.Declare(f)
 
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 5,
-		Flags: "db species output format raw input-columns input-assembly either-order vep-cache scores hgvs " +
-			"canonical pick-allele-gene pick-order strict"})
+		Flags: "db species output format raw input-columns input-assembly vep-cache scores hgvs canonical " +
+			"pick-allele-gene pick-order strict"})
 
 	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return cli.Usagef("%w", vepflags.Explain(err)) })
 	c.RunE = func(c *cobra.Command, args []string) error {
