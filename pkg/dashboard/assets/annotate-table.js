@@ -1,10 +1,9 @@
 // Shows the rows of an annotated file in the table of consequences.js.
 import {standalone} from './annotate-colons.js';
-import {altOf, rolesIn} from './annotate-results.js';
+import {altOf, errorForPage, rolesIn} from './annotate-results.js';
 import {inputOf} from './annotate-save.js';
 import {pageLink} from './api.js';
 import {count, el} from './base.js';
-import {plainly} from './causes.js';
 import {breakable, columns, consequenceTable, shorten, sortedBy} from './consequences.js';
 import {ownVariantLink} from './own-text.js';
 
@@ -24,7 +23,7 @@ function lineOf(results, row) {
   const cells = results.cells(row);
   const name = nameOf(result, cells.Allele);
   const geneLink = cells.Gene && pageLink({gene: cells.Gene, species: results.species.name});
-  const variant = result.error ? {error: plainly(result.error)} : {};
+  const variant = result.error ? {error: errorForPage(result.error)} : {};
   const consequence = {
     gene_symbol: cells.SYMBOL,
     gene_id: cells.Gene,
@@ -71,7 +70,7 @@ function variantCell({result, cells, name, isRepeat, mark}, {species, liftedFrom
     el(href ? 'a' : 'span', {href, title: `Line ${variant.line}: ${inputOf(result)}`}, shorten(name)),
     liftedFrom && !error && el('span', {class: 'type'}, 'Input: ', shorten(inputOf(result))),
     known.length > 0 && breakable(known.join(', '), {class: 'type'}),
-    codes && el('span', {class: 'type warned', title: warnings}, `Warning: ${inWords(codes)}`),
+    codes && !error && el('span', {class: 'type warned', title: warnings}, `Warning: ${inWords(codes)}`),
   ];
 }
 

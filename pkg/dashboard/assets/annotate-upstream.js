@@ -1,5 +1,5 @@
 // Sends variants to an upstream server, as JSON batches. Most servers have none, so this module is loaded on demand.
-import {basesOf, withoutColons} from './annotate-colons.js';
+import {basesOf, colonName, conventionOf, dashed, fittingReadings} from './annotate-colons.js';
 import {fields, resultOf} from './annotate-json.js';
 import {exchange, idPattern, mostSent, options} from './annotate-service.js';
 import {withMANE} from './api.js';
@@ -17,6 +17,28 @@ const notationOf = (text) => notations.find(({pattern}) => pattern.test(text));
 function spelling(text) {
   const short = /^([^\s:]+)[-_\s](\d+)[-_\s]([ACGTN]+)[-_\s]([ACGTN]+)$/i.exec(text);
   return short ? `${short[1]} ${short[2]} . ${short[3]} ${short[4]} . . .` : text.trim().split(/\s+/).join(' ');
+}
+
+// withoutColons returns {sent, error} for each variant that goes to an upstream server, which has no vote.
+async function withoutColons(species, variants, {counting}, signal) {
+  const names = variants.map(colonName);
+  const readings = await fittingReadings(species, names, {}, signal);
+
+  return variants.map(({sent}, i) => {
+    const [name, fitting] = [names[i], readings[i].ref];
+
+    // The server refuses a name that fits nowhere, and one without ALT can only be SPDI.
+    if (fitting.length === 0 || !name.alt) return {sent};
+
+    const ofList = name.isAccession ? (counting.accessions ?? 0) : counting.plain;
+    const onlyFit = fitting.length === 1 ? fitting[0] : undefined;
+    const from = {unknown: conventionOf(name) ?? onlyFit, both: onlyFit, 0: 0, 1: 1}[ofList];
+    if (fitting.includes(from)) return {sent: name.isAccession && from === 0 ? sent : dashed(name, from)};
+
+    // The Perl server does not check REF, so the error must come from here.
+    const cause = from === undefined ? 'fits two positions' : `does not fit the genome if it counts from ${from}`;
+    return {sent, error: `'${sent}' ${cause}. Check its alleles, and write ${dashed(name, 1)} or ${dashed(name, 0)}`};
+  });
 }
 
 // These match a sequence, a position, REF and ALT: in VCF, in a g. name, and between any other separators.

@@ -23,7 +23,7 @@ func TestErrorValuesOfSpreadsheetsAreReported(t *testing.T) {
 					{"/vep/human/region", apispec.VCF, "VEP_ERROR="},
 					{"/vep/human/region", apispec.TSV, ""},
 					{"/variant_recoder/human", apispec.NDJSON, `"error"`},
-					{"/variant_recoder/human", apispec.JSON, "input_skipped"},
+					{"/variant_recoder/human", apispec.JSON, "not_annotated"},
 				} {
 					body := strings.Join(lines, "\n")
 					if c.format == apispec.JSON {
