@@ -1,5 +1,5 @@
 // Decides how a list counts in NAME:POSITION:REF:ALT. counting.go of pkg/ensembl/vep/internal/input has the same rules,
-// and their reasons.
+// and their reasons. Most inputs have no such name, so this module is loaded on demand.
 
 /** longList is the number of names from which a list's faults must not decide its vote. */
 export const longList = 20;
