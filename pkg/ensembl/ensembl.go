@@ -150,6 +150,8 @@ type Call struct {
 	// Missing lists what the origin's upstream server could add to the response, if it cannot be asked. These are
 	// values of the header Ensembl-Missing. A handler may warn of them.
 	Missing []string
+	// StandsIn means that the upstream server has failed the request, so the client expects that server's data.
+	StandsIn bool
 	// Notify, if set, is told each warning and error of a batch of lines. It may be called concurrently.
 	Notify func(Notice)
 	// Local holds options that no request can give, only a caller in this process. The module defines their type.

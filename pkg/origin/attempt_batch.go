@@ -21,14 +21,6 @@ func (a *attempt) beforeElements(ctx context.Context) ([]string, error) {
 	return gap.Unloaded.Missing(), err
 }
 
-// missingFor lists what may explain that an ID of a batch has no result.
-func (a *attempt) missingFor(id string) []string {
-	if a == nil {
-		return nil
-	}
-	return a.coverage.MissingFor(a.call, id)
-}
-
 // afterElements is like after, for the separate results of a batch. told is what their headers say that they lack. If
 // there is more to say, the response must be that of the whole batch.
 func (a *attempt) afterElements(ctx context.Context, told []string) (err error) {

@@ -1,110 +1,83 @@
 package origin
 
 import (
+	"math"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
-
-	"mirrornet/pkg/advice"
-	"mirrornet/pkg/internal/limit/wake"
 )
 
-// Ensembl often fails for a few seconds. A script repeats its request after an error, but not after a partial answer,
-// in which a known variant looks novel. So under origin run, the origin repeats such a request itself. It still gives
-// the local answer in the end, because that is right for a species without known variants.
-//
-// The mirror's retries cannot do this. They end within about three seconds, or at once if a ping fails, and the mirror
-// does not know which requests would get a partial answer.
+// Ensembl often fails for a few seconds. A script repeats its request after status 503, and then gets the known
+// variants. It keeps a local answer, which lacks them. So a request about variants gets that only in a lasting outage.
 
-const (
-	// longestBurst is how long after a whole answer the server's errors count as a burst, and not yet as an outage.
-	// An outage thus delays only the requests of its first moments, and none if it began before the run.
-	longestBurst = 30 * time.Second
-	// burstPause is the time between a failure and the next attempt.
-	burstPause = time.Second
-	// restAfterVainWait is how long no request waits for the end of a burst, after one has waited in vain. A server may
-	// fail certain inputs every time, or a script may give up sooner, and each such request would otherwise pay for that.
-	restAfterVainWait = 5 * time.Minute
-)
+// longestBurst is how long after a good answer the server's errors count as a burst, and not yet as an outage.
+const longestBurst = 30 * time.Second
 
-// staysPartial reports whether the request's local answer would lack data, even after all downloads of origin run.
-func (a *attempt) staysPartial() bool {
-	// The request was declined before its parameters were read.
-	if a.call.Endpoint == nil {
-		return false
-	}
+var errBurst = unavailable("The upstream server has just failed, and the local data has only a part of the answer. " +
+	"Try again after the seconds in Retry-After; if that server still fails then, the local data is used.")
 
-	// A VEP cache may have the known variants, which shows only once its species is loaded.
-	if a.call.VEPCache != nil {
-		return false
-	}
-
-	isDownloadable := func(kind string) bool { return advice.Need{Kinds: []string{kind}}.IsDownloadable() }
-	lacked := slices.DeleteFunc(a.coverage.LackedKinds(a.endpoint, a.call), isDownloadable)
-
-	// There is no local answer at all, so the script gets the server's error and can repeat the request itself.
-	if slices.Contains(lacked, a.endpoint.Needs) && !a.mayStandIn() {
-		return false
-	}
-	return len(lacked) > 0
+// annotates reports whether the request goes to /vep or the recoder.
+func (a *attempt) annotates() bool {
+	return a.endpoint != nil && slices.Contains(a.endpoint.Spec.Tags, "vep")
 }
 
-// askThroughBurst is askAcrossRelease, but asks again while the server's errors may be a short burst.
-func (c *combined) askThroughBurst(w http.ResponseWriter, r *http.Request, ask http.HandlerFunc) (failure *recording) {
-	h, began := c.handler, time.Now()
-	failure = c.askAcrossRelease(w, r, ask)
-
-	// Later answers to others do not move the end, or a request that always fails would wait as long as the script runs.
-	end := h.fallback.whole.time().Add(longestBurst)
-
-	// With a short --upstream-timeout, the user has asked for an early local answer.
-	if timeout := h.cfg.UpstreamTimeout; timeout > 0 && began.Add(timeout).Before(end) {
-		end = began.Add(timeout)
+// restOfBurst returns for how long the upstream server's failures still count as a burst, or else 0.
+func (h *Handler) restOfBurst(r *http.Request) time.Duration {
+	// The server was not asked, so the same request would fail again.
+	if h.cfg.Offline || wantsOnlyStored(r) {
+		return 0
 	}
+	return max(longestBurst-time.Since(h.fallback.answered.time()), 0)
+}
 
-	mayWait := time.Since(h.fallback.vainWait.time()) >= restAfterVainWait
-	hasWaited := false
+// refuseInBurst tells the client to come back when the burst is over, so that one repetition is enough.
+func (c *combined) refuseInBurst(w http.ResponseWriter, r *http.Request, a *attempt, rest time.Duration) {
+	w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(rest.Seconds()))))
+	writeError(w, r, c.state, a.call.ErrorFormat, errBurst)
+}
 
-	for mayWait && failure != nil && isOutage(failure.status) && time.Until(end) >= burstPause {
-		hasWaited = true
-		stillWaits := wake.After(r.Context(), burstPause)
-		if !stillWaits {
-			break
+// failureAs503 gives each failure of the upstream server the status after which scripts try again.
+type failureAs503 struct{ http.ResponseWriter }
+
+func (f failureAs503) WriteHeader(status int) {
+	head := f.Header()
+	if status >= http.StatusInternalServerError && head.Get(SourceField) == fromUpstream {
+		status = http.StatusServiceUnavailable
+		if head.Get("Retry-After") == "" {
+			head.Set("Retry-After", "5")
 		}
-		failure = c.askAcrossRelease(w, r, ask)
 	}
-
-	switch {
-	case failure == nil:
-		h.fallback.whole.noteAnswer(w.Header())
-	case hasWaited:
-		h.fallback.vainWait.note(time.Now())
-	}
-	return failure
+	f.ResponseWriter.WriteHeader(status)
 }
 
-// lastTime is the latest time at which something has happened. It is safe for concurrent use.
-type lastTime struct {
+// Unwrap lets http.ResponseController reach the connection.
+func (f failureAs503) Unwrap() http.ResponseWriter { return f.ResponseWriter }
+
+// lastAnswer is when the upstream server has last answered a client. It is safe for concurrent use.
+type lastAnswer struct {
 	mutex sync.Mutex
 	at    time.Time
 }
 
-// noteAnswer notes when the upstream server gave a response that a client has got.
-func (l *lastTime) noteAnswer(header http.Header) {
-	// The local answer has turned out to be complete.
-	if !strings.Contains(header.Get(SourceField), fromUpstream) {
+// note takes the status and header of a response that a client has got.
+func (l *lastAnswer) note(r *http.Request, status int, header http.Header) {
+	isGood := status >= http.StatusOK && status < http.StatusBadRequest
+	if !isGood || !strings.Contains(header.Get(SourceField), fromUpstream) {
 		return
 	}
 
-	// Kept answers also come in an outage. If they counted as new, each of them would start another wait.
-	age, _ := strconv.Atoi(header.Get("Age")) // zero without the field
-	l.note(time.Now().Add(-time.Duration(age) * time.Second))
-}
+	// The mirror gives some of these itself, and a server that fails all data may still tell its release.
+	if strings.HasPrefix(r.URL.Path, "/info/") {
+		return
+	}
 
-func (l *lastTime) note(at time.Time) {
+	// Stored answers also come in an outage. If they counted as new, each of them would start another burst.
+	age, _ := strconv.Atoi(header.Get("Age")) // zero without the field
+	at := time.Now().Add(-time.Duration(age) * time.Second)
+
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 
@@ -113,7 +86,7 @@ func (l *lastTime) note(at time.Time) {
 	}
 }
 
-func (l *lastTime) time() time.Time {
+func (l *lastAnswer) time() time.Time {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 

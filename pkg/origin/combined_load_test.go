@@ -35,7 +35,7 @@ func testLoadsAfterAFailure(t *testing.T, genome *genomedb.Registry) {
 	wantAnswers(t, h, [][2]string{
 		{"/gene/human/h1" + offersLoads, local},
 		{"/gene/human/h1?reads=funcgen" + offersLoads, "200 local (funcgen) …"},
-		{"/id h1,ENSGALG00010000001" + offersLoads, "424 …species:gallus_gallus"},
+		{"/id h1,ENSGALG00010000001" + offersLoads, "503 …"},
 		{"/gene/human/q" + offersLoads, "503 …"},
 		{"/wibble" + offersLoads, "503 …"},
 	})
@@ -44,6 +44,7 @@ func testLoadsAfterAFailure(t *testing.T, genome *genomedb.Registry) {
 	h = mustNew(t, Config{Genome: genomedb.Empty(115, "GRCh38"), Fallback: server, Loadable: loadable})
 	h.SetFallbackRelease("115", "", nil)
 	wantAnswers(t, h, [][2]string{{"/gene/chicken/h1" + offersLoads, "424 …"}, {"/gene/chicken/h1", "503 …"}})
+	wantAnswers(t, h, [][2]string{{"/id ENSGALG00010000001" + offersLoads, "424 …"}})
 
 	// Without any data, the origin is a mirror, also for streams.
 	wantAnswers(t, h, [][2]string{{"/stream/human stored Accept=" + apispec.NDJSON, far}})

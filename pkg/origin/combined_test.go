@@ -36,6 +36,9 @@ func (s *failingServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func (s *failingServer) CountResponse(answered bool) { s.counted = append(s.counted, answered) }
 
+// retired is an ID of a loaded species, whose dump does not have it.
+const retired = "ENSG00000999999"
+
 func testFailingServer(t *testing.T, genome *genomedb.Registry) {
 	const whole, part = " " + elements.Field + "=" + elements.Whole, " " + elements.Field + "=" + elements.Part
 
@@ -54,12 +57,15 @@ func testFailingServer(t *testing.T, genome *genomedb.Registry) {
 			{"/gene/human/h1?reads=cache", "200 local (release) …"},
 			{"/gene/human/h1?odd=1", "200 local (option:odd) …"},
 			{"/any/h1", "200 local (other-species) …"},
-			{"/id h1,q", `200 local (ids) [{"id":"h1"}]`},
-			{"/id h1,q" + whole, `200 local (ids) [{"id":"h1"}]`},
+			{"/id h1," + retired, `200 local (ids) [{"id":"h1"}]`},
+			{"/id h1," + retired + whole, `200 local (ids) [{"id":"h1"}]`},
 			{"/id h1,q" + part, "204 local () "},
 
 			{"/id/q", failed},
 			{"/id q,r", failed},
+			{"/id h1,q", failed},
+			{"/id h1,q" + whole, failed},
+			{"/id h1,ENSGALG00010000001", failed},
 			{"/gene/human/q", failed},
 			{"/gene/human/hwrong?reads=funcgen", failed},
 			{"/gene/rat/h1", failed},
@@ -80,7 +86,7 @@ func testFailingServer(t *testing.T, genome *genomedb.Registry) {
 	}
 
 	server.counted = nil
-	wantAnswers(t, h, [][2]string{{"/id/h1", local}, {"/id h1,q", "200 …"}, {"/id/q", "504 …"}})
+	wantAnswers(t, h, [][2]string{{"/id/h1", local}, {"/id h1," + retired, "200 …"}, {"/id/q", "504 …"}})
 	if want := []bool{true, false}; !slices.Equal(server.counted, want) {
 		t.Errorf("a complete, a partial and a failed response count as %v, want %v", server.counted, want)
 	}
@@ -130,7 +136,7 @@ func testOtherRelease(t *testing.T, genome *genomedb.Registry) {
 	})
 
 	server.bodies["/lookup/id/rat"] = "503"
-	wantAnswers(t, h, [][2]string{{"/id/rat", "503 upstream () 503"}, {"/id h1,rat", `200 local (ids) [{"id":"h1"}]`}})
+	wantAnswers(t, h, [][2]string{{"/id/rat", "503 upstream () 503"}, {"/id h1,rat", "503 upstream () 503"}})
 
 	server.bodies["/lookup/id/rat"], server.bodies["/id"] = "{}", "[]"
 	for line, want := range map[string]string{"/id/h1": "115", "/id h1,q": "115", "/id/rat": "116"} {

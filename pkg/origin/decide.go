@@ -8,8 +8,7 @@ const (
 	serverIsOpen                         // it may be asked
 	serverIsClosed                       // by --no-forward, for a stream, or because its response is empty
 	serverIsForbidden                    // by this client, so another client may get a better response
-	serverHasRefused                     // with a status that is about the request
-	serverIsDown                         // it has failed with a status that says nothing about the data
+	serverHasFailed                      // it has responded to this request with an error
 )
 
 // shortfall is all that [decide] knows of a local response.
@@ -19,7 +18,6 @@ type shortfall struct {
 	misleads   bool // the client would take "not found" for the truth
 	namesOwn   bool // the request names a lab's own score, variant or cross-reference
 	isError    bool // the handler has refused the request
-	isStrict   bool // that error is one of strict=1, and says what the result lacks
 }
 
 // An action is what becomes of a local response.
@@ -36,9 +34,6 @@ const (
 
 // decide is the one rule for "answer, forward or refuse?". ARCHITECTURE.md shows it as a table.
 func decide(s shortfall, server serverState) action {
-	hasFailed := server == serverHasRefused || server == serverIsDown
-	explainsOutage := s.isStrict && server == serverIsDown
-
 	switch {
 	// 1. Only a load can bring what the request asks for.
 	case server == serverAddsNothing && s.isAskedFor:
@@ -53,11 +48,11 @@ func decide(s shortfall, server serverState) action {
 		return leaveToServer
 
 	// 4. After "not found", the client would not try again. Advice to load data that the server has would be wrong.
-	case hasFailed && (s.misleads || s.isAskedFor):
+	case server == serverHasFailed && (s.misleads || s.isAskedFor):
 		return leaveToServer
 
-	// 5. The server's failure is truer than a local error, unless that error tells what a partial result lacks.
-	case hasFailed && s.isError && !explainsOutage:
+	// 5. The server's failure is truer than a local error.
+	case server == serverHasFailed && s.isError:
 		return leaveToServer
 
 	// 6. The server is not asked, and the client would take "not found" for the truth.
@@ -69,7 +64,7 @@ func decide(s shortfall, server serverState) action {
 		return refuseWithLoad
 
 	// 8. After the outage, or for a client that allows forwarding, the same request gets the whole response.
-	case hasFailed, server == serverIsForbidden:
+	case server == serverHasFailed, server == serverIsForbidden:
 		return sendProvisional
 	}
 	return sendInPart

@@ -8,7 +8,7 @@
 //   - response.go sends a buffered response, stream.go a long one, and lines.go a batch of lines.
 //
 // attempt.go judges each local answer, and decide.go has the rule: answer, forward or refuse. Beside an upstream server,
-// combined.go asks the two in turn. Under origin run, combined_burst.go asks that server again before a partial answer.
+// combined.go asks the two in turn. combined_burst.go tells a short failure of that server from an outage.
 //
 // release.go replaces the served data. documents.go serves the documentation that internal/describe generates.
 //

@@ -127,7 +127,6 @@ func (d *dispatcher) encodeElements(
 		if !out.added[id] && !out.Cut {
 			h := out.header(batch.GetRequest(i), ensembl.Answer{}, nil)
 			h.Set("Cache-Control", batch.Get.Freshness.CacheControl(http.StatusNotFound))
-			addMissing(h, partial.missingFor(id))
 			out.Add(elements.Result{ID: id, BatchOnly: true, Header: h})
 		}
 	}

@@ -123,7 +123,7 @@ func testFallback(t *testing.T, genome *genomedb.Registry) {
 		{"/id?reads=funcgen y1,h1", `200 local, upstream () [{"id":"y1"},{"id":"h1","far":1}]`},
 		{"/id?callback=f q,y1,h1 Accept=" + apispec.JSONP, "200 local, upstream () f(" + mixed + ");"},
 		{"/id q,y1,h1 Accept=" + apispec.JSONP, "200 local, upstream () " + mixed},
-		{"/id q,y1 Accept=" + apispec.XML, "200 local (ids) …y1"},
+		{"/id q,y1 Accept=" + apispec.XML, "400 …Request JSON, or send them separately"},
 		{"/id q,y1 " + elements.Field + "=" + elements.Part, "204 local () "},
 		{"/id q " + elements.Field + "=" + elements.Whole, `200 upstream () [{"id":"q","far":1}]`},
 
@@ -226,8 +226,6 @@ func testConflicts(t *testing.T, genome *genomedb.Registry) {
 }
 
 func testChangesUpstream(t *testing.T, genome *genomedb.Registry) {
-	const partOfYeti = `200 local (ids) [{"id":"y1"}]`
-
 	h, server := inFront(t, genome)
 	for _, step := range []struct{ species, request, want string }{
 		{listing(human, mouse), "/id/m1", local},
@@ -248,15 +246,15 @@ func testChangesUpstream(t *testing.T, genome *genomedb.Registry) {
 	server.release = "110"
 	wantAnswers(t, h, [][2]string{{"/id/q", far}})
 	server.release = "116"
-	wantAnswers(t, h, [][2]string{{"/id/q", "503 …changing its release"}, {"/id q,y1", partOfYeti}})
+	wantAnswers(t, h, [][2]string{{"/id/q", "503 …changing its release"}, {"/id q,y1", "503 …changing its release"}})
 
 	server.release, server.bodies["/id"] = "", "404"
 	wantAnswers(t, h, [][2]string{{"/id q,y1", `200 local, upstream () [{"id":"y1"}]`}})
 	server.bodies["/id"] = "429"
-	wantAnswers(t, h, [][2]string{{"/id q,y1", partOfYeti}, {"/id q", "429 upstream () 429"}})
+	wantAnswers(t, h, [][2]string{{"/id q,y1", "429 upstream () 429"}, {"/id q", "429 upstream () 429"}})
 
 	server.bodies["/id"] = "abort"
-	wantAnswers(t, h, [][2]string{{"/id q,y1", partOfYeti}})
+	wantAnswers(t, h, [][2]string{{"/id q,y1", "503 …cut short"}})
 	server.bodies["/id"] = "<html>"
 	wantAnswers(t, h, [][2]string{{"/id q,y1", "200 upstream () <html>"}})
 

@@ -53,7 +53,7 @@ function remarksOn({species, fields, filled, isComplete, skipped, input}) {
   if (without) sentences.push(`Skipped ${count(without, 'line')} without an alternative allele.`);
   if (headings.length > 0) sentences.push(skippedNote(headings));
 
-  if (!fields.includes('MAX_AF')) sentences.push('This server has no rsIDs or frequencies.');
+  if (!/MAX_AF|CLIN_SIG/.test(fields)) sentences.push('This server has no rsIDs or frequencies.');
   else if (isComplete && !filled.has('MAX_AF')) sentences.push('No population frequencies are loaded for your input.');
 
   const lacksMANE = species.name === 'homo_sapiens' && !fields.includes('MANE');

@@ -27,6 +27,11 @@ var absences = []string{
 	"GET /phenotype/term/nothing/",
 	"POST /lookup/symbol/nothing ",
 	"POST /variation/nothing ",
+
+	// Only the server can tell whether one of these IDs exists.
+	`["ENST00000380152", "nothing", "ENSG00000157764"]`,
+	`["T2", "none", "G2"]`,
+	`["rs1", "rs99", "rs28"]`,
 }
 
 // More sources never give fewer answers. Each golden answer with status 200 is also given beside an upstream server
@@ -63,7 +68,7 @@ func checkIDsOfFiles(t *testing.T, cfg origin.Config) {
 		ids, want string
 	}{
 		{200, `"G1","other"`, "200 local, upstream () true"},
-		{503, `"G1","other"`, "200 local (ids) true"},
+		{503, `"G1","other"`, "503 upstream () false"},
 		{503, `"other"`, "503 upstream () false"},
 	} {
 		cfg.Fallback = listingServer(cfg.Genome, 115, c.status)
@@ -159,8 +164,8 @@ func checkInOutage(t *testing.T, server string, x exchange, got, want *httptest.
 	switch {
 	case slices.ContainsFunc(absences, func(part string) bool { return strings.Contains(x.line, part) }):
 		wantStatus = http.StatusServiceUnavailable
-	case warns && strings.Contains(x.line, "strict=1"):
-		wantStatus = http.StatusBadRequest
+	case got.Code != http.StatusOK && strings.Contains(x.line, "strict=1"):
+		wantStatus = http.StatusServiceUnavailable
 	}
 
 	switch {

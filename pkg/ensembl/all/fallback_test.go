@@ -132,7 +132,7 @@ func testOutageAndRelease(t *testing.T, s *site) {
 		s.expect(t, getJSON(target), 503, "local")
 	}
 	s.expectPartial(t, getJSON(vepTarget), 200)
-	s.expectPartial(t, getJSON(vepTarget+"?strict=1"), 400)
+	s.expect(t, getJSON(vepTarget+"?strict=1"), 503, "local")
 	s.expectPartial(t, getJSON("/variant_recoder/human/7:g.43810C%3EA"), 200)
 	before := s.Catalogue().Fingerprints[apispec.AllData]
 

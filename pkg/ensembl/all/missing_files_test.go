@@ -95,9 +95,6 @@ func TestServerWithOnlyGTF(t *testing.T) {
 		"/xrefs/symbol/human/alpha":                 "xrefs",
 		"/vep/human/region/1:131/C?strict=1":        "funcgen, variation",
 		"/vep/human/region/1:131/C?LoF=1":           "funcgen, option:LoF, variation",
-
-		`/sequence/id {"ids":["G1","ENSMUSG00000002413"]}`:                 "species:mus_musculus",
-		`/lookup/id {"ids":["ENSMUSG00000002413","ENSDART00000023894.1"]}`: "species:danio_rerio, species:mus_musculus",
 	} {
 		w := questionOf(request).ask(ensembls)
 		if got := w.Header().Get(origin.MissingField); w.Code != http.StatusOK || got != want {
@@ -108,6 +105,8 @@ func TestServerWithOnlyGTF(t *testing.T) {
 	for _, request := range []string{`/lookup/symbol/mus_musculus {"symbols":["Braf"]}`, `/variation/mouse {"ids":["rs1"]}`,
 		`/sequence/region/mouse {"regions":["1:1..9"]}`, `/lookup/id {"ids":["G1"],"species":"mouse"}`,
 		`/archive/id {"id":["G1.1"]}`, "/lookup/id/ENSMUSG00000002413", "/overlap/id/G1?feature=gene&feature=VARIATION",
+		`/sequence/id {"ids":["G1","ENSMUSG00000002413"]}`, `/sequence/id {"ids":["ENSMUSG00000002413"]}`,
+		`/lookup/id {"ids":["G1","ENSMUSG00000002413","ENSDART00000023894.1"]}`,
 		`/vep/human/region {"variants":["1 131 . A C","rs699"]}`} {
 		for _, mode := range []string{"", elements.Whole} {
 			q := questionOf(request)

@@ -104,7 +104,7 @@ var lacks = []lack{
 	{"compara", "kind = 'compara'", `/(homology|genetree|alignment|taxonomy|compara)/|feature=constrained`, ""},
 	{"ontology", "kind = 'ontology'", `/ontology/|so_term=|/phenotype/term/|include_children=1`, `/ga4gh/features/`},
 	{"stable_ids", "kind = 'stable_ids'", "", ""},
-	{"human", "owner = 'homo_sapiens'", `human|homo_sapiens|hsapiens|^GET .*ENS[GTPE]\d|/ga4gh/`, `^POST .*ENS[GTPE]\d`},
+	{"human", "owner = 'homo_sapiens'", `human|homo_sapiens|hsapiens|ENS[GTPE]\d|/ga4gh/`, `^POST /ga4gh/.*ENS[GTPE]\d`},
 
 	// The length of a protein depends on whether its last codon is a stop. SIFT's scores are stored by its sequence.
 	{"dna", "", `/sequence|/vep/|/variant_recoder/|/transcript_haplotypes/|/alignment/|/bases|/variation/\w+/gene/|` +

@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/ontology"
 	"mirrornet/pkg/genomedb/phenotype"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // underscored matches accessions as they appear in URLs, such as EFO_0003900.
@@ -80,7 +81,7 @@ func serveTerm(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 // as in the Perl server.
 func annotated(ctx context.Context, c ensembl.Call, accessions []string) (ensembl.Answer, error) {
 	s, ok := c.Genome.Resolve(c.Path["species"])
-	if !ok || s.EnsemblLacks("variation") { // the origin refuses a species that is not loaded
+	if !ok || !datakind.EnsemblMayHave(s, datakind.Variation) { // the origin refuses a species that is not loaded
 		return ensembl.Answer{}, nil
 	}
 

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/ensembl/vep/internal/input"
 	"mirrornet/pkg/ensembl/vep/internal/output"
+	"mirrornet/pkg/ensembl/vep/internal/result"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 )
 
@@ -63,6 +64,8 @@ type examples struct {
 	module *module
 	form   string
 	call   ensembl.Call
+
+	onlyPrimary bool // the made-up transcripts have that tag, but the genome that a request checks has not
 }
 
 func (e *examples) must(err error) {
@@ -116,6 +119,7 @@ func (e *examples) setRequest(words []string) {
 	e.must(json.Unmarshal([]byte(cmp.Or(words[2], "{}")), &local))
 
 	e.form = words[0]
+	words[1], e.onlyPrimary = strings.CutSuffix(words[1], "&gencode_primary=1")
 	e.call.Query, e.call.Local = apispec.ParseQuery(strings.TrimPrefix(words[1], "?")), local
 	e.call.Endpoint, e.call.Format = &postRegions, map[string]string{"vcf": apispec.VCF, "tsv": apispec.TSV}[e.form]
 }
@@ -137,6 +141,7 @@ func (e *examples) answer(text string) ([]string, error) {
 		return nil, err
 	}
 	q.data.Source, q.data.Transcripts = e.source, e.source
+	q.data.Populations, q.filter.Primary = result.Populations, e.onlyPrimary
 	if e.call.Format != "" {
 		return e.asFile(q, text)
 	}
@@ -190,6 +195,7 @@ func (e *examples) recode(text string) ([]string, error) {
 	r, err := e.module.recoder(e.Context(), call)
 	e.must(err)
 	r.data.Source, r.data.Transcripts = e.source, e.source
+	r.request.filter.Primary, r.reader.Filter.Primary = e.onlyPrimary, e.onlyPrimary
 
 	entries, err := r.entries(e.Context(), []string{text})
 	e.must(err)

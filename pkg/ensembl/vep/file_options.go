@@ -58,8 +58,6 @@ type FileOptions struct {
 	CommonLines *atomic.Int64
 	// GuardedCells, if set, counts the cells of TSV that get an apostrophe for spreadsheets.
 	GuardedCells *atomic.Int64
-	// LoadedFields, if set, is told the fields of VCF or TSV that only the loaded data can fill, and no table of scores.
-	LoadedFields func(names []string)
 	// Tables, if set, is told what the score tables give.
 	Tables *TableReport
 }

@@ -323,7 +323,9 @@ func TestFieldsOfEverything(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want := slices.DeleteFunc(readVCF(string(recorded)).fields, func(name string) bool { return name == "GENE_PHENO" })
+		want := slices.DeleteFunc(readVCF(string(recorded)).fields, func(name string) bool {
+			return name == "GENE_PHENO" || strings.Contains(name, "AF") // the server has no frequencies
+		})
 
 		const path = "/vep/human/id?variant_class=1&canonical=1&mane=1&tsl=1&appris=1&ccds=1&protein=1&uniprot=1&" +
 			"domains=1&mirna=1&hgvs=1"

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/loadlog"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // ensemblLacks holds the kinds of database that Ensembl does not have for a species, by the name of its core database.
@@ -32,6 +33,7 @@ func (e ensemblLacks) addListing(place string, names []string, want selection) {
 
 	var cores []genomedb.Entry
 	kindsOf := map[string][]string{}
+	hasOptionalKinds := false
 	want.kinds = []string{"core"}
 
 	for _, name := range names {
@@ -41,9 +43,15 @@ func (e ensemblLacks) addListing(place string, names []string, want selection) {
 		}
 
 		kindsOf[entry.Owner] = append(kindsOf[entry.Owner], entry.Kind)
+		hasOptionalKinds = hasOptionalKinds || slices.Contains(loadlog.OptionalKinds, entry.Kind)
 		if want.matches(dumpFolder{entry: entry, release: release, genomes: genomes}) {
 			cores = append(cores, entry)
 		}
+	}
+
+	// Each release has more than genes, so someone has copied only those.
+	if !hasOptionalKinds {
+		return
 	}
 
 	for _, species := range alwaysWithVariants {
@@ -54,6 +62,11 @@ func (e ensemblLacks) addListing(place string, names []string, want selection) {
 	}
 
 	for _, core := range cores {
+		isCopiedInPart := knownspecies.HasVariants(core.Owner) && !slices.Contains(kindsOf[core.Owner], "variation")
+		if isCopiedInPart {
+			continue
+		}
+
 		e[core.Name] = optionalKinds(func(kind string) bool {
 			return !slices.Contains(kindsOf[core.Owner], kind)
 		})

@@ -35,12 +35,14 @@ func TestEvidenceOfWhatEnsemblLacks(t *testing.T) {
 	names := []string{"ape_core_116_1", "ape_cdna_116_1", "bat_variation_116_1"}
 	root := releaseWith(t, names...)
 	site, _ := recordingSite(t, root)
-	partial, _ := recordingSite(t, releaseWith(t, "ape_core_116_1", "homo_sapiens_core_116_38"))
+	partial, _ := recordingSite(t, releaseWith(t, "ape_core_116_1", "homo_sapiens_core_116_38", "bat_cdna_116_1"))
+	onlyGenes, _ := recordingSite(t, releaseWith(t, "ape_core_116_1", "bat_core_116_1"))
 
 	for from, want := range map[string]string{
-		site:    "variation funcgen otherfeatures rnaseq",
-		root:    "",
-		partial: "",
+		site:      "variation funcgen otherfeatures rnaseq",
+		root:      "",
+		partial:   "",
+		onlyGenes: "",
 
 		site + "/release-116/mysql/ape_core_116_1": "",
 		releaseWith(t, "ape_core_116_1"):           "",
@@ -52,10 +54,23 @@ func TestEvidenceOfWhatEnsemblLacks(t *testing.T) {
 	}
 }
 
+func TestSiteWithoutTheVariantsOfASpeciesIsPartial(t *testing.T) {
+	site, _ := recordingSite(t, releaseWith(t, "sus_scrofa_core_116_111", "bat_variation_116_1"))
+
+	forBothTargets(t, func(t *testing.T, db string) {
+		pig, _ := openLoaded(t, db, loadOf(site, "sus_scrofa", "core")).Resolve("sus_scrofa")
+		for _, kind := range []string{"variation", "funcgen"} {
+			if pig.EnsemblLacks(kind) {
+				t.Errorf("Ensembl is said to lack the pig's %s", kind)
+			}
+		}
+	})
+}
+
 func TestLoadOfAKindThatEnsemblLacks(t *testing.T) {
 	const all = "variation funcgen otherfeatures cdna rnaseq"
 
-	site, _ := recordingSite(t, releaseWith(t, "ape_core_116_1"))
+	site, _ := recordingSite(t, releaseWith(t, "ape_core_116_1", "bat_variation_116_1"))
 	picked := tinyDumps(t, tinyGenes, "ape_core_116_1", "ape_rnaseq_116_1")
 	fingerprint := func(r *genomedb.Registry) string {
 		_, species := r.Fingerprints()

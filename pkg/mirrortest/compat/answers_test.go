@@ -77,6 +77,9 @@ var wrongAnswers = []struct {
 	{"a position outside its sequence", regexp.MustCompile(`has the positions 1 to`), "it was called intergenic"},
 	{"another assembly", regexp.MustCompile(`probably of another assembly`), "all its consequences were false"},
 	{"a name with colons that fits twice", regexp.MustCompile(`its bases fit two positions`), "its position was a guess"},
+	{"a filter without its tags", regexp.MustCompile(`would leave no transcript|has no GENCODE \w+ tags`),
+		"every variant was intergenic"},
+	{"repeats of a lab's own genome", regexp.MustCompile(`This server has no repeats of`), "no base was masked"},
 }
 
 func (l loss) wasWrong() bool {

@@ -72,19 +72,20 @@ func batchNamesMissingSpecies(t *testing.T, n *rig.Network, ids []string) {
 	const pig, cow = "ENSSSCG00000000001", "ENSBTAG00000000005"
 	e := n.Edge("europe-1")
 
-	for _, c := range []struct{ body, want string }{
-		{idList(ids[0], pig), "species:sus_scrofa"},
-		{idList(pig, ids[1], cow), "species:bos_taurus, species:sus_scrofa"},
-		{idList(cow, ids[0]), "species:bos_taurus"},
-		{idList(ids[0], ids[1]), ""},
+	for _, c := range []struct {
+		body   string
+		status int
+	}{
+		{idList(ids[0], pig), http.StatusBadRequest},
+		{idList(ids[0], ids[1]), http.StatusOK},
+		{idList(pig, ids[1], cow), http.StatusBadRequest}, // although one of its results is stored
 	} {
 		for range 2 {
-			if got := call(e.Caller, lookupID, c.body).Header.Get(origin.MissingField); got != c.want {
-				t.Errorf("%s lacks %q, want %q", c.body, got, c.want)
+			if got := call(e.Caller, lookupID, c.body); got.Status != c.status {
+				t.Errorf("%s gives %d, want %d", c.body, got.Status, c.status)
 			}
 		}
 	}
-	wantFetches(t, e.Origin, "batches of four IDs", 2)
 }
 
 func batchIsCompressed(t *testing.T, n *rig.Network, ids []string) {

@@ -244,7 +244,7 @@ origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/c
 	internal/limit/ahead internal/limit/budget internal/cache/elements internal/limit/spill internal/limit/turns
 	internal/transport/urlpath internal/page/docpages genomedb/fingerprint internal/genomics/martquery
 	internal/transport/noproxy fetch lane link observe ratelimit sockets spool textfile tracing vouch respond store
-	github.com/go-chi/chi/v5 golang.org/x/sync internal/limit/wake redact
+	github.com/go-chi/chi/v5 golang.org/x/sync redact
 
 cmd/internal/duration: github.com/spf13
 cmd/internal/bytesize:

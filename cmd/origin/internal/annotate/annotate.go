@@ -260,9 +260,6 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 	cfg.fileOptions.Tables = &report.tables
 	cfg.fileOptions.GuardedCells = &report.guardedCells
 
-	var fields []string
-	cfg.fileOptions.LoadedFields = func(names []string) { fields = names }
-
 	batch := origin.Batch{Target: "/vep/" + url.PathEscape(species.Name) + "/region?" + query.Encode(),
 		Format: format.mediaType, Memory: cfg.memory.Bytes(), Notify: report.note, Progress: report.count}
 	if in.again != nil {
@@ -297,7 +294,7 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 	if common.Load() > 0 && !cfg.quiet {
 		cfg.note("--filter_common left out %s", words.Count(common.Load(), "line"))
 	}
-	if err := cfg.explainResults(ctx, report, fields); err != nil {
+	if err := cfg.explainResults(ctx, report); err != nil {
 		return err
 	}
 

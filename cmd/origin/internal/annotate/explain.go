@@ -5,16 +5,14 @@ import (
 	"context"
 	"fmt"
 	"regexp"
-	"strings"
 
-	"mirrornet/cmd/origin/internal/vepflags"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/words"
 )
 
 // explainResults adds to the summary what a reader of the output could misunderstand. None of it is a warning, so none
-// of it fails --strict. fields are those of the output that the loaded data fills.
-func (cfg *config) explainResults(ctx context.Context, report *summary, fields []string) error {
+// of it fails --strict.
+func (cfg *config) explainResults(ctx context.Context, report *summary) error {
 	if err := cfg.explainAssembly(ctx, report); err != nil {
 		return err
 	}
@@ -23,41 +21,6 @@ func (cfg *config) explainResults(ctx context.Context, report *summary, fields [
 		report.remark(words.Count(cells, "cell") + " got a leading apostrophe, so that a spreadsheet sees no formula or " +
 			"date. --raw changes no cell.")
 	}
-	return cfg.explainFrequencies(ctx, report, fields)
-}
-
-// explainFrequencies names the fields of frequencies that nothing can fill, because they make every variant look rare.
-func (cfg *config) explainFrequencies(ctx context.Context, report *summary, fields []string) error {
-	// Each empty field that the user has named has its own warning.
-	if cfg.fileOptions.Fields != nil {
-		return nil
-	}
-
-	var all, empty []string
-	for _, name := range fields {
-		if !vepflags.IsFrequencyField(name) {
-			continue
-		}
-		all = append(all, name)
-
-		why, err := cfg.loaded.WhyUnmet(ctx, name)
-		if err != nil {
-			return err
-		}
-		if why != "" {
-			empty = append(empty, name)
-		}
-	}
-	if len(empty) == 0 {
-		return nil
-	}
-
-	which := strings.Join(empty, ", ")
-	if len(empty) == len(all) {
-		which = fmt.Sprintf("the %d population columns, from %s to %s", len(all), all[0], all[len(all)-1])
-	}
-	report.remark("No frequencies are loaded for " + which +
-		". An empty value there does not mean that a variant is rare.")
 	return nil
 }
 

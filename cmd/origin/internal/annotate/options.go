@@ -207,7 +207,7 @@ func (cfg *config) checkVEPFlags(ctx context.Context, data *origin.Config, speci
 	return nil
 }
 
-// checkNames warns of the values of --fields and --option whose data is not loaded.
+// checkNames warns of the values of --fields and --option whose data is not loaded, and refuses such a frequency.
 func (cfg *config) checkNames(ctx context.Context, loaded vepflags.Data, tables []*scores.Source) error {
 	for _, name := range slices.Concat(cfg.fileOptions.Fields, cfg.options.named) {
 		fills := func(table *scores.Source) bool { return strings.HasPrefix(name+"_", table.Object+"_") }
@@ -218,6 +218,11 @@ func (cfg *config) checkNames(ctx context.Context, loaded vepflags.Data, tables 
 		why, err := loaded.WhyUnmet(ctx, strings.TrimSuffix(name, "=1"))
 		if err != nil {
 			return err
+		}
+
+		// An empty column would make every variant look rare, and to leave it out would move the others.
+		if why != "" && vepflags.IsFrequencyField(name) {
+			return fmt.Errorf("remove %s, because %s", name, why)
 		}
 		if why != "" {
 			cfg.unmet = append(cfg.unmet, name+" stays empty: "+why)

@@ -79,7 +79,7 @@ func (d Data) whyNoFrequencies(ctx context.Context, pattern string) (string, err
 	if err != nil || slices.ContainsFunc(loaded, regexp.MustCompile("^("+pattern+")$").MatchString) {
 		return "", err
 	}
-	return "no such frequencies are loaded, so every variant looks rare. Ensembl's VEP cache for human has them, " +
+	return "no such frequencies are loaded. Ensembl's VEP cache for human has them, " +
 		"as do the VCF files of gnomAD and 1000 Genomes", nil
 }
 

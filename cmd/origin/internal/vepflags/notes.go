@@ -54,7 +54,7 @@ func (n Note) rank() int {
 	return 0
 }
 
-// CheckData notes the flags whose data is not loaded. whyUnmet is [Data.WhyUnmet].
+// CheckData notes the flags whose data is not loaded, and refuses such a filter. whyUnmet is [Data.WhyUnmet].
 func (l *Line) CheckData(ctx context.Context, whyUnmet func(context.Context, string) (string, error)) error {
 	given, implied := map[string][]string{}, map[string][]string{} // flags by reason
 
@@ -68,6 +68,8 @@ func (l *Line) CheckData(ctx context.Context, whyUnmet func(context.Context, str
 		case err != nil:
 			return err
 		case why == "":
+		case f.name == "filter_common":
+			return fmt.Errorf("--filter_common would keep every variant, because %s", why)
 		case !f.implied:
 			given[why] = append(given[why], "--"+f.name)
 		case l.has("everything"):

@@ -106,7 +106,17 @@ func EnsemblMayHave(s *genomedb.Species, data ensembl.Data) bool {
 	if DatabaseOf(data) == core {
 		return knownspecies.Has(s.Name, string(data))
 	}
+
+	// The load may have taken a partial copy of the download site for the whole.
+	if DatabaseOf(data) == variation && knownspecies.HasVariants(s.Name) {
+		return true
+	}
 	return !s.EnsemblLacks(DatabaseOf(data))
+}
+
+// EnsemblHasVariants reports whether Ensembl has known variants for a species, as far as anything tells.
+func EnsemblHasVariants(s *genomedb.Species) bool {
+	return knownspecies.SometimesHasVariants(s.Name) && EnsemblMayHave(s, Variation)
 }
 
 // likeAsGlob turns a pattern of LIKE into one of [path.Match], in which no wildcard matches a slash.
@@ -134,28 +144,29 @@ func kindOf(data ensembl.Data) kind {
 
 // Refused lists the kinds of data for which requests of a species are refused. It opens no dump.
 func Refused(ctx context.Context, s *genomedb.Species) (list []string) {
-	if IsOwn(s) {
-		return nil
-	}
-
 	all := []ensembl.Data{CCDS, UniProt, RefSeq, HGNC, EntrezGene, RefSeqMRNA, SwissProt}
 	for data := range kinds {
 		all = append(all, data)
 	}
 
 	for _, data := range all {
+		lack := Lack{Data: data, Species: s}
+		if !lack.IsRefused() {
+			continue
+		}
+
 		lacks, _ := lacksKind(ctx, s, data) // a request would report the error
 		if lacks {
-			list = append(list, Lack{Data: data}.Label())
+			list = append(list, lack.Label())
 		}
 	}
 	slices.Sort(list)
 	return list
 }
 
-// IsRefused reports whether a request that names the data is refused. Nobody else has more of a lab's own genome, so its
-// empty answer is not wrong. Sequences without DNA always are.
-func (l Lack) IsRefused() bool { return l.Data == DNA || !IsOwn(l.Species) }
+// IsRefused reports whether a request that names the data is refused. Nobody else has more of a lab's own genome, so
+// "none is known" is true there. But every genome has bases and repeats, and an unmasked sequence would deny the latter.
+func (l Lack) IsRefused() bool { return l.Data == DNA || l.Data == Repeats || !IsOwn(l.Species) }
 
 // Label returns the lack as a value of the header Ensembl-Missing.
 func (l Lack) Label() string {

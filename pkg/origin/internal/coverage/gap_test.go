@@ -66,27 +66,6 @@ func TestGap(t *testing.T) {
 }
 
 // Releases must not mix, so the server adds nothing to such a species, and must not answer for its new IDs.
-func TestLackedKinds(t *testing.T) {
-	for name, c := range map[string]struct {
-		loaded  []dump
-		species string
-		lacks   bool
-	}{
-		"only genes":           {[]dump{human}, "human", true},
-		"variants are loaded":  {[]dump{human, humanVariants}, "human", false},
-		"not loaded":           {[]dump{mouse}, "Human", true},
-		"Ensembl has none":     {[]dump{mouse}, "mus_musculus", false},
-		"not listed, may have": {[]dump{mouse}, "rat", true},
-	} {
-		cov := New(genomeOf(t, c.loaded...), ensembl115())
-		e, call := query{uses: dumpsWith(datakind.Variation), species: c.species}.call(cov.genome)
-
-		if got := cov.LackedKinds(e, call); slices.Contains(got, "variation") != c.lacks {
-			t.Errorf("%s: the request lacks %q, want variation to be lacked: %v", name, got, c.lacks)
-		}
-	}
-}
-
 func TestGapOfAnotherRelease(t *testing.T) {
 	complete := ensembl115()
 	complete.Release = "116"

@@ -26,9 +26,10 @@ func (c *Coverage) RefuseEarly(ctx context.Context, e *ensembl.Endpoint, call en
 // handler's error, or nil if it has answered.
 //
 // It refuses a request that names loaded data too. Data that is empty, or that Ensembl lacks, gives the empty
-// answer. A lab's own genome gets Ensembl-Missing in place of a refusal, except for missing DNA.
+// answer. A lab's own genome gets Ensembl-Missing in place of a refusal, except as [datakind.Lack.IsRefused] says.
 func (u Unloaded) Refusal(call ensembl.Call, own *ensembl.Error) *ensembl.Error {
 	isBadRequest := own != nil && own.Status == http.StatusBadRequest
+	isBatch := call.Endpoint.Body != nil && call.Endpoint.Body.ListOf != ""
 	refusal := u.refuse(call)
 
 	switch {
@@ -43,12 +44,25 @@ func (u Unloaded) Refusal(call ensembl.Call, own *ensembl.Error) *ensembl.Error 
 		unknown := ensembl.BadRequest("Can not find internal name for species '%s'", u.species)
 		return u.withAdvice(unknown, u.meant)
 
-	case len(u.speciesOfID) > 0 && isBadRequest && call.Endpoint.Body == nil:
+	// A null or a gap in a batch says that there is no such gene. So does 404 for a batch of sequences.
+	case len(u.speciesOfID) > 0 && isBatch && !isBadRequest:
+		return u.refuseSpeciesOfIDs()
+	case len(u.speciesOfID) > 0 && isBadRequest:
 		return u.withAdvice(own, datakind.Known(u.speciesOfID[0]))
 	case u.otherSpecies && isBadRequest:
 		return u.withAdvice(own, datakind.Species{})
 	}
 	return nil
+}
+
+// refuseSpeciesOfIDs names each species whose IDs a batch has, so that one round of loads is enough.
+func (u Unloaded) refuseSpeciesOfIDs() (refusal *ensembl.Error) {
+	for _, name := range u.speciesOfID {
+		lack := datakind.Known(name).Refusal(u.genome, u.database)
+		lack.Unloaded.Missing[0].Groups = u.groups
+		refusal = refusal.And(lack)
+	}
+	return refusal
 }
 
 // withAdvice keeps the words of an error, which scripts may look for, and adds how to load a species.

@@ -124,17 +124,7 @@ func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err er
 
 	switch {
 	case named == "":
-		for _, id := range r.missed {
-			if species := c.unloadedSpeciesOf(id); species != "" {
-				u.speciesOfID = lists.AppendNew(u.speciesOfID, species)
-			}
-		}
-
-		for _, species := range r.found { // the stable_ids database lists all of Ensembl's species
-			if !c.isOwner(species) && knownspecies.Named(species) != "" {
-				u.speciesOfID = lists.AppendNew(u.speciesOfID, knownspecies.Named(species))
-			}
-		}
+		u.speciesOfID = c.unloadedSpeciesOf(r)
 	case Essential(r.endpoint) == "compara" && r.call.Path["id"] != "" && knownspecies.Named(named) == named:
 		// A compara database knows the IDs and production names of its species by itself.
 	case !c.isOwner(named):
@@ -201,25 +191,31 @@ func (c *Coverage) isOwner(name string) bool {
 	return owns
 }
 
-// unloadedSpeciesOf returns the species that the prefix of an ID belongs to, or "" if that is loaded or unknown.
-func (c *Coverage) unloadedSpeciesOf(id string) string {
-	species := knownspecies.OfID(id)
-	if c.isOwner(species) {
-		return ""
+// unloadedSpeciesOf returns the species that are not loaded, and that the IDs of a request belong to.
+func (c *Coverage) unloadedSpeciesOf(r *request) (list []string) {
+	for _, id := range r.missed {
+		if species := knownspecies.OfID(id); species != "" && !c.isOwner(species) {
+			list = lists.AppendNew(list, species)
+		}
 	}
-	return species
+
+	// A breed or a lab's own genome may have IDs of the same form. The unknown ones are then meant for it too.
+	for id, species := range r.found {
+		if len(list) > 0 && c.isOwner(species) {
+			usual := knownspecies.OfID(id)
+			list = slices.DeleteFunc(list, func(name string) bool { return name == usual })
+		}
+	}
+
+	for _, species := range r.found { // the stable_ids database lists all of Ensembl's species
+		if !c.isOwner(species) && knownspecies.Named(species) != "" {
+			list = lists.AppendNew(list, knownspecies.Named(species))
+		}
+	}
+	return list
 }
 
 const speciesLabel = "species:"
-
-// MissingFor lists what may explain that one ID of a batch has no result.
-func (c *Coverage) MissingFor(call ensembl.Call, id string) []string {
-	species := c.unloadedSpeciesOf(id)
-	if species == "" || speciesName(call) != "" {
-		return nil
-	}
-	return []string{speciesLabel + species}
-}
 
 // Missing returns the values of Ensembl-Missing for a response that is sent all the same.
 //

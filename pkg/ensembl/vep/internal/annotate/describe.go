@@ -61,6 +61,7 @@ func (an *Annotator) describeVariant(ctx context.Context, v *variant.Variant, al
 	an.Filter.WarnOfOmitted(v, omitted, reach)
 	an.warnOfTranscripts(v, all)
 
+	res.LacksKnown = an.Data.LacksKnown
 	res.Known, err = an.knownVariants(ctx, v.WithoutStructural(), an.Genome)
 	return err
 }

@@ -70,8 +70,7 @@ func (k *knownVariants) frequencies(key string) (list []ensembl.Number) {
 func (k *knownVariants) findMaximum() {
 	for _, name := range result.Populations {
 		found := k.frequencies(strings.ToLower(name))
-		isTotal := name == "AF" || name == "gnomADe" || name == "gnomADg"
-		if len(found) == 0 || isTotal {
+		if len(found) == 0 || isWholeProject(name) {
 			continue
 		}
 
@@ -84,29 +83,44 @@ func (k *knownVariants) findMaximum() {
 	}
 }
 
-// knownColumns returns the columns that describe known variants, apart from their IDs.
-func knownColumns() (columns []column) {
+func isWholeProject(population string) bool {
+	return population == "AF" || population == "gnomADe" || population == "gnomADg"
+}
+
+// knownColumns returns the columns that describe known variants, apart from their IDs. Only the populations that have
+// data get a column, because an empty one would make every variant look rare.
+func knownColumns(withData []string) (columns []column) {
+	hasMaximum := false
 	for _, name := range result.Populations {
+		if !slices.Contains(withData, name) {
+			continue
+		}
+
+		hasMaximum = hasMaximum || !isWholeProject(name)
 		if name != "ASN" { // only caches of the 1000 Genomes Project's first phase have it
 			columns = append(columns, frequencyColumn(name))
 		}
 	}
+	if hasMaximum {
+		columns = append(columns, maximumColumns...)
+	}
 
 	return append(columns,
-		column{"MAX_AF", ofFrequencies, func(b []byte, r *row) []byte {
-			if len(r.known.maxPopulations) == 0 {
-				return b
-			}
-			return ensembl.AppendNumber(b, float64(r.known.maxFrequency))
-		}},
-		column{"MAX_AF_POPS", ofFrequencies, func(b []byte, r *row) []byte {
-			return appendJoined(b, r.known.maxPopulations)
-		}},
 		column{"CLIN_SIG", ofKnown, appendSignificance},
 		flagColumn("SOMATIC", func(c *result.Colocated) int { return c.Somatic }),
 		flagColumn("PHENO", func(c *result.Colocated) int { return c.Phenotype }),
 		column{"PUBMED", ofKnown, appendPubMed},
 	)
+}
+
+var maximumColumns = []column{
+	{"MAX_AF", ofFrequencies, func(b []byte, r *row) []byte {
+		if len(r.known.maxPopulations) == 0 {
+			return b
+		}
+		return ensembl.AppendNumber(b, float64(r.known.maxFrequency))
+	}},
+	{"MAX_AF_POPS", ofFrequencies, func(b []byte, r *row) []byte { return appendJoined(b, r.known.maxPopulations) }},
 }
 
 func frequencyColumn(population string) column {

@@ -35,7 +35,7 @@ func TestKnownColumns(t *testing.T) {
 		r := &row{}
 		r.known.collect(known, a)
 
-		for _, c := range append(knownColumns(), column{name: "Existing_variation", write: appendKnownIDs}) {
+		for _, c := range append(knownColumns(result.Populations), column{name: "Existing_variation", write: appendKnownIDs}) {
 			if got := string(c.write(nil, r)); got != want[c.name] {
 				t.Errorf("%s of %s is %q, want %q", c.name, want["Existing_variation"], got, want[c.name])
 			}
@@ -73,7 +73,7 @@ func TestColumnOfEachPopulation(t *testing.T) {
 		r.known.collect(known, a)
 
 		got := ""
-		for _, c := range knownColumns() {
+		for _, c := range knownColumns(result.Populations) {
 			if value := c.write(nil, r); len(value) > 0 {
 				got += " " + c.name + "=" + string(value)
 			}
@@ -85,6 +85,25 @@ func TestColumnOfEachPopulation(t *testing.T) {
 		}
 		if got != want {
 			t.Errorf("got%s, want%s", got, want)
+		}
+	}
+}
+
+func TestOnlyPopulationsWithDataHaveColumns(t *testing.T) {
+	const others = " CLIN_SIG SOMATIC PHENO PUBMED"
+
+	for withData, want := range map[string]string{
+		"":                    others,
+		"overall cohort":      others,
+		"gnomADe AF":          " AF gnomADe_AF" + others,
+		"gnomADe gnomADe_AFR": " gnomADe_AF gnomADe_AFR_AF MAX_AF MAX_AF_POPS" + others,
+	} {
+		got := ""
+		for _, c := range knownColumns(strings.Fields(withData)) {
+			got += " " + c.name
+		}
+		if got != want {
+			t.Errorf("frequencies of %q give the columns%s, want%s", withData, got, want)
 		}
 	}
 }

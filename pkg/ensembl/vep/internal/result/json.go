@@ -100,6 +100,8 @@ func (r *Result) AppendHead(b []byte) []byte {
 	f.Int(`,"minimised":`, r.Minimised)
 	if len(r.Known) > 0 {
 		f.Other(`,"colocated_variants":`, r.Known)
+	} else if r.LacksKnown {
+		f = append(f, `,"colocated_variants":null`...)
 	}
 	return f
 }

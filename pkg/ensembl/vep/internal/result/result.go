@@ -36,6 +36,9 @@ type Result struct {
 
 	Warnings     []string `json:"warnings,omitempty"`
 	WarningCodes []string `json:"warning_codes,omitempty"` // one for each warning
+
+	// LacksKnown writes an empty Known as null, because an absent colocated_variants says that the variant is novel.
+	LacksKnown bool `json:"-"`
 }
 
 // Feature holds the fields that all consequences share.

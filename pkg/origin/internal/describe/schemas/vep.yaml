@@ -102,7 +102,10 @@ schemas:
         anyOf: [{type: string}, {type: array, items: {type: string}}]
       ambiguity: IUPAC code for the alleles. Needs ambiguity=1.
       minimised: 1 if the alleles were trimmed to the bases that differ.
-      colocated_variants: Known variants at the same position.
+      colocated_variants:
+        description: Known variants at the same position. It is absent for a novel variant, and null if the server
+          cannot tell, because it lacks Ensembl's known variants.
+        type: [array, "null"]
       transcript_consequences: Consequences for each allele and each transcript that overlaps the variant or is near it.
       regulatory_feature_consequences: Consequences for each allele and each overlapping regulatory feature.
       motif_feature_consequences: Consequences for each allele and each overlapping transcription factor binding motif.
