@@ -139,7 +139,9 @@ func (s *scanner) next(ctx context.Context, line []byte, fileBytes int64) (usabl
 		usable = s.on != nil
 	}
 
-	if _, isOdd := errors.AsType[oddRecord](err); isOdd && s.URLs[s.Path] != "" {
+	// Nobody can mend a downloaded file, and a record at a telomere is valid in any file.
+	_, isOdd := errors.AsType[oddRecord](err)
+	if (isOdd && s.URLs[s.Path] != "") || errors.Is(err, errAtTelomere) {
 		s.skip(err)
 		return false, nil
 	}
@@ -155,6 +157,8 @@ func (s *scanner) next(ctx context.Context, line []byte, fileBytes int64) (usabl
 
 // oddRecord is a fault of one record, which says nothing about the others.
 type oddRecord struct{ error }
+
+var errAtTelomere = errors.New("stands for a telomere, where only a structural variant can be stored")
 
 func (s *scanner) skip(fault error) {
 	s.Odd++
@@ -310,6 +314,9 @@ func (s *scanner) compareRef() error {
 	atTelomere := start == 0 || start == s.on.Length+1
 	if atTelomere && s.variants[0].Structural() {
 		return nil
+	}
+	if atTelomere {
+		return fmt.Errorf("%s:%d %w", s.name, start, errAtTelomere)
 	}
 	if start < 1 || start > s.on.Length-int64(len(ref))+1 {
 		return oddRecord{fmt.Errorf("REF at %s:%d lies outside the genome's %s, which has %d bases: %s",

@@ -77,8 +77,8 @@ func TestSummaryCountsEveryKindOfRecord(t *testing.T) {
 
 func TestRecordsThatDoNotFit(t *testing.T) {
 	for rows, want := range map[string]string{
-		"22 0 . A G . . .\n":  "REF at 22:0 lies outside",
-		"22 11 . A G . . .\n": "REF at 22:11 lies outside",
+		"22 0 . A G . . .\n":  "22:0 stands for a telomere",
+		"22 12 . A G . . .\n": "REF at 22:12 lies outside",
 		"22 1 . t G . . .\n":  "has T at 22:1, where the genome has A",
 
 		strings.Repeat(first, 98) + "22 5 . A G . . .\n22 2 . TG G . . .\n": "in 1 of 99 records",
@@ -86,6 +86,13 @@ func TestRecordsThatDoNotFit(t *testing.T) {
 		if _, err := summarize(t, plain(header+rows)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
+	}
+}
+
+func TestShortVariantsAtTelomeresAreSkipped(t *testing.T) {
+	got, err := summarize(t, plain(header+"22 0 . N NCCCTAA . . .\n"+first+"22 11 . N NTTAGGG . . .\n"))
+	if err != nil || got.Short != 1 || got.Odd != 2 {
+		t.Errorf("got %+v, %v, want one variant and two skipped records", got, err)
 	}
 }
 

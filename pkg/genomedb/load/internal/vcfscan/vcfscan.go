@@ -53,7 +53,7 @@ type Summary struct {
 	OtherNames        []string // the first of those sequences
 	WrongRef          int64    // records whose REF differs from the genome
 	FirstWrongRef     string
-	Odd               int64  // skipped records of a download that are malformed
+	Odd               int64  // skipped records: those at a telomere, and malformed ones of a download
 	FirstOdd          string // the line and the fault of the first
 	Copied            string // why the file is not read in place, or ""
 	HasAF             bool   // a record has the INFO field AF
@@ -179,7 +179,8 @@ func (idx *Index) scan(ctx context.Context, c Config, path string, inPlace bool)
 // noVariants explains why a file gave no variant.
 func noVariants(f File, genome Genome) error {
 	if f.OtherSequences == 0 && f.Odd > 0 {
-		return fmt.Errorf("%s has no record that can be read: leave out --with-variants; the first is %s", f.Path, f.FirstOdd)
+		return fmt.Errorf("%s has no record that can be read: leave out --with-variants or --variants; the first is %s",
+			f.Path, f.FirstOdd)
 	}
 	if f.OtherSequences == 0 {
 		return fmt.Errorf("%s has no record with an alternative allele: give another file, or omit --variants", f.Path)
