@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/cohort"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vcf"
@@ -18,6 +19,7 @@ const everyone = "_all"
 type genotypes struct {
 	ref      *reference
 	samples  []*sample
+	leftOut  int                           // samples whose haplotypes are unknown
 	variants map[string]*variation.Variant // by the notation of their alleles, such as 65C>T
 	paths    map[path]*path
 }
@@ -26,6 +28,10 @@ type sample struct {
 	name        string
 	populations []string
 	copies      []*path // one per chromosome copy
+
+	phaseSet  string // of the first heterozygous call; see phaseSetOf
+	isMixed   bool   // the sample has a heterozygous call
+	isUnknown bool   // the calls do not tell the haplotypes
 }
 
 // path is a linked list of the alternative alleles on a chromosome copy. Copies with the same alleles share one
@@ -77,6 +83,14 @@ func readGenotypes(ctx context.Context, r *cohort.Reader, ref *reference) (*geno
 	}
 	if len(g.samples) == 0 {
 		return nil, vcf.RefuseFor(r.Core.Advice())
+	}
+
+	all := len(g.samples)
+	g.samples = slices.DeleteFunc(g.samples, func(s *sample) bool { return s.isUnknown })
+	g.leftOut = all - len(g.samples)
+	if len(g.samples) == 0 {
+		return nil, ensembl.BadRequest("The haplotypes of %s are unknown, because each sample has a missing call there, "+
+			"or heterozygous calls that are not phased together. Serve phased genotypes", ref.StableID)
 	}
 
 	if err := r.Variation.DB.CheckHeld(ctx); err != nil {
@@ -156,14 +170,29 @@ func (g *genotypes) readPart(ctx context.Context, r *cohort.Reader, source cohor
 	})
 }
 
-// addCalls adds a record's alleles to the samples. A genotype with a missing allele counts as the reference.
+// addCalls adds a record's alleles to the samples.
 func (g *genotypes) addCalls(rec *vcf.Record, edits []*edit, columns []*sample) {
+	changesCDS := slices.ContainsFunc(edits, func(e *edit) bool { return e != nil })
+
 	var alleles []int
+	var isPhased bool
 	for column, s := range columns {
-		alleles, _ = rec.Genotype(alleles[:0], column)
-		if s == nil || slices.Contains(alleles, vcf.Missing) {
+		alleles, isPhased = rec.Genotype(alleles[:0], column)
+		if s == nil {
 			continue
 		}
+
+		// A missing call may hide any of the alleles.
+		if len(alleles) == 0 || slices.Contains(alleles, vcf.Missing) {
+			s.isUnknown = s.isUnknown || changesCDS
+			continue
+		}
+
+		differs := func(allele int) bool { return edits[allele] != edits[alleles[0]] }
+		if slices.ContainsFunc(alleles, differs) {
+			s.addHeterozygous(phaseSetOf(rec, column, isPhased))
+		}
+
 		for i, allele := range alleles {
 			if i == len(s.copies) {
 				s.copies = append(s.copies, nil)
@@ -173,4 +202,32 @@ func (g *genotypes) addCalls(rec *vcf.Record, edits []*edit, columns []*sample) 
 			}
 		}
 	}
+}
+
+// addHeterozygous notes a call whose copies differ. One such call gives the same haplotypes in either order. A further
+// one must be phased with it.
+func (s *sample) addHeterozygous(phaseSet string) {
+	if !s.isMixed {
+		s.isMixed, s.phaseSet = true, phaseSet
+		return
+	}
+	s.isUnknown = s.isUnknown || phaseSet == unphased || phaseSet != s.phaseSet
+}
+
+const unphased = ""
+
+// phaseSetOf names the calls that a call is phased with. By VCF's rule, all phased calls without PS form one set.
+func phaseSetOf(rec *vcf.Record, column int, isPhased bool) string {
+	if !isPhased {
+		return unphased
+	}
+
+	field := slices.Index(rec.Format, "PS")
+	if field < 0 {
+		return "."
+	}
+	if values := rec.Sample(column); field < len(values) {
+		return cmp.Or(values[field], ".")
+	}
+	return "."
 }

@@ -17,6 +17,7 @@ type transcriptHaplotypes struct {
 	Transcript       string         `json:"transcript_id"`
 	Count            int            `json:"total_haplotype_count"`
 	PopulationCounts map[string]int `json:"total_population_counts"`
+	LeftOut          int            `json:"samples_left_out,omitempty"` // for missing or unphased calls
 	CDS              []*haplotype   `json:"cds_haplotypes"`
 	Proteins         []*haplotype   `json:"protein_haplotypes"`
 }
@@ -95,7 +96,7 @@ func (b *builder) build(ctx context.Context) (*transcriptHaplotypes, error) {
 		}
 	}
 	return &transcriptHaplotypes{Transcript: b.ref.StableID, Count: totals[everyone], PopulationCounts: totals,
-		CDS: finish(b.cds, totals), Proteins: finish(b.proteins, totals)}, nil
+		LeftOut: b.leftOut, CDS: finish(b.cds, totals), Proteins: finish(b.proteins, totals)}, nil
 }
 
 func (s *sample) countIn(counts map[string]int) {

@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/haplotypes"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/variation"
 )
@@ -26,6 +27,7 @@ type haplotype struct {
 
 type response struct {
 	Totals   map[string]int `json:"total_population_counts"`
+	LeftOut  int            `json:"samples_left_out"`
 	CDS      []haplotype    `json:"cds_haplotypes"`
 	Proteins []haplotype    `json:"protein_haplotypes"`
 }
@@ -69,8 +71,8 @@ func TestSampleCohort(t *testing.T) {
 	}
 }
 
-func TestIndelsAndPloidy(t *testing.T) {
-	genome := goldentest.SampleGenome(t)
+// startCodon returns the position of the A of BRAF's start codon, which is CAT on the forward strand.
+func startCodon(t *testing.T, genome *genomedb.Registry) int64 {
 	core, err := (&feature.Finder{Genome: genome}).Reader(t.Context(), "human", "core")
 	if err != nil {
 		t.Fatal(err)
@@ -79,7 +81,29 @@ func TestIndelsAndPloidy(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	start := found["ENST00000288602"].Translation.GenomicEnd() // the start codon is CAT on the forward strand
+	return found["ENST00000288602"].Translation.GenomicEnd()
+}
+
+func TestUnknownPhaseMakesNoHaplotype(t *testing.T) {
+	genome := goldentest.SampleGenome(t)
+	start := startCodon(t, genome)
+
+	for calls, want := range map[[2]string]int{
+		{"0|1", "1|0"}: 200, {"0/1", "1/1"}: 200, {"0/0", "0/1"}: 200,
+		{"0/1", "0/1"}: 400, {"0|1", "0/1"}: 400, {"0/1", "0|1"}: 400, {"0|1", ".|1"}: 400,
+	} {
+		h := goldentest.WithRecords(t, haplotypes.Module(), genome, `"use_as_source": 1`,
+			fmt.Sprint("7 ", start-2, " . C G ", calls[0]), fmt.Sprint("7 ", start-1, " . A G ", calls[1]))
+
+		if got := goldentest.Get(h, braf); got.Code != want {
+			t.Errorf("%v: %d %.200s, want %d", calls, got.Code, got.Body, want)
+		}
+	}
+}
+
+func TestIndelsAndPloidy(t *testing.T) {
+	genome := goldentest.SampleGenome(t)
+	start := startCodon(t, genome)
 	r := get(t, goldentest.WithRecords(t, haplotypes.Module(), genome, `"use_as_source": 1`,
 		fmt.Sprint("7 ", start-3, " stop N NTTA 0|1 0 .|."),
 		fmt.Sprint("7 ", start-2, " shift CA C,<DEL> 2|0 1 .|.")), braf)
@@ -87,9 +111,9 @@ func TestIndelsAndPloidy(t *testing.T) {
 	for _, h := range r.CDS {
 		got[fmt.Sprint(h.Variants, h.Samples)] = h.Seq
 	}
-	want := map[string]string{"[] map[S0:1 S2:2]": ref, "[stop] map[S0:1]": "ATGTAA" + ref[3:],
+	want := map[string]string{"[] map[S0:1]": ref, "[stop] map[S0:1]": "ATGTAA" + ref[3:],
 		"[shift] map[S1:1]": "AG" + ref[3:]}
-	if !maps.Equal(got, want) || r.Totals["P"] != 5 {
+	if !maps.Equal(got, want) || r.Totals["P"] != 3 || r.LeftOut != 1 {
 		t.Errorf("%.20q with totals %v, want %.20q", got, r.Totals, want)
 	}
 	truncated := func(h haplotype) bool { return h.Seq == "M*" && slices.Contains(h.Flags, "indel") }
