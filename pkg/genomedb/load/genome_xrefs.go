@@ -82,6 +82,10 @@ func (g *genomeLoader) xrefWarnings() (doubts []string) {
 			doubts = append(doubts, fmt.Sprintf("%s: skipped %s whose stable ID is not in the annotation",
 				table.File, words.Count(table.UnknownRows, "row")))
 		}
+		if table.OtherVersions > 0 {
+			doubts = append(doubts, fmt.Sprintf("%s: skipped %s whose transcript has another version in the annotation; "+
+				"take the table of the MANE release that belongs to it", table.File, words.Count(table.OtherVersions, "pair")))
+		}
 
 		var unknown []string
 		for _, name := range slices.Sorted(maps.Keys(table.UnknownDatabases)) {

@@ -40,7 +40,7 @@ func (g *genomeFlags) add(all *pflag.FlagSet) {
 	flags.StringVar(&c.Descriptions, "descriptions", "",
 		"Ensembl's GFF3 file, for the descriptions of genes that its GTF file lacks")
 	flags.StringArrayVar(&c.MoreXrefs, "xrefs", nil,
-		"table of cross-references, like Ensembl's xref.tsv.gz or refseq.tsv.gz; can be repeated")
+		"table of cross-references, like Ensembl's xref.tsv.gz or MANE's summary.txt.gz; can be repeated")
 	flagvalue.SplitFiles(flags, &c.Variants, &c.MoreVariants, "variants", "VCF file of known variants")
 	flags.StringSliceVar(&g.geneticCodes, "genetic-code", nil,
 		"NCBI's genetic code where the files imply none, such as 6; SEQUENCE=N sets that of one sequence")

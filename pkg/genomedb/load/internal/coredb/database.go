@@ -52,7 +52,8 @@ type Database struct {
 	attributes  numbering
 	analyses    numbering
 	references  references
-	stored      *storedXrefs // nil unless a loaded database is extended
+	pairs       map[int32][]attribute // from MANE's table, by transcript
+	stored      *storedXrefs          // nil unless a loaded database is extended
 }
 
 // gene is a gene with the row numbers that refer to it or that it refers to.

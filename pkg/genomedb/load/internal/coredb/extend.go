@@ -54,7 +54,7 @@ func (d *Database) Extend(ctx context.Context, core *genomedb.Database,
 	databases := define(d.databaseList())
 	meta = define(content{"meta", metaColumns, func(rows *generate.Rows) error { return d.copyMeta(ctx, core, rows) }})
 
-	for _, t := range stored {
+	for _, t := range d.withPairs(ctx, core, stored, func(transcript int32) int64 { return int64(transcript) }) {
 		if !rewritten[t.Definition.Name] {
 			tables = append(tables, d.copyOf(t))
 		}

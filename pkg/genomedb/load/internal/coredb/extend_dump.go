@@ -71,7 +71,8 @@ func (d *Database) ExtendDump(ctx context.Context, core *genomedb.Database,
 		codes: map[dumpCode]bool{}, lastID: map[string]int64{}, added: map[string][][]dump.Value{}}
 	findRows := sync.OnceValue(e.findRows) // d.XrefTables is set only while the tables are written
 
-	for _, t := range stored {
+	idOf := func(transcript int32) int64 { return e.featureIDs[object{transcriptKind, transcript}] }
+	for _, t := range d.withPairs(ctx, core, stored, idOf) {
 		fill := func(rows *generate.Rows) error {
 			if err := findRows(); err != nil {
 				return err
@@ -135,6 +136,7 @@ func (e *dumpExtension) findRows() error {
 func (e *dumpExtension) readFeatures() {
 	var id, parent int64
 	var name, label string
+	var version int32
 	genes, transcripts := map[int64]int32{}, map[int64]int32{}
 
 	e.reader.each("gene", "gene_id, COALESCE(stable_id, '')", []any{&id, &name}, func() bool {
@@ -144,15 +146,15 @@ func (e *dumpExtension) readFeatures() {
 		return true
 	})
 
-	const ofTranscript = `transcript_id, COALESCE(gene_id, 0), COALESCE(stable_id, ''),
+	const ofTranscript = `transcript_id, COALESCE(gene_id, 0), COALESCE(stable_id, ''), COALESCE(version, 0),
 		COALESCE((SELECT x.display_label FROM {xref} x WHERE x.xref_id = display_xref_id), '')`
 
-	e.reader.each("transcript", ofTranscript, []any{&id, &parent, &name, &label}, func() bool {
+	e.reader.each("transcript", ofTranscript, []any{&id, &parent, &name, &version, &label}, func() bool {
 		if genes[parent] == 0 {
 			return true
 		}
 
-		t := &gff.Transcript{ID: gff.ID{Name: name}, Name: label}
+		t := &gff.Transcript{ID: gff.ID{Name: name, Version: version}, Name: label}
 		g := &e.genes[genes[parent]-1]
 		g.Transcripts = append(g.Transcripts, t)
 

@@ -61,6 +61,10 @@ func (d *Database) fillTranscriptAttributes(rows *generate.Rows) error {
 	var attributes []attribute
 	for _, t := range d.transcripts {
 		attributes = appendAttributes(attributes[:0], t)
+		if pair := d.pairs[t.id]; pair != nil {
+			attributes = append(slices.DeleteFunc(attributes, attribute.isOfPair), pair...)
+		}
+
 		for _, a := range attributes {
 			rows.Add(number(t.id), number(d.attributes.id(a.code)), text(a.value))
 		}

@@ -159,16 +159,16 @@ func (d *Database) readStoredGenes(r *storedReader) {
 
 func (d *Database) readStoredTranscripts(r *storedReader) {
 	s := d.stored
-	var id, parent, display int32
+	var id, parent, display, version int32
 	var name string
 
-	r.each("transcript", "transcript_id, gene_id, stable_id, COALESCE(display_xref_id, 0)",
-		[]any{&id, &parent, &name, &display}, func() bool {
+	r.each("transcript", "transcript_id, gene_id, stable_id, COALESCE(display_xref_id, 0), COALESCE(version, 0)",
+		[]any{&id, &parent, &name, &display, &version}, func() bool {
 			if !isRow(parent, d.genes) {
 				return false
 			}
 
-			t := &gff.Transcript{ID: gff.ID{Name: name}, Name: s.label(display)}
+			t := &gff.Transcript{ID: gff.ID{Name: name, Version: version}, Name: s.label(display)}
 			g := &d.genes[parent-1]
 			g.Transcripts = append(g.Transcripts, t)
 

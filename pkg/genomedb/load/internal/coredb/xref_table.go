@@ -22,6 +22,8 @@ type XrefTable struct {
 	Skipped xreftable.Skipped
 	// Rows and UnknownRows count the rows that name a feature of the gene set, and the others.
 	Rows, UnknownRows int
+	// OtherVersions counts MANE's pairs that name another version of a transcript.
+	OtherVersions int
 	// UnknownDatabases counts the rows of each database whose name in Ensembl's API is not known.
 	UnknownDatabases map[string]int
 }
@@ -85,6 +87,11 @@ func (d *Database) readXrefTable(table *XrefTable, features featureIndex) (err e
 		table.Rows++
 		if !known {
 			table.UnknownDatabases[database.name]++
+		}
+
+		if row.MANE != "" {
+			d.addPair(table, row, features)
+			return nil
 		}
 
 		d.addTableRow(row, database.name, target, 0)

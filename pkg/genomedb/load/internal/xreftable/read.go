@@ -1,5 +1,5 @@
 // Package xreftable reads Ensembl's tables of cross-references: xref.tsv of a gene set, and entrez.tsv, refseq.tsv and
-// uniprot.tsv of a release. Those of a release have no labels or descriptions.
+// uniprot.tsv of a release. Those of a release have no labels or descriptions. It also reads MANE's summary table.
 package xreftable
 
 import (
@@ -25,13 +25,17 @@ type Row struct {
 	Label, Description, InfoType  string
 	EnsemblIdentity, XrefIdentity int8     // percentages, or 0
 	Evidence                      []string // the codes of a GO term, such as IEA
+
+	// These are set in a row of MANE's table, whose Accession is the RefSeq transcript that equals Transcript.
+	MANE             string // MANE_Select or MANE_Plus_Clinical
+	ProteinAccession string
 }
 
 const maxLine = 1 << 20
 
 var (
 	errHeader = errors.New("expected a header with the columns gene_stable_id, xref_id (or xref) and db_name, as in " +
-		"Ensembl's xref.tsv, entrez.tsv, refseq.tsv and uniprot.tsv")
+		"Ensembl's xref.tsv, entrez.tsv, refseq.tsv and uniprot.tsv, or that of MANE's summary.txt")
 	errENA = errors.New("this is Ensembl's ena.tsv, which lists the sequence that each gene lies on and has no " +
 		"column db_name: leave it out")
 	errNoLineEnds = errors.New("the rows have no line ends between them")
@@ -124,6 +128,7 @@ type layout struct {
 	separator rune
 	columns   map[string]int // from 1
 	width     int
+	isMANE    bool
 
 	sawRow     bool
 	rowNumbers bool // each row begins with a number that the header does not name, as R's write.table has it
@@ -157,7 +162,9 @@ func (l *layout) readHeader(line string, whole bool) error {
 			}
 		}
 
-		if columns["gene_stable_id"] != 0 && columns["xref_id"] != 0 && columns["db_name"] != 0 {
+		l.isMANE = columns["refseq_nuc"] != 0 && columns["ensembl_nuc"] != 0 && columns["mane_status"] != 0
+		isEnsembls := columns["gene_stable_id"] != 0 && columns["xref_id"] != 0 && columns["db_name"] != 0
+		if l.isMANE || isEnsembls {
 			l.columns, l.width = columns, len(names)
 			return nil
 		}
@@ -250,6 +257,9 @@ func (l *layout) readRow(line string, whole bool) (Row, error) {
 	cells, err := l.cells(line)
 	if err != nil {
 		return Row{}, err
+	}
+	if l.isMANE {
+		return l.readPair(cells)
 	}
 	field := func(name string) string { return l.value(cells, name) }
 
