@@ -58,7 +58,7 @@ func (s *search) predict(ctx context.Context, from vep.Sources, add func(*beacon
 // alleles returns a hit's alleles for VEP. The alternative is the requested one, or the first one for a range.
 func (s *search) alleles(h *hit) string {
 	for _, a := range h.Alternatives {
-		if s.query.alternatives == nil || slices.Contains(s.query.alternatives, a) {
+		if s.query.alternatives == nil || slices.Contains(s.query.alternatives, a) || s.query.isAllele(h.Site, a) {
 			return h.Reference + "/" + a
 		}
 	}

@@ -122,6 +122,7 @@ type query struct {
 	// references and alternatives hold the requested allele and its trimmed form. A range has no alternatives.
 	references, alternatives []string
 	classes                  []string // of structural variants
+	allele                   change   // as VCF has it; empty for a range
 }
 
 // parse returns the query, or a message for the response's error object.
@@ -140,11 +141,16 @@ func (p parameters) parse(datasets []string) (q query, problem string) {
 		r, a := trim(reference, alternative)
 		q.references, q.alternatives = []string{reference, r}, []string{alternative, a}
 	}
+
 	var ok bool
 	q.start, ok = parseBracket(p["start"])
 	if !ok {
 		return q, "Invalid start. Write a 0-based position, or two positions as min,max"
 	}
+	if alternative != "" {
+		q.allele = change{q.start.min, reference, alternative}
+	}
+
 	q.end = (bracket{q.start.min, q.start.min})
 	if p.has("end") {
 		q.end, ok = parseBracket(p["end"])
@@ -166,8 +172,13 @@ func trim(a, b string) (string, string) {
 	return cmp.Or(a, "-"), cmp.Or(b, "-")
 }
 
-// matches applies the Perl server's rules. They never match a variant that ends after the query's last position.
+// matches reports whether a variant has the query's allele, or matches by the Perl server's rules. By these, clients
+// name an indel at the first or last base that Ensembl has for it.
 func (q *query) matches(v *variation.Site) bool {
+	if slices.ContainsFunc(v.Alternatives, func(alt string) bool { return q.isAllele(v, alt) }) {
+		return true
+	}
+
 	first, last := q.start.min, q.end.max
 	switch {
 	case v.Strand != 1 || v.End > last:

@@ -58,8 +58,12 @@ func TestMatches(t *testing.T) {
 	for words, variants := range map[string]map[string]bool{
 		"start=9 referenceBases=ac alternateBases=a": {
 			"10 10 1 C/-": true, "10 10 1 c/G/-": true, "10 10 -1 C/-": false, "10 10 1 C/G": false,
-			"10 10 1 G/-": false, "9 10 1 AC/A": true, "9 9 1 C/-": false, "11 11 1 C/-": false},
-		"start=9 referenceBases=A alternateBases=AT": {"10 9 1 -/T": true, "11 10 1 -/T": true, "9 8 1 -/T": false},
+			"10 10 1 G/-": false, "9 10 1 AC/A": true, "9 9 1 C/-": false, "11 11 1 C/-": true},
+		"start=8 referenceBases=GTC alternateBases=G": {
+			"10 11 1 TC/-": true, "10 13 1 TCTC/TC": true, "9 11 1 GTC/G": true, "10 11 -1 GA/-": true,
+			"10 13 1 TCTC/-": false, "10 11 1 TA/-": false, "10 13 1 TCTC/TCTCTC": false, "13 14 1 TC/-": false},
+		"start=9 referenceBases=AC alternateBases=GT": {"10 11 1 AC/GT": true, "10 11 1 AC/GG": false},
+		"start=9 referenceBases=A alternateBases=AT":  {"10 9 1 -/T": true, "11 10 1 -/T": true, "9 8 1 -/T": false},
 		"start=9 end=19 referenceBases=A": {
 			"9 9 1 A/C": false, "10 10 1 A/C": true, "20 20 1 A/T": true, "21 21 1 A/C": false, "15 15 1 G/C": false},
 		"start=9 end=19 variantType=DEL": {

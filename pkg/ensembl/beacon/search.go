@@ -124,7 +124,8 @@ func (s *search) find(ctx context.Context) (nearby bool, err error) {
 			q.chromosome, human)
 	}
 
-	s.slice = assembly.Slice{On: on, Start: max(q.start.min-margin, 1), End: min(q.end.max+margin, on.Length), Strand: 1}
+	last := max(q.end.max+margin, q.allele.end())
+	s.slice = assembly.Slice{On: on, Start: max(q.start.min-margin, 1), End: min(last, on.Length), Strand: 1}
 	if s.slice.Start > s.slice.End {
 		return false, nil
 	}

@@ -36,6 +36,7 @@ type annotationSearch struct {
 	variants *variation.Reader
 	terms    []string // the requested effects
 	polyPhen bool     // the Perl server reports PolyPhen only if the database has its matrices
+	first    int64    // the interval's first base, from 1
 	pager    *pager
 	found    []gaAnnotation
 
@@ -81,7 +82,9 @@ func searchAnnotations(ctx context.Context, r *request) (any, error) {
 
 func (s *annotationSearch) run(ctx context.Context, name string, start, end int64) error {
 	s.pager.room = min(s.pager.room, maxPageSize)
-	// An insertion at the token ends one base before it.
+	s.first = start + 1
+
+	// An insertion at the start or at the token ends one base before it.
 	at, err := clippedInterval(ctx, s.core.Assembly, name, max(start, s.pager.token-1), end)
 	if err != nil || at.Start > at.End || s.pager.done() {
 		return err
@@ -114,8 +117,12 @@ func (s *annotationSearch) addBatch(ctx context.Context, sites []*variation.Site
 	return nil
 }
 
-// skips reports whether a variant lacks one of the requested effects, or is not from dbSNP or COSMIC.
+// skips reports whether a variant lies before the interval, lacks one of the requested effects, or is not from dbSNP or
+// COSMIC.
 func (s *annotationSearch) skips(v *variation.Site) bool {
+	if max(v.Start, v.End) < s.first {
+		return true
+	}
 	return (!strings.Contains(v.Name, "rs") && !strings.Contains(v.Name, "COS")) ||
 		slices.ContainsFunc(s.terms, func(term string) bool { return !slices.Contains(v.Consequences, term) })
 }

@@ -84,21 +84,12 @@ func newVariantSet(c *vcf.Collection) gaVariantSet {
 			}
 			entry := map[string]any{"key": key, "info": struct{}{}}
 			for name, value := range line.Fields {
-				entry[strings.ToLower(name)] = headerValue(value)
+				entry[strings.ToLower(name)] = value
 			}
 			set.Metadata = append(set.Metadata, entry)
 		}
 	}
 	return set
-}
-
-var withoutAngles = strings.NewReplacer("<", "", ">", "")
-
-// headerValue returns a field of a VCF header line as the Perl server reads it. The text loses its angle brackets and
-// ends at the first equals sign.
-func headerValue(text string) string {
-	text, _, _ = strings.Cut(withoutAngles.Replace(text), "=")
-	return text
 }
 
 func searchVariantSets(_ context.Context, r *request) (any, error) {

@@ -11,9 +11,6 @@ import (
 	"mirrornet/pkg/genomedb/ontology"
 )
 
-// reportedStrand is the strand of every gene, transcript and exon on the Perl server, including forward ones.
-const reportedStrand = "NEG_STRAND"
-
 // gaFeature is a gene, transcript, exon, protein or coding region. completeFeatures adds the fields that need queries.
 type gaFeature struct {
 	ID            string         `json:"id"`
@@ -37,8 +34,13 @@ func newLocated(table string, row int64, stableID string, version *int64, at ass
 	if version != nil {
 		values["version"][0] = strconv.FormatInt(*version, 10)
 	}
+
+	strand := "POS_STRAND"
+	if at.Strand < 0 {
+		strand = "NEG_STRAND"
+	}
 	return &gaFeature{ID: versioned(stableID, version), ChildIDs: []string{}, Type: gaOntologyTerm{Term: table},
-		ReferenceName: &at.On.Name, Start: at.Start - 1, End: at.End, Strand: new(reportedStrand),
+		ReferenceName: &at.On.Name, Start: at.Start - 1, End: at.End, Strand: &strand,
 		Attributes: map[string]info{"vals": values}, table: table, row: row, values: values}
 }
 

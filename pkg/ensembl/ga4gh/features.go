@@ -138,7 +138,7 @@ func featurePage(p *pager, all []*gaFeature) []*gaFeature {
 }
 
 func (s *featureSearch) inInterval(ctx context.Context, name string, start, end int64) ([]*gaFeature, error) {
-	whole, err := clippedInterval(ctx, s.core.Assembly, name, max(start, s.pager.token), end)
+	whole, err := clippedInterval(ctx, s.core.Assembly, name, max(start, s.pager.token)+1, end)
 	if err != nil || whole.Start > whole.End {
 		return nil, err
 	}
@@ -157,11 +157,19 @@ func (s *featureSearch) inInterval(ctx context.Context, name string, start, end 
 	}
 }
 
-// onTrack finds transcripts and genes. As on the Perl server, the other types are found only through their parent.
+// onTrack finds the features of a window. As on the Perl server, a search without types gets transcripts and genes.
 func (s *featureSearch) onTrack(ctx context.Context, t *track.Track) (found []*gaFeature, err error) {
 	at := func(l assembly.Located) assembly.Slice {
-		return assembly.Slice{On: t.Slice.On, Start: l.Start, End: l.End}
+		return assembly.Slice{On: t.Slice.On, Start: l.Start, End: l.End, Strand: l.Strand}
 	}
+
+	isPart := func(kind string) bool { return kind == "exon" || kind == "cds" || kind == "protein" }
+	if slices.ContainsFunc(s.types, isPart) {
+		if found, err = s.partsOnTrack(ctx, t); err != nil {
+			return nil, err
+		}
+	}
+
 	if s.wants("transcript") {
 		transcripts, err := t.Transcripts(ctx, track.Filter{})
 		if err != nil {
@@ -174,6 +182,7 @@ func (s *featureSearch) onTrack(ctx context.Context, t *track.Track) (found []*g
 				Biotype: f.Biotype, Source: f.Source}))
 		}
 	}
+
 	if !s.wants("gene") {
 		return found, nil
 	}
@@ -184,6 +193,43 @@ func (s *featureSearch) onTrack(ctx context.Context, t *track.Track) (found []*g
 			At: at(x.Located), Name: g.Name, Biotype: g.Biotype, Source: g.Source}))
 	}
 	return found, err
+}
+
+// partsOnTrack finds the exons, coding regions and proteins of a window.
+func (s *featureSearch) partsOnTrack(ctx context.Context, t *track.Track) (found []*gaFeature, _ error) {
+	placed, err := t.Transcripts(ctx, track.Filter{})
+	if err != nil {
+		return nil, err
+	}
+
+	var ids []string
+	for _, x := range placed {
+		ids = append(ids, x.Feature.StableID)
+	}
+	transcripts, err := s.core.TranscriptsByID(ctx, ids)
+	if err != nil {
+		return nil, err
+	}
+
+	isListed := map[string]bool{} // transcripts share exons
+	for _, x := range placed {
+		stored := transcripts[x.Feature.StableID]
+		if stored == nil {
+			continue
+		}
+
+		offset := x.Start - stored.At.Start // a transcript of a PAR is stored only on X
+		for _, f := range s.partsOf(stored) {
+			f.Start, f.End = f.Start+offset, f.End+offset
+			if f.End < t.Slice.Start || f.Start >= t.Slice.End || isListed[f.ID] {
+				continue
+			}
+
+			f.ReferenceName, isListed[f.ID] = &t.Slice.On.Name, true
+			found = append(found, f)
+		}
+	}
+	return found, nil
 }
 
 func (s *featureSearch) ofGene(ctx context.Context, id string) (found []*gaFeature, err error) {
@@ -204,11 +250,15 @@ func (s *featureSearch) ofGene(ctx context.Context, id string) (found []*gaFeatu
 	return found, nil
 }
 
-func (s *featureSearch) ofTranscript(ctx context.Context, id string) (found []*gaFeature, err error) {
+func (s *featureSearch) ofTranscript(ctx context.Context, id string) ([]*gaFeature, error) {
 	t, err := byVersionedID(ctx, s.core.TranscriptsByID, "transcript", id)
 	if err != nil {
 		return nil, err
 	}
+	return s.partsOf(t), nil
+}
+
+func (s *featureSearch) partsOf(t *feature.Transcript) (found []*gaFeature) {
 	if s.wants("exon") {
 		for _, x := range t.Exons {
 			found = append(found, newExon(x))
@@ -220,5 +270,5 @@ func (s *featureSearch) ofTranscript(ctx context.Context, id string) (found []*g
 	if t.Translation != nil && s.wants("cds") {
 		found = append(found, codingRegions(t)...)
 	}
-	return found, nil
+	return found
 }

@@ -71,8 +71,6 @@ func (r *request) notFound(kind string) error {
 }
 
 // clippedInterval returns a 1-based, closed interval that is clipped to its sequence. Its Start may exceed its End.
-//
-// The searches pass their 0-based start unchanged, as the Perl server does. They therefore include one more base.
 func clippedInterval(ctx context.Context, a *assembly.Assembly, name string, start, end int64) (assembly.Slice, error) {
 	on, err := a.Find(ctx, name, nil)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/ga4gh"
 	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/pkg/ensembl/lookup"
 	"mirrornet/pkg/genomedb/refset"
 	"mirrornet/pkg/origin"
 )
@@ -50,6 +51,12 @@ var searches = []struct{ kind, fields, want string }{
 	{"variants", variants + `, "pageToken": {}`, `400 .*pageToken.*string or a number`},
 	{"variants", `"variantSetId": 9, ` + region, `400 .*variantsets/search`},
 	{"variants", `"variantSetId": 1, "referenceName": "Z", "start": 0, "end": 9`, `200 \{"variants":\[\]`},
+	{"variants", `"variantSetId": 1, "referenceName": 7, "start": 43809, "end": 43810`, `200 .*"start":43809,`},
+	{"variants", `"variantSetId": 1, "referenceName": 7, "start": 43810, "end": 43811`, `200 \{"variants":\[\]`},
+	{"variantannotations", `"variantAnnotationSetId": "Ensembl", "referenceName": 7, "start": 43810, "end": 43811`,
+		`200 \{"variantAnnotations":\[\]`},
+	{"features", `"featureSetId": "Ensembl", "referenceName": 7, "start": 43809, "end": 43810, "featureTypes": ["exon"]`,
+		`200 \{"features":\[\{"id":"ENSE`},
 	{"callsets", `"variantSetId": "1", "name": "S06", "pageToken": null`, `200 \{"callSets":\[\{"id":"1:S060"`},
 	{"callsets", `"variantSetId": "1", "name": "(.*"`, `200 \{"callSets":\[\]`},
 	{"callsets", `"variantSetId": "1", "name": "060"`, `200 \{"callSets":\[\{"id":"1:S060"`},
@@ -85,7 +92,7 @@ func TestResponses(t *testing.T) {
 	})
 }
 
-// allPages follows the page tokens of a search. It returns the distinct items in order and the number of pages.
+// allPages follows the page tokens of a search. It returns the items in order and the number of pages.
 func allPages(t *testing.T, h http.Handler, list, fields string, size int) (items []string, pages int) {
 	t.Helper()
 	for token := "null"; pages == 0 || token != "null"; pages++ {
@@ -96,27 +103,52 @@ func allPages(t *testing.T, h http.Handler, list, fields string, size int) (item
 			t.Fatalf("%s, page %d: %d %.300s", list, pages, w.Code, w.Body)
 		}
 		for _, item := range found {
-			if !slices.Contains(items, string(item)) {
-				items = append(items, string(item))
-			}
+			items = append(items, string(item))
 		}
 		token = string(page["nextPageToken"])
 	}
 	return items, pages
 }
 
-func TestPagingEndsAndLosesNothing(t *testing.T) {
+func TestPagesHaveEachItemOnce(t *testing.T) {
 	h := goldentest.Sample(t, ga4gh.Module())
 	for _, c := range [][2]string{
 		{"datasets", `"unused": 0`}, {"callSets", `"variantSetId": 1`}, {"references", `"referenceSetId": "GRCh38"`},
 		{"variants", variants + `, "callSetIds": "1:S001"`}, {"variantAnnotations", annotations}, {"features", features},
 		{"features", `"parentId": "ENST00000646891.5", ` + region},
+		{"features", features + `, "featureTypes": ["exon", "cds", "protein"]`},
 		{"features", `"featureSetId": "Ensembl", "referenceName": "X", "start": 0, "end": 9e9`},
 	} {
 		want, _ := allPages(t, h, c[0], c[1], 1000)
 		if got, pages := allPages(t, h, c[0], c[1], 1); pages < 2 || !slices.Equal(got, want) {
 			t.Errorf("%s: %d items on %d pages; want %d", c, len(got), pages, len(want))
 		}
+	}
+}
+
+func TestStrandsAreThoseOfLookup(t *testing.T) {
+	genome := goldentest.SampleGenome(t)
+	h, lookups := goldentest.Serve(t, ga4gh.Module(), genome), goldentest.Serve(t, lookup.Module(), genome)
+	seen := map[string]bool{}
+
+	for _, name := range []string{"7", "13", "X"} {
+		items, _ := allPages(t, h, "features", `"featureSetId": "Ensembl", "start": 0, "end": 9e9, `+
+			`"featureTypes": ["gene", "transcript", "exon"], "referenceName": "`+name+`"`, 1000)
+
+		for _, item := range items {
+			var f struct{ ID, Strand string }
+			json.Unmarshal([]byte(item), &f)
+			id, _, _ := strings.Cut(f.ID, ".")
+
+			want := map[string]string{"POS_STRAND": `"strand":1`, "NEG_STRAND": `"strand":-1`}[f.Strand]
+			if got := goldentest.Get(lookups, "/lookup/id/"+id).Body.String(); !strings.Contains(got, want) {
+				t.Errorf("%s is on %s, but /lookup gives %s", f.ID, f.Strand, got)
+			}
+			seen[f.Strand] = true
+		}
+	}
+	if len(seen) != 2 {
+		t.Errorf("got the strands %v, want both", seen)
 	}
 }
 

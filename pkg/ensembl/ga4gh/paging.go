@@ -13,6 +13,7 @@ const maxPageSize = 1000
 // token is the position of a page's first item.
 type pager struct {
 	token int64 // -1 for the first page
+	last  int64 // the position of the latest item, or else the token
 	room  int64 // the number of items that still fit
 	empty bool  // the page size is 0
 	next  *int64
@@ -21,6 +22,7 @@ type pager struct {
 func newPager(body *fields.Reader, defaultSize int64) *pager {
 	size := body.Int("pageSize", defaultSize)
 	p := &pager{token: body.Int("pageToken", -1), room: size, empty: size == 0}
+	p.last = p.token
 	if p.empty && p.token >= 0 {
 		p.next = &p.token
 	}
@@ -32,12 +34,18 @@ func (p *pager) done() bool { return p.empty || p.next != nil }
 
 // admits reports whether the next item belongs on the page. The caller decrements room if it adds the item.
 //
-// All items at the token's position are admitted, even if the page is full. Otherwise the token would never advance.
+// A full page still admits the items at its last position, because a token cannot point between them.
 func (p *pager) admits(position int64) bool {
-	if !p.done() && p.room <= 0 && position > p.token {
-		p.next = &position
+	if p.done() || position < p.token {
+		return false
 	}
-	return !p.done() && position >= p.token
+	if p.room <= 0 && position > p.last {
+		p.next = &position
+		return false
+	}
+
+	p.last = max(p.last, position)
+	return true
 }
 
 // take adds the next item if it belongs on the page, and reports whether it did.

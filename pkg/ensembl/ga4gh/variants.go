@@ -67,7 +67,7 @@ func searchVariants(ctx context.Context, r *request) (any, error) {
 	p.room = min(p.room, maxPageSize)
 	list := []gaVariant{}
 	file, sequence := c.File(sequence)
-	start = max(start, p.token, 1)
+	start = max(start, p.token, 0) + 1
 	if file == nil || start > end {
 		return gaVariantPage{list, nil}, nil
 	}

@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/apispec"
 )
 
-// A correction is a difference in a few fields of a 200 from /vep or /variant_recoder. Everything else must be equal.
+// A correction is a difference in a few fields of a 200 from /vep, /variant_recoder or /ga4gh. All else must be equal.
 // A difference of the status is a [replacement].
 //
 // Each file corrections_*.go appends those of its subject in init:
@@ -113,11 +113,13 @@ func eachPair(recorded, ours []object, key []string, visit func(recorded, ours o
 
 // compareCorrected compares two bodies apart from the corrections. It names those that are needed.
 func compareCorrected(rec Record, have []byte) (res result, ok bool) {
-	if !strings.HasPrefix(rec.Path, "/vep/") && !strings.HasPrefix(rec.Path, "/variant_recoder/") {
-		return result{}, false
+	a := answers{rec: rec}
+	switch {
+	case strings.HasPrefix(rec.Path, "/vep/"), strings.HasPrefix(rec.Path, "/variant_recoder/"):
+		a.recorded, a.ours = resultsOf(rec.responseBody()), resultsOf(have)
+	case strings.HasPrefix(rec.Path, "/ga4gh/"):
+		a.recorded, a.ours = asResults(rec.responseBody()), asResults(have)
 	}
-
-	a := answers{rec: rec, recorded: resultsOf(rec.responseBody()), ours: resultsOf(have)}
 	if a.recorded == nil || a.ours == nil {
 		return result{}, false
 	}

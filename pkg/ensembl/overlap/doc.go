@@ -16,8 +16,7 @@
 //
 // Features encode themselves ([ensembl.JSONAppender]), because encoding/json would scan every byte twice.
 //
-// Visible bugs of the Perl server are reproduced: exon phases and incomplete ends in BED, exons that share one base
-// with the interval, and the 400 for GFF3 and BED that errNoList describes.
+// The Perl server's 400 for GFF3 and BED, which errNoList describes, is reproduced.
 //
 // Variants on a protein are sorted by residue. The Perl server's order is random.
 //

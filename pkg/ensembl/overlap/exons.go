@@ -33,21 +33,12 @@ func (q *query) hasExon(at assembly.Located) bool {
 	exon := assembly.Slice{On: q.Slice.On, Start: at.Start, End: at.End}
 	for _, e := range exon.Parts() {
 		for _, s := range q.Slice.Parts() {
-			if touches(e.Start, e.End, s.Start, s.End) {
+			if e.Start <= s.End && s.Start <= e.End {
 				return true
 			}
 		}
 	}
 	return false
-}
-
-// touches reports whether an exon overlaps a slice. As in the Perl server, an exon that starts at the slice's last base
-// counts only if it also ends there.
-func touches(start, end, from, to int64) bool {
-	startsInside := from <= start && start < to
-	endsInside := from < end && end <= to
-	covers := start <= from && to <= end
-	return startsInside || endsInside || covers
 }
 
 // structures calls each for every transcript that matches the query.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/track"
 	"mirrornet/pkg/internal/collection/boolean"
 )
@@ -19,7 +18,6 @@ type transcript struct {
 	// These fields are used only for BED.
 	exons  []track.On[*track.Exon]
 	coding []track.Part
-	slice  assembly.Slice
 }
 
 // onSlice returns the transcripts that match the query. The track is nil if the species lacks the database.
@@ -50,7 +48,7 @@ func transcripts(ctx context.Context, q *query) ([]Feature, error) {
 	out, all := make([]Feature, len(found)), make([]transcript, len(found))
 	for i, x := range found {
 		all[i] = transcript{place: q.at(x.Located), Transcript: x.Feature,
-			term: t.Words.Term("transcript", x.Feature.Biotype), slice: q.Slice}
+			term: t.Words.Term("transcript", x.Feature.Biotype)}
 		if s := structures[x.Feature.ID]; s != nil {
 			all[i].exons, all[i].coding = t.Exons(x, s), t.Coding(x, s)
 		}
@@ -110,11 +108,10 @@ func (t *transcript) appendColumns(b []byte) []byte {
 			from, to = min(from, unrolled(c.Start)-1), max(to, unrolled(c.End))
 		}
 		fiveEnd, threeEnd = "cmpl", "cmpl"
-		// As in the Perl server, a single incomplete end is always reported as the 5' end.
-		if t.CDSEnds > 0 {
+		if t.LacksCDSStart {
 			fiveEnd = "incmpl"
 		}
-		if t.CDSEnds > 1 {
+		if t.LacksCDSEnd {
 			threeEnd = "incmpl"
 		}
 		if t.place.Strand == -1 {
@@ -128,13 +125,11 @@ func (t *transcript) appendColumns(b []byte) []byte {
 	}
 	slices.SortStableFunc(exons, func(x, y track.On[*track.Exon]) int { return cmp.Compare(x.Start, y.Start) })
 	var lengths, starts, frames []byte
-	// As in the Perl server, the exon's sequence coordinates are compared with the CDS's slice coordinates.
-	on := t.slice.Within(from+1, to)
 	for _, e := range exons {
 		lengths = append(strconv.AppendInt(lengths, e.End-e.Start+1, 10), ',')
 		starts = append(strconv.AppendInt(starts, e.Start-1-first, 10), ',')
 		phase := e.Feature.Phase
-		isCoding := len(t.coding) > 0 && e.Start <= on.End && e.End >= on.Start
+		isCoding := len(t.coding) > 0 && e.Start <= to && e.End > from
 		if phase == -1 && isCoding {
 			phase = 0
 		}

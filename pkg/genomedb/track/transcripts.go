@@ -31,8 +31,8 @@ type Transcript struct {
 	Tags []string
 	// MANE is the code of the MANE attribute. RefSeq is the matching RefSeq transcript.
 	MANE, RefSeq string
-	// CDSEnds counts the ends of the coding part that were not found.
-	CDSEnds int
+	// These are set if an end of the coding part was not found.
+	LacksCDSStart, LacksCDSEnd bool
 	// Spliced is true for a trans-spliced transcript.
 	Spliced bool
 
@@ -129,7 +129,6 @@ func (t *Track) describe(ctx context.Context, c condition, byID map[int64]*Trans
 		"trans_spliced"}, t.Words.mane...)
 	basic := map[int64]bool{}
 	primary := map[int64]bool{}
-	ends := map[int64]string{}
 
 	err := t.attributes(ctx, "transcript", c, codes, func(id int64, code, value string) {
 		x := byID[id]
@@ -153,9 +152,10 @@ func (t *Track) describe(ctx context.Context, c condition, byID map[int64]*Trans
 			x.Parent = cmp.Or(x.Parent, value)
 		case code == "trans_spliced":
 			x.Spliced = true
-		case ends[id] != code:
-			ends[id] = code
-			x.CDSEnds++
+		case code == "cds_start_NF":
+			x.LacksCDSStart = true
+		case code == "cds_end_NF":
+			x.LacksCDSEnd = true
 		}
 	})
 
