@@ -65,15 +65,15 @@ func optionalDataIsNotWaitedFor(d *downloadRig) {
 	go j.send(d.Context(), askMouse)
 	j.awaitLine("waiting for the site")
 
-	wantParts(d.T, askLinked, j.wholeAnswer(askLinked), "otherfeatures", "200 OK", onSubstitute, "other_transcript")
+	wantParts(d.T, askLinked, j.wholeAnswer(askLinked), "otherfeatures", "400 Bad Request", "MANE pair")
 	must(d.T, j.process.Process.Signal(syscall.SIGTERM))
 	j.awaitLine("interrupted")
-	j.end(128+int(syscall.SIGTERM), "wrong position", "answered without the RefSeq transcripts")
+	j.end(128+int(syscall.SIGTERM), "answered without the RefSeq transcripts")
 
 	d.from = ""
 	j = d.start("--download=false", "--db", d.cache+"/115/")
-	wantParts(d.T, askLinked, j.wholeAnswer(askLinked), "otherfeatures", "200 OK", onSubstitute)
-	j.end(0, "wrong position", "origin run --download")
+	wantParts(d.T, askLinked, j.wholeAnswer(askLinked), "otherfeatures", "400 Bad Request", "MANE pair")
+	j.end(0, "origin run --download")
 }
 
 func strayIDsNeedNoOtherSpecies(d *downloadRig) {

@@ -109,6 +109,8 @@ type Line struct {
 	Fault string
 	// Unordered is set by [Lines.Rewrite] if either allele of Text may be the reference allele.
 	Unordered bool
+	// Alleles is set by [Lines.Rewrite] if Text is an ID whose row has alleles: A/G, or A>G if A is the reference.
+	Alleles string
 	// Doubt tells why the position in Text may be of another assembly, if [Lines.Rewrite] has found that.
 	Doubt string
 	// Row holds the cells of the input that the result repeats, if [Lines.Rewrite] has kept them.

@@ -1,30 +1,33 @@
 package goldentest
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 )
 
+const lacksTranscripts = "VEP cache lacks the transcripts"
+
 func init() {
-	corrections = append(corrections, correction{"a gene that extends into a missing file of the VEP cache",
-		func(a *answers) {
-			a.eachResult(maskTranscriptsOfOtherFiles)
-			if len(a.recorded) == 1 && len(a.ours) == 1 { // the input of a GET can differ in its strand
-				maskTranscriptsOfOtherFiles(a.recorded[0], a.ours[0])
-			}
-		}})
+	const name = "a variant in a missing file of the VEP cache gets no consequences"
+	corrections = append(corrections, correction{name, maskMissingFiles})
+
+	replacements = append(replacements, replacement{"a 400 for a variant in a missing file of the VEP cache",
+		func(x exchange) bool {
+			isRefused := x.got.Code != http.StatusOK && strings.Contains(x.got.Body.String(), lacksTranscripts)
+			return x.rec.Status == http.StatusOK && isRefused
+		}, func(x exchange) bool { return x.got.Code == http.StatusBadRequest }})
 }
 
-// maskTranscriptsOfOtherFiles removes the transcripts that only our result has, if the cache lacks a file of
-// transcripts there. The Perl server finds them only if another variant of the batch loads their file.
-func maskTranscriptsOfOtherFiles(recorded, ours object) {
-	lacksFile := slices.ContainsFunc(ours.list("warnings"), func(sentence any) bool {
-		text, _ := sentence.(string)
-		return strings.Contains(text, "VEP cache lacks the transcripts")
+// maskMissingFiles removes both results of such a variant. The Perl server mostly calls it intergenic.
+func maskMissingFiles(a *answers) {
+	a.ours = slices.DeleteFunc(a.ours, func(ours object) bool {
+		i := a.recordedFor(ours)
+		if i < 0 || !strings.Contains(whyNotAnnotated(ours), lacksTranscripts) {
+			return false
+		}
+
+		a.recorded = slices.Delete(a.recorded, i, i+1)
+		return true
 	})
-	const list = "transcript_consequences"
-	if !lacksFile || len(recorded.list(list)) > 0 || len(ours.list(list)) == 0 {
-		return
-	}
-	mask(recorded, ours, list, "intergenic_consequences", "most_severe_consequence")
 }

@@ -249,16 +249,16 @@ func TestIncompleteCache(t *testing.T) {
 	}{
 		{false, "nothing", snv(1), ""},
 		{true, "nothing", snv(last), ""},
-		{false, "20001-40000.gz", snv(30_000), "the transcripts of 7:20001-40000,"},
+		{false, "20001-40000.gz", snv(30_000), "the transcripts of 7:20001-40000"},
 		{false, "20001-40000.gz", snv(16_000), "the transcripts of 7:20001-40000,"},
 		{false, "20001-40000.gz", snv(14_000), ""},
 		{false, "20001-40000_var.gz", snv(30_000), "the known variants of 7:20001-40000,"},
 		{false, "20001-40000_var.gz", "7 30000 30100 DEL", ""},
 		{false, "20001-40000_reg.gz", snv(30_000), "the regulatory features of 7:20001-40000,"},
-		{false, "20001-40000.gz", "7 1000 50000 DEL", "the transcripts of 7:20001-40000,"},
+		{false, "20001-40000.gz", "7 1000 50000 DEL", "the transcripts of 7:20001-40000"},
 		{false, "20001-40000.gz", "7 1000 . N N[7:30000[ . . SVTYPE=BND", "the transcripts of 7:20001-40000,"},
 		{true, "all_vars.gz", snv(30_000), "the known variants of 7:"},
-		{false, "*", snv(30_000), "the transcripts, known variants and regulatory features of 7:20001-40000,"},
+		{false, "*", snv(30_000), "the transcripts of 7:20001-40000"},
 	} {
 		cache.write(t, 20_000, c.indexed, "rs1 5 5 A/C 1 .")
 		files, _ := filepath.Glob(filepath.Join(cache.folder, "7", c.remove))
@@ -273,6 +273,11 @@ func TestIncompleteCache(t *testing.T) {
 		if (i >= 0) != (c.want != "") || (i >= 0 && !strings.Contains(r.Warnings[i], c.want)) {
 			t.Errorf("%s without %s: %q, want %q", c.input, c.remove, r.Warnings, c.want)
 		}
+
+		isInMissingFile := strings.HasSuffix(c.want, "transcripts of 7:20001-40000")
+		if slices.Contains(r.Codes, "not_annotated") != isInMissingFile || (r.Severe == "") != isInMissingFile {
+			t.Errorf("%s without %s: %+v", c.input, c.remove, r)
+		}
 	}
 
 	// The last cache has an empty folder for chromosome 7, and none for the others.
@@ -281,7 +286,7 @@ func TestIncompleteCache(t *testing.T) {
 		t.Errorf("a chromosome without a folder: %+v", r)
 	}
 	goldentest.CheckResponses(t, h, map[string]string{
-		"/vep/human/id/rs699":          `200 .*cache_incomplete`,
+		"/vep/human/id/rs699":          `400 .*lacks the transcripts`,
 		"/vep/human/id/rs699?strict=1": `400 .*cache_incomplete`,
 	})
 }
@@ -294,7 +299,7 @@ func TestGeneThatExtendsIntoAMissingFile(t *testing.T) {
 	const missense = "7 87005037 87005037 C/T +"
 	for _, batch := range [][]string{{missense}, {missense, "7 86325374 86325374 A/G +"}} {
 		r := knownResults(t, h, "", batch...)[0]
-		if r.Severe != "missense_variant" || !slices.Equal(r.Codes, []string{"cache_incomplete"}) {
+		if r.Severe != "" || !slices.Equal(r.Codes, []string{"cache_incomplete", "not_annotated"}) {
 			t.Errorf("%q: %+v", batch, r)
 		}
 	}

@@ -219,8 +219,8 @@ func TestHGVSWithoutRefSeq(t *testing.T) {
 	checkHGVS(t, h, [][2]string{
 		{"NM_004333.6(BRAF):c.2326G>T", onBRAF},
 		{"nm_004333:c.2326G>T", onBRAF},
-		{"NM_004333.4:c.2326G>T", onBRAF + " other_transcript"},
-		{"NM_000001.2:c.2326G>T", onBRAF + " other_transcript"},
+		{"NM_004333.4:c.2326G>T", "400 is the MANE pair of NM_004333.6"},
+		{"NM_000001.2(BRAF):c.2326G>T", "400 summary table with --xrefs"},
 		{"NM_000001.2:c.2326A>T", "400 This server lacks NM_000001.2"},
 		{"NC_000007.14:g.43810C>A", onChromosome},
 		{"NC_000007.13:g.43810C>A", "400 with NC_000007.14"},

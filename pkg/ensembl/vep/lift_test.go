@@ -333,6 +333,11 @@ func TestLiftedVariantsGetTheConsequencesOfTheirNewSites(t *testing.T) {
 
 	for i, want := range direct {
 		got := lifted[i]
+
+		// The genes are random bases, so some variants change an inner stop.
+		if strings.Contains(want["ERROR"], "reads as a stop") && got["ERROR"] == want["ERROR"] {
+			continue
+		}
 		if got["Consequence"] == "" {
 			t.Fatalf("%s has no consequence: %s", got["INPUT"], got["ERROR"])
 		}

@@ -318,6 +318,28 @@ func TestDoubtfulTranscripts(t *testing.T) {
 	})
 }
 
+func TestInnerStopGetsNoTerm(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, strand := range []int{1, -1} {
+			l := serveLoci(t, strand, locus{name: "stop", bases: map[int]string{230: "CTGAC"}})
+
+			for position, isRefused := range map[int]bool{230: false, 231: true, 233: true, 234: false, 648: false} {
+				line := l.change("stop", position, position, "G")
+				if got := l.annotate(t, "", line); (got.Error != "") != isRefused || (got.Term == "") != isRefused {
+					t.Errorf("%s: %+v", line, got)
+				}
+
+				for _, format := range []string{apispec.VCF, apispec.TSV} {
+					got := postFile(t, l.testServer, "/vep/homo_sapiens/region", format, line)
+					if strings.Contains(got, "selenocysteine") != isRefused || (isRefused && strings.Contains(got, "stop_lost")) {
+						t.Errorf("%s as %s: %s", line, format, got)
+					}
+				}
+			}
+		}
+	})
+}
+
 func TestUnknownReferenceAllele(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := serveLoci(t, 1, locus{name: "c", bases: map[int]string{207: "CAA"}})

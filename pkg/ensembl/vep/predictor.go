@@ -70,6 +70,10 @@ func (p *Predictor) predict(ctx context.Context, from Sources, inputs []string) 
 		return nil, err
 	}
 
+	if err := req.dropFalseScores(ctx); err != nil {
+		return nil, err
+	}
+
 	w := newWorker(req)
 	if err := w.reader.ReadAll(ctx, inputs, spelling.Unknown); err != nil {
 		return nil, err

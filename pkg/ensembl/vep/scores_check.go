@@ -7,10 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep/internal/input"
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/ensembl/vep/internal/varfile"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/scores"
 )
 
 // CheckScores returns a warning for each reason why a table cannot match the species' genome, or cannot be compared
@@ -45,10 +48,51 @@ func CheckScores(ctx context.Context, from Sources, query url.Values) (warnings 
 			found = []string{"it cannot be compared with the genome: " + err.Error()}
 		}
 		for _, text := range found {
-			warnings = append(warnings, strings.Replace(s.Name, "custom:", "--custom ", 1)+": "+text)
+			warnings = append(warnings, nameOfScores(s)+": "+text)
 		}
 	}
 	return warnings, nil
+}
+
+func nameOfScores(s *scores.Source) string { return strings.Replace(s.Name, "custom:", "--custom ", 1) }
+
+// refuseFalseScores returns an error if a requested table contradicts the genome.
+func (req *request) refuseFalseScores(ctx context.Context) error {
+	for _, s := range req.plugins.Scores {
+		why, err := req.contradictionOf(ctx, s.Source)
+		if err != nil {
+			return err
+		}
+		if why != "" {
+			return ensembl.BadRequest("%s: %s", nameOfScores(s.Source), why)
+		}
+	}
+	return nil
+}
+
+// dropFalseScores leaves out the tables that contradict the genome, for a client who has not asked for them.
+func (req *request) dropFalseScores(ctx context.Context) error {
+	tables := req.plugins.Scores
+	req.plugins.Scores = nil
+
+	for _, s := range tables {
+		why, err := req.contradictionOf(ctx, s.Source)
+		if err != nil {
+			return err
+		}
+		if why == "" {
+			req.plugins.Scores = append(req.plugins.Scores, s)
+		}
+	}
+	return nil
+}
+
+// contradictionOf compares a table once with each genome, because one table may fit one species and not another.
+func (req *request) contradictionOf(ctx context.Context, s *scores.Source) (string, error) {
+	return genomedb.Cached(ctx, req.data.Species.Core(), s, func(ctx context.Context) (string, int64, error) {
+		why, err := s.Contradiction(ctx, scoredGenome{&req.data})
+		return why, int64(len(why)), err
+	})
 }
 
 // scoredGenome implements scores.Genome.

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb/scores"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
@@ -143,4 +144,20 @@ func TestScoresNames(t *testing.T) {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
 	}
+}
+
+func TestScoresThatContradictTheGenomeAreRefused(t *testing.T) {
+	dir := t.TempDir()
+	tabixtest.Write(t, filepath.Join(dir, "shifted.tsv.gz"), "#Chrom\tPos\tRef\tAlt\tScore\n7\t43805\tA\tG\t1\n"+
+		"7\t43806\tA\tG\t1\n7\t43807\tA\tG\t1\n7\t43812\tG\tC\t1\n", 1, 2, 2)
+	sources := open(t, settings+"Mine: {file: "+dir+"/shifted.tsv.gz, ref: Ref, alt: Alt, values: {mine: Score}}\n")
+
+	module, err := vep.WithScores(sources)
+	if err != nil {
+		t.Fatal(err)
+	}
+	goldentest.CheckResponses(t, goldentest.Sample(t, module), map[string]string{
+		"/vep/human/region/7-43812-G-C?Mine=1": `400 .*contradicts the genome`,
+		"/vep/human/region/7-43812-G-C?CADD=1": `200 .*"cadd_phred":25.3`,
+	})
 }

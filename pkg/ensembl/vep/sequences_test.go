@@ -40,8 +40,8 @@ func TestSequencesAndTranscriptsThatAreNotAnnotated(t *testing.T) {
 			name + "7(OLD):g.810del":  `400 .*The name is of the assembly OLD`,
 			name + "7(old7):g.810del": `400 .*old7 is of another assembly`,
 
-			name + "X:g.80000del":                                        `200 .*ENST00000463031 cannot be predicted`,
-			name + "X:g.80000del?transcript_id=ENST00000463031":          `200 .*transcript_omitted`,
+			name + "X:g.80000del":                                        `400 .*ENST00000463031 cannot be predicted`,
+			name + "X:g.80000del?transcript_id=ENST00000463031":          `400 .*The variant lies in it`,
 			name + "X:g.80000del?transcript_id=ENST00000369974&strict=1": `200`,
 			name + "X:g.69000del?strict=1":                               `200`,
 		})

@@ -66,6 +66,9 @@ func TestSourcesAgree(t *testing.T) {
 				for _, exon := range tr.Exons {
 					for _, at := range []int{exon.Start - 3, exon.Start - 1, exon.Start, (exon.Start + exon.End) / 2, exon.End,
 						exon.End + 1, exon.End + 7} {
+						if gaps, _ := source.Missing(t.Context(), vepcache.TranscriptPart, chromosome, at, at+1); len(gaps) > 0 {
+							continue
+						}
 						variants = append(variants, fmt.Sprintf("%s %d %d N/- 1", chromosome, at, at),
 							fmt.Sprintf("%s %d %d -/A 1", chromosome, at+1, at))
 					}
@@ -89,7 +92,7 @@ func TestSourcesAgree(t *testing.T) {
 				}
 			}
 		}
-		if both < 700 || coding < 150 {
+		if both < 590 || coding < 120 {
 			t.Errorf("%d consequences were compared, %d of them in coding sequences", both, coding)
 		}
 	})

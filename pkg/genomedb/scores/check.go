@@ -40,6 +40,14 @@ func (s *Source) Label() string {
 // Check returns a warning for each reason why a table cannot match the genome. It reads the headers and the first rows.
 // param is the value of the source's parameter.
 func (s *Source) Check(ctx context.Context, genome Genome, param string) (warnings []string, _ error) {
+	contradiction, err := s.Contradiction(ctx, genome)
+	if err != nil {
+		return nil, err
+	}
+	if contradiction != "" {
+		warnings = append(warnings, contradiction)
+	}
+
 	var unused []string // about files of one sequence, of which a genome needs only some
 	for _, t := range s.tables {
 		shared, err := t.sharedSequences(ctx, genome)
@@ -49,7 +57,7 @@ func (s *Source) Check(ctx context.Context, genome Genome, param string) (warnin
 
 		switch {
 		case len(shared) > 0 || s.match == byName:
-			found, err := s.checkContent(ctx, t, genome, shared, param)
+			found, err := s.checkIDs(ctx, t, genome, shared, param)
 			if err != nil {
 				return nil, err
 			}
@@ -131,21 +139,36 @@ func (t *table) firstRows(ctx context.Context, sequences []spelling, visit func(
 	return nil
 }
 
-// checkContent compares the assembly and the IDs of a table with the genome's.
-func (s *Source) checkContent(ctx context.Context, t *table, genome Genome, shared []spelling, param string) (
-	warnings []string, _ error) {
-	reason, err := genome.OtherAssembly(ctx, t.header)
-	if reason == "" && err == nil {
-		reason, err = t.wrongBases(ctx, genome, shared)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if reason != "" {
-		warnings = append(warnings, fmt.Sprintf("%s contradicts the genome. %s. Use a table of this assembly, or lift "+
-			"it over", t.name, reason))
-	}
+// Contradiction returns a sentence if a table is of another assembly than the genome, so that a row would give its
+// values to another variant.
+func (s *Source) Contradiction(ctx context.Context, genome Genome) (string, error) {
+	for _, t := range s.tables {
+		shared, err := t.sharedSequences(ctx, genome)
+		if err != nil {
+			return "", err
+		}
+		if len(shared) == 0 && s.match != byName { // it gives no values
+			continue
+		}
 
+		reason, err := genome.OtherAssembly(ctx, t.header)
+		if reason == "" && err == nil {
+			reason, err = t.wrongBases(ctx, genome, shared)
+		}
+		if err != nil {
+			return "", err
+		}
+		if reason != "" {
+			return fmt.Sprintf("%s contradicts the genome. %s. Use a table of this assembly, or lift it over",
+				filepath.Base(t.name), reason), nil
+		}
+	}
+	return "", nil
+}
+
+// checkIDs compares the IDs of a table with the genome's.
+func (s *Source) checkIDs(ctx context.Context, t *table, genome Genome, shared []spelling, param string) (
+	warnings []string, _ error) {
 	_, matchesTranscripts := t.requested(param)
 	ignoresTranscripts := s.any && !matchesTranscripts && !s.PerTranscript()
 

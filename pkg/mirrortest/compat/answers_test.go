@@ -80,6 +80,8 @@ var wrongAnswers = []struct {
 	{"a filter without its tags", regexp.MustCompile(`would leave no transcript|has no GENCODE \w+ tags`),
 		"every variant was intergenic"},
 	{"repeats of a lab's own genome", regexp.MustCompile(`This server has no repeats of`), "no base was masked"},
+	{"a RefSeq name on a substitute", regexp.MustCompile(`which cross-references it`), "its position could be far off"},
+	{"an inner stop", regexp.MustCompile(`reads as a stop although`), "a selenocysteine was called stop_lost"},
 }
 
 func (l loss) wasWrong() bool {

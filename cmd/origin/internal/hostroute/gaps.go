@@ -102,10 +102,10 @@ func (g *gaps) addMissing(v verdict, upstream string) {
 		g.add("Answers lack this data: "+strings.Join(kinds, ", ")+".", remedyForMissing(kinds, upstream))
 	}
 
-	// Other data only adds to an answer, but this can change a variant's position.
+	// Other data only adds to an answer, but this can leave a variant without one.
 	if slices.Contains(kinds, refSeqLabel) {
-		g.add("RefSeq's transcripts (otherfeatures) are not loaded, so a RefSeq name may get no result or a wrong position.",
-			"Check the results that have the warning other_transcript.")
+		g.add("RefSeq's transcripts (otherfeatures) are not loaded, so a RefSeq name may get no result.",
+			"Write such changes on the chromosome, or load those transcripts.")
 	}
 }
 

@@ -5,8 +5,12 @@ import (
 	"crypto/md5"
 	"encoding/hex"
 	"fmt"
+	"slices"
 
+	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/internal/genestore"
 	"mirrornet/pkg/genomedb/variation"
 )
@@ -32,7 +36,10 @@ func (s *shared) describe(ctx context.Context, set geneSet, models []*genestore.
 
 	genes := make([]*gene, len(models))
 	for i, model := range models {
-		genes[i] = &gene{Gene: model, details: set.details, omitted: s.omittedOf(set.db, model), size: model.Size()}
+		genes[i] = &gene{Gene: model, details: set.details, size: model.Size()}
+		if genes[i].omitted, err = s.omittedOf(ctx, set.db, model); err != nil {
+			return nil, err
+		}
 
 		for j := range model.Transcripts {
 			t := &model.Transcripts[j]
@@ -46,12 +53,39 @@ func (s *shared) describe(ctx context.Context, set geneSet, models []*genestore.
 }
 
 // omittedOf returns and reports the transcripts of a gene that cannot be modelled.
-func (s *shared) omittedOf(db *genomedb.Database, g *genestore.Gene) (list []*Omitted) {
+func (s *shared) omittedOf(ctx context.Context, db *genomedb.Database, g *genestore.Gene) (list []*Omitted, _ error) {
 	for _, o := range g.Omitted {
-		list = append(list, &Omitted{ID: o.ID, Reason: o.Reason, parts: o.Parts})
+		stored, err := (&feature.Reader{DB: db, Assembly: s.assembly}).TranscriptsByID(ctx, []string{o.ID})
+		if err != nil {
+			return nil, err
+		}
+
+		list = append(list, &Omitted{ID: o.ID, Reason: o.Reason, parts: o.Parts, exons: exonsOf(stored[o.ID], o.Parts)})
 		if s.skipped != nil {
 			s.skipped(fmt.Errorf("%s: transcript %s: %s", db.Name, o.ID, o.Reason))
 		}
+	}
+	return list, nil
+}
+
+// exonsOf returns the exons that a transcript has on its own sequence. It returns nil unless the transcript is stored
+// at parts, and not on a contig or in another PAR.
+func exonsOf(t *feature.Transcript, parts []effect.Range) (exons []effect.Range) {
+	if t == nil || !slices.Equal(rangesOf(t.At), parts) {
+		return nil
+	}
+
+	for _, x := range t.Exons {
+		if x.At.On.ID == t.At.On.ID {
+			exons = append(exons, rangesOf(x.At)...)
+		}
+	}
+	return exons
+}
+
+func rangesOf(at assembly.Slice) (list []effect.Range) {
+	for _, part := range at.Parts() {
+		list = append(list, effect.Range{Start: int(part.Start), End: int(part.End)})
 	}
 	return list
 }

@@ -14,6 +14,7 @@ type Omitted struct {
 	ID     string
 	Reason string
 	parts  []effect.Range // two if the transcript crosses the origin of a circular sequence
+	exons  []effect.Range // nil if they are unknown
 }
 
 func (o *Omitted) Error() string {
@@ -21,8 +22,18 @@ func (o *Omitted) Error() string {
 }
 
 // Overlaps reports whether the transcript overlaps an interval of its sequence.
-func (o *Omitted) Overlaps(start, end int) bool {
-	return slices.ContainsFunc(o.parts, func(r effect.Range) bool { return r.Start <= end && r.End >= start })
+func (o *Omitted) Overlaps(start, end int) bool { return overlapsAny(o.parts, start, end) }
+
+// MayHaveExon reports whether an interval overlaps an exon. If the exons are unknown, they may be anywhere.
+func (o *Omitted) MayHaveExon(start, end int) bool {
+	if o.exons == nil {
+		return o.Overlaps(start, end)
+	}
+	return overlapsAny(o.exons, start, end)
+}
+
+func overlapsAny(list []effect.Range, start, end int) bool {
+	return slices.ContainsFunc(list, func(r effect.Range) bool { return r.Start <= end && r.End >= start })
 }
 
 // Omitted returns the transcripts of an interval that [Source.Transcripts] leaves out because it cannot model them,
@@ -61,7 +72,14 @@ func (s *Source) unloaded(ctx context.Context, db *genomedb.Database, sequence s
 
 	for _, span := range index.Overlapping(on.Name, start, end) {
 		t, parts := span.Transcript, []effect.Range{{Start: span.Start, End: span.End}}
-		list = append(list, &Omitted{ID: t.ID, Reason: t.Reason(), parts: parts})
+		o := &Omitted{ID: t.ID, Reason: t.Reason(), parts: parts}
+
+		for _, exon := range t.Exons {
+			if exon.Sequence == on.Name {
+				o.exons = append(o.exons, effect.Range{Start: exon.Start, End: exon.End})
+			}
+		}
+		list = append(list, o)
 	}
 	return list, nil
 }

@@ -24,6 +24,7 @@ type Transcript struct {
 	Line   int      `json:"line"`
 	Cause  string   `json:"cause"`
 	Places []Place  `json:"places"`
+	Exons  []Place  `json:"exons,omitempty"` // absent in data of 0.10.0 and before
 }
 
 // Place is a stretch that a transcript's rows span: 1-based and inclusive.

@@ -39,7 +39,7 @@ type Annotator struct {
 }
 
 // Annotate returns the consequences of a variant that the options select, and describes the variant in an.result.
-// Both are valid until the next call.
+// Both are valid until the next call. If the data cannot tell the consequences, it sets v.Misfit.
 func (an *Annotator) Annotate(ctx context.Context, v *variant.Variant) ([]*result.Consequence, error) {
 	an.annotated++
 	if err := result.Interrupted(ctx, an.annotated); err != nil {
@@ -51,6 +51,13 @@ func (an *Annotator) Annotate(ctx context.Context, v *variant.Variant) ([]*resul
 	all, err := an.consequences(ctx, v, an.Genome)
 	if err != nil {
 		return nil, err
+	}
+
+	if err := an.checkModels(ctx, v, all); err != nil {
+		return nil, err
+	}
+	if v.Misfit != "" {
+		all = nil
 	}
 
 	predicted := len(all)

@@ -26,11 +26,21 @@ var partNames = map[vepcache.Part]string{
 	vepcache.RegulationPart: "regulatory features",
 }
 
-// checkCache warns if the VEP cache lacks a file that the prediction for v reads. near holds the transcripts within
-// reach bases.
+// checkCache rejects a variant in a missing file of transcripts, and warns if the VEP cache lacks another file that the
+// prediction for v reads. near holds the transcripts within reach bases.
 func (an *Annotator) checkCache(ctx context.Context, v *variant.Variant, reach int,
 	near []*annotation.Transcript) error {
 	low, high := v.Span()
+	gaps, err := an.gaps(ctx, need{vepcache.TranscriptPart, v.On, effect.Range{Start: low, End: high}})
+	if err != nil {
+		return err
+	}
+	if len(gaps) > 0 {
+		v.Reject(variant.CacheIncomplete, fmt.Sprintf("This server's VEP cache lacks the transcripts of %s:%d-%d",
+			v.On.Name, gaps[0].Start, min(int64(gaps[0].End), v.On.Length)), "Unpack the whole cache again")
+		return nil
+	}
+
 	needs := []need{{vepcache.TranscriptPart, v.On, effect.Range{Start: low - reach, End: high + reach}}}
 	if searchesKnown(an.Data, v) {
 		_, search := editsOf(nil, v, an.Genome)

@@ -53,12 +53,6 @@ func (an *Annotator) describeVariant(ctx context.Context, v *variant.Variant, al
 	}
 	an.extras(v, an.Genome, res)
 
-	reach := max(an.Filter.Upstream, an.Filter.Downstream)
-	omitted, err := an.omittedNear(ctx, v, reach)
-	if err != nil {
-		return err
-	}
-	an.Filter.WarnOfOmitted(v, omitted, reach)
 	an.warnOfTranscripts(v, all)
 
 	res.LacksKnown = an.Data.LacksKnown

@@ -1,8 +1,10 @@
 package input
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -48,7 +50,7 @@ func (r *Reader) referenceOf(ctx context.Context, in hgvs.Input) (best hgvsRefer
 	if in.Head != in.Reference && !in.Accession {
 		best, err = r.lookUpReference(ctx, in.Head)
 		if err != nil || len(best.transcripts) > 0 {
-			return best, err
+			return best, cmp.Or(err, best.refuseStandIn())
 		}
 	}
 
@@ -69,9 +71,28 @@ func (r *Reader) referenceOf(ctx context.Context, in hgvs.Input) (best hgvsRefer
 		}
 	}
 	if len(best.transcripts) > 0 {
-		return best, nil
+		return best, best.refuseStandIn()
 	}
 	return best, r.unknownReference(ctx, in)
+}
+
+// refuseStandIn returns an error if the transcripts only cross-reference the name. A position on them may be thousands
+// of bases off.
+func (ref hgvsReference) refuseStandIn() error {
+	if !ref.standIn {
+		return nil
+	}
+
+	t := ref.transcripts[0]
+	cause := fmt.Sprintf("This server lacks %.100s, and %s, which cross-references it, is not known as its MANE pair",
+		ref.name, t.ID)
+	if partner, _ := t.Attribute("MANE_Select"); partner != "" {
+		cause = fmt.Sprintf("This server lacks %.100s, and %s, which cross-references it, is the MANE pair of %s",
+			ref.name, t.ID, partner)
+	}
+
+	return unloadedName{why: &hgvs.Error{Sentence: cause + ". Write the change on the chromosome, or load RefSeq's " +
+		"transcripts (otherfeatures). For MANE pairs, it suffices to load MANE's summary table with --xrefs"}}
 }
 
 // lookUpReference returns the transcripts of one name. If the stated version is missing, it takes another.
@@ -217,7 +238,7 @@ func isUniProt(name string, t annotation.Placed) bool {
 	})
 }
 
-// substitution returns a warning if t is another transcript or version than the name asked for.
+// substitution returns a warning if t is another version than the name asked for.
 func (ref hgvsReference) substitution(t annotation.Placed) (list variant.Warnings) {
 	held := versionedID(t, ref.name)
 	_, version := cutVersion(ref.name)
@@ -225,12 +246,7 @@ func (ref hgvsReference) substitution(t annotation.Placed) (list variant.Warning
 		return strings.EqualFold(id, ref.name)
 	})
 
-	switch {
-	case ref.standIn:
-		list.Add(variant.OtherTranscript,
-			"This server lacks %s. The name was counted on %s, which cross-references it but can "+
-				"have other exons", ref.name, t.ID)
-	case held != "" && version != "" && !isHeld:
+	if held != "" && version != "" && !isHeld {
 		list.Add(variant.OtherVersion, "This server lacks %s. The name was counted on %s", ref.name, held)
 	}
 	return list

@@ -109,9 +109,15 @@ func (r *Reader) addNamed(ctx context.Context, name string, in IDLookup) {
 		if structural {
 			v.Alleles = ""
 			v.SetStructural()
-		} else {
-			v.SetAlleles(v.Alleles, r.Options.Minimal)
+			r.Add(v)
+			continue
 		}
+
+		if err := keepRowAlleles(v, r.rowAlleles); err != nil {
+			r.refuse(v, "%v", err)
+			continue
+		}
+		v.SetAlleles(v.Alleles, r.Options.Minimal)
 		r.Add(v)
 	}
 }

@@ -214,7 +214,8 @@ func (l *structuralLine) end(i int, kind effect.Kind) int {
 		// SVLEN counts the inserted bases, which are not on the reference. Some callers add it to END all the same.
 		endIsLength := length > 1 && (end == l.position+length || end == l.position+length-1)
 		endIsOwn := len(l.alts) == 1 && isSymbolic(l.alts[0])
-		if !endIsOwn || endIsLength {
+		endIsNextBase := end == l.position+1 // callers name the two bases around the point
+		if !endIsOwn || endIsLength || endIsNextBase {
 			return endOfRef
 		}
 		return max(end, endOfRef)

@@ -370,5 +370,8 @@ func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
 	}
 
 	line.Text, line.Unordered = text, t.isUnordered
+	if t.whole >= 0 {
+		line.Alleles = t.allelesBesideID(row)
+	}
 	return withDoubt(line, t.positionDoubt(row))
 }

@@ -20,6 +20,7 @@ type table struct {
 	ref, alt, firstAlt, alleles int
 	id, qual, filter, info      int
 	wholeColumns
+	alleleColumns *alleleColumns // nil until a row needs them
 
 	shift     int  // 1 if each row begins with a name that has no title
 	isAligned bool // a row has proved shift

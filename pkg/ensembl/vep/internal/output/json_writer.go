@@ -64,6 +64,10 @@ func (w *Writer) appendResult(ctx context.Context, dst []byte, input string, v *
 		return nil, err
 	}
 
+	if v.Misfit != "" {
+		return w.appendUnannotated(dst, v)
+	}
+
 	a := w.Result
 	a.Input = cmp.Or(input, a.Input)
 

@@ -1,6 +1,7 @@
 package variant
 
 import (
+	"fmt"
 	"strings"
 
 	"mirrornet/pkg/effect"
@@ -43,15 +44,32 @@ func (list *Warnings) AddModelWarnings(t *annotation.Transcript, uses ModelUse) 
 // as selenocysteine.
 func (list *Warnings) addInnerStop(t *annotation.Transcript) {
 	stop := strings.IndexByte(strings.TrimRight(t.Protein, "*"), '*')
-	if stop < 0 {
-		return
-	}
-
-	knownAsBroken := strings.HasSuffix(t.Biotype, "pseudogene") || t.Biotype == "protein_coding_LoF"
-	if !knownAsBroken {
+	if stop >= 0 && !isKnownAsBroken(t) {
 		list.Add(InnerStop, "The protein of %s has a stop at residue %d of %d without any variant. Its exons, its "+
 			"reading frame or its genetic code may be wrong, and then so is this consequence", t.ID, stop+1, len(t.Protein))
 	}
+}
+
+func isKnownAsBroken(t *annotation.Transcript) bool {
+	return strings.HasSuffix(t.Biotype, "pseudogene") || t.Biotype == "protein_coding_LoF"
+}
+
+// RejectAtInnerStop rejects a variant that changes an unexplained stop within a protein. That is often a
+// selenocysteine, so stop_lost would be false.
+func (v *Variant) RejectAtInnerStop(t *annotation.Transcript, residues effect.Range) {
+	protein := strings.TrimRight(t.Protein, "*")
+	from, to := max(residues.Start, 1)-1, min(residues.End, len(protein))
+	if from >= to {
+		return
+	}
+
+	stop := strings.IndexByte(protein[from:to], '*')
+	if stop < 0 || isKnownAsBroken(t) {
+		return
+	}
+	v.Reject(InnerStop, fmt.Sprintf("The variant changes codon %d of %s, which reads as a stop although the protein "+
+		"goes on", from+stop+1, t.ID), "If it is a selenocysteine, load the genome with --proteins. Otherwise correct "+
+		"the annotation, or choose another transcript with transcript_id")
 }
 
 // lacksCDS reports whether a transcript should have a CDS and has none.

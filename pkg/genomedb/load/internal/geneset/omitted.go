@@ -30,6 +30,12 @@ func (s *Set) placeOmitted(c Config) error {
 			}
 		}
 
+		for _, exon := range t.Exons {
+			if sequence := s.matches[exon.Sequence.Index]; sequence != nil {
+				placed.Exons = append(placed.Exons, sequence.places(exon.Segment)...)
+			}
+		}
+
 		if len(placed.Places) > 0 {
 			s.Omitted = append(s.Omitted, placed)
 		}
@@ -57,7 +63,7 @@ func (s *Set) placeOmitted(c Config) error {
 	s.warnings = append(s.warnings, gff.Warning{
 		Code: "transcripts_omitted", Count: count, FirstLine: first.Line,
 		Message: fmt.Sprintf("%d of %s left out for faults in their rows (first %s in line %d): "+
-			"correct them and load again; until then, variants in their spans get a warning", count,
+			"correct them and load again; until then, variants in their exons are not annotated", count,
 			words.Count(total, "transcript was", "transcripts were"), first.ID, first.Line),
 	})
 

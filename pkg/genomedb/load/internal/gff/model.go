@@ -142,6 +142,7 @@ type Omitted struct {
 	ID     string
 	Names  []string // of it, its protein and its gene, unless a loaded feature has them
 	Places []Place  // one for each sequence that it has rows on
+	Exons  []Place  // its rows of exons and their parts
 	Cause  string
 	Line   int
 }

@@ -31,6 +31,9 @@ func (r *reader) omit(draft *transcriptDraft, product product, cause error) {
 	span := rows[0].Segment
 	for _, row := range rows {
 		span.extend(row.Segment)
+		if row.kind < kindIntron {
+			omitted.Exons = append(omitted.Exons, Place{draft.scope.Sequence, row.Segment})
+		}
 	}
 
 	gene := draft.gene
