@@ -60,7 +60,8 @@ func summarize(t *testing.T, data []byte) (Summary, error) {
 		t.Fatal(err)
 	}
 
-	x, err := Scan(t.Context(), Config{Paths: []string{path}, TempDir: dir, Genome: oneSequence("ACGTNACGTA")})
+	x, err := Scan(t.Context(), Config{Paths: []string{path}, TempDir: dir, Genome: oneSequence("ACGTNACGTA"),
+		Note: t.Logf})
 	if err != nil {
 		return Summary{}, err
 	}
