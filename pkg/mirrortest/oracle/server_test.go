@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"bytes"
+	"compress/gzip"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -117,12 +118,22 @@ func openCache(t *testing.T, g *genome, c *catalogue, release int) *cached.Folde
 	folder := filepath.Join(t.TempDir(), species, fmt.Sprintf("%d_%s", release, assembly))
 	writeFile(t, filepath.Join(folder, "info.txt"), "var_type\ttabix\nvariation_cols\t"+cacheColumns+"\n")
 
+	// A variant in a missing file of transcripts is refused, so each file holds an empty hash of Perl's.
+	const interval = 1_000_000
+	var noTranscripts bytes.Buffer
+	zipper := gzip.NewWriter(&noTranscripts)
+	zipper.Write([]byte("pst0\x05\x0b\x03\x00\x00\x00\x00"))
+	must(t, zipper.Close())
+
 	tables := map[*strand][]row{}
 	for _, r := range c.cacheTable {
 		tables[r.place.on] = append(tables[r.place.on], r)
 	}
 	for name, on := range g.chromosomes {
 		must(t, os.Mkdir(filepath.Join(folder, name), 0o700))
+		for start := 1; start <= len(on.bases); start += interval {
+			writeFile(t, filepath.Join(folder, name, fmt.Sprintf("%d-%d.gz", start, start+interval-1)), noTranscripts.String())
+		}
 		if len(tables[on]) > 0 {
 			tabixtest.Write(t, filepath.Join(folder, name, "all_vars.gz"), joinRows(tables[on]), 1, 3, 3)
 		}
