@@ -29,10 +29,10 @@ func Module() ensembl.Module {
 
 // declaration describes an endpoint. A path with {id} is a GET, and any other path is a POST search.
 type declaration struct {
-	id, path             string
-	summary, description string
-	params               []apispec.Param // of a GET, or the body fields of a search
-	pageSize             int             // the default of a search
+	id, path string
+	summary  string
+	params   []apispec.Param // of a GET, or the body fields of a search
+	pageSize int             // the default of a search
 	// example and elsewhere are IDs for a GET and bodies for a search. See [ensembl.Endpoint.Elsewhere].
 	example, elsewhere string
 	// need returns the error for the client if the origin lacks the endpoint's data.
@@ -44,7 +44,7 @@ type declaration struct {
 
 func (m *module) endpoint(d declaration) ensembl.Endpoint {
 	s := apispec.Endpoint{ID: d.id, Group: "Variation GA4GH", Method: "GET", Path: "/ga4gh/" + d.path,
-		Summary: d.summary, Description: d.description, Params: d.params, Examples: d.examples(d.example),
+		Summary: d.summary, Params: d.params, Examples: d.examples(d.example),
 		Formats:   []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML},
 		Freshness: spec.PerRelease, Tags: []string{"ga4gh", "species:" + human}}
 	if d.isSearch() {

@@ -51,9 +51,6 @@ var collectionEndpoints = []declaration{
 	},
 }
 
-const strandNote = "As on rest.ensembl.org, strand is NEG_STRAND for features on both strands. " +
-	"Use /lookup/id to get the actual strand."
-
 var databaseEndpoints = []declaration{
 	{
 		id: "gavariant_id", path: "variants/{id}", summary: "Get a variant and its genotype calls",
@@ -87,18 +84,18 @@ var databaseEndpoints = []declaration{
 		params: pathID("Feature set ID, or Ensembl"), example: databaseID,
 		need: needCore, handle: getFeatureSet, response: gaFeatureSet{},
 	}, {
-		id: "features_post", path: "features/search", description: strandNote,
+		id: "features_post", path: "features/search",
 		summary: "List the genes and transcripts in a region, or the children of a feature",
 		params: []apispec.Param{text("featureSetId", "Feature set ID, or Ensembl; required without parentId"),
 			text("parentId", "Versioned gene or transcript ID; its children are returned regardless of the region"),
 			required(referenceParam), required(startParam), required(endParam),
-			textList("featureTypes", "Filter by type: gene or transcript; with parentId also exon, cds or protein")},
+			textList("featureTypes", "Filter by type: gene, transcript, exon, cds or protein")},
 		example:   `{"featureSetId": "Ensembl", "referenceName": "7", "start": 40000, "end": 200000, "pageSize": 2}`,
 		elsewhere: `{"featureSetId": "Ensembl", "referenceName": "6", "start": 1080164, "end": 1090164}`,
 		pageSize:  featuresPerPage, need: needCore, handle: searchFeatures, response: ensembl.Either{gaFeaturePage{}, ""},
 	}, {
 		id: "features_id", path: "features/{id}", summary: "Get a gene, transcript, exon or protein",
-		description: strandNote, params: pathID("Stable ID with its version"),
+		params:  pathID("Stable ID with its version"),
 		example: "ENSG00000157764.14", elsewhere: "ENSG00000176515.1",
 		need: needCore, handle: getFeature, response: ensembl.Either{gaFeature{}, gaNoFeature{}},
 	},

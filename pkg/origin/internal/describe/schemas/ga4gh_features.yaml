@@ -34,10 +34,10 @@ schemas:
         description: IDs of a gene's transcripts, or of a transcript's exons and protein. Null for a gene without any.
       featureSetId: ID of the feature set.
       featureType: Type of the feature, as a Sequence Ontology term.
-      referenceName: Name of the chromosome. Null for a protein or coding part.
+      referenceName: Name of the chromosome. Null for a protein or coding part, except in a search by region.
       start: First position on the chromosome, 0-based.
       end: Position after the last base, 0-based.
-      strand: NEG_STRAND on both strands, as on rest.ensembl.org. Null for a protein or coding part.
+      strand: POS_STRAND or NEG_STRAND. Null for a protein or coding part.
       attributes:
         type: object
         additionalProperties: true

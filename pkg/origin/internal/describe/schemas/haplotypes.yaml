@@ -6,6 +6,7 @@ schemas:
       transcript_id: Stable ID of the transcript.
       total_haplotype_count: Number of chromosome copies in all samples.
       total_population_counts: Number of chromosome copies, by population. The key _all stands for all samples.
+      samples_left_out: Number of samples that are not counted, because their calls are missing or unphased.
       cds_haplotypes: The distinct coding sequences, the most common first.
       protein_haplotypes: The distinct protein sequences, the most common first.
 
