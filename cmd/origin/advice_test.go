@@ -94,7 +94,8 @@ var adviceCases = []adviceCase{
 		says: "origin load --variants VCF --species homo_sapiens --db data/", gives: "mappings"},
 	{name: "GTF and an rsID", covers: "Sentence", before: loadGTF, get: "/vep/homo_sapiens/id/rs1", gives: "missense"},
 	{name: "GTF and a RefSeq ID", before: loadGTF, get: "/vep/homo_sapiens/hgvs/NM_000001.1:c.4G%3EC",
-		says: "origin load --xrefs TABLE --species homo_sapiens --db data/", gives: "missense"},
+		values: map[string]string{"TABLE": "$FILES/mane.txt"}, // any other cross-reference gives no position
+		says:   "origin load --xrefs TABLE --species homo_sapiens --db data/", gives: "missense"},
 	{name: "downloaded genome and variants", before: "origin load --genome R64-1-1 --site $GENOMES --db data/",
 		get: "/variation/saccharomyces_cerevisiae/rs1", says: "--variants VCF --species", gives: "mappings"},
 	{name: "GTF and RefSeq", before: loadGTF, get: inCache + "?refseq=1", gives: "most_severe_consequence"},
@@ -252,7 +253,8 @@ var adviceFiles = map[string]string{
 	"scores.yaml": "CADD:\n  file: cadd.tsv.gz\n",
 	"xref.tsv": "gene_stable_id\ttranscript_stable_id\txref_id\tdb_name\tsource\n" +
 		"g1\tt1\tGO:0005634\tGO\tUniProtKB:P1:IDA\ng1\tt1\tNM_000001\tRefSeq_mRNA\t-\n",
-	"ids.txt": "ENSG00000139618\n",
+	"mane.txt": "RefSeq_nuc\tEnsembl_nuc\tMANE_status\nNM_000001.1\tt1\tMANE Select\n",
+	"ids.txt":  "ENSG00000139618\n",
 	"references.json": `{"referenceSets": [{"id": "GRCh38", "md5": "3812377a7767211e8f30e096f1615583",
 		"sequences": [{"name": "7", "length": 50, "md5": "a718acaa6135fdca8357d5bfe94211dd"}]}]}`,
 }

@@ -38,6 +38,7 @@ func writeThreeSpecies(t *testing.T) (root string) {
 	const human = "homo_sapiens_core_115_38"
 	exportDump(t, file, human, root+strings.Replace(humanDump, "core", "otherfeatures", 1),
 		"ENST00000544455", "NM_004333.5",
+		"BRCA2-201", linkedMRNA, // in otherfeatures, a transcript's display name is its accession
 		"ENST00000380152", linkedMRNA, "ENSP00000369497", linkedProtein, "ENST00000", "XM_", "ENSP00000", "XP_",
 		"ENSG00000", "9", "BRCA2", "ONLYREFSEQ", "ensembl_havana", "refseq_import")
 

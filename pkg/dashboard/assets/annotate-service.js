@@ -10,38 +10,16 @@
 // has no data of its own for the species, and lifts that it can lift variants. judge(variants, header, signal) resolves
 // to their error if up to judgedVariants variants are of another assembly, and otherwise to ''.
 import {countingLines, streamedText} from './annotate-colons.js';
+import {exchange, idPattern, mostSent, options} from './annotate-exchange.js';
 import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fixedColumns} from './annotate-line.js';
 import {isOfOtherAssembly} from './annotate-verdict.js';
-import {ApiError, prefix, send, withMANE} from './api.js';
+import {prefix, withMANE} from './api.js';
 import {unescapeCell} from './spreadsheet.js';
-
-export const options = {canonical: 1, hgvs: 1, numbers: 1};
 
 const tsv = 'text/tab-separated-values';
 const cellsBefore = 7; // LINE to ALT
 const cellsAfter = 3; // WARNING_CODES to ERROR
-const patienceMinutes = 3;
-
-/** exchange returns the text of a response and what its headers say about the data. */
-export async function exchange(call, signal) {
-  const timeout = AbortSignal.timeout(patienceMinutes * 60_000);
-
-  try {
-    const response = await send(call, {signal: AbortSignal.any([signal, timeout])});
-    return {
-      text: await response.text(),
-      release: response.headers.get('Ensembl-Release') ?? '',
-      sample: response.headers.get('Ensembl-Data') === 'sample',
-      missing: (response.headers.get('Ensembl-Missing') ?? '').split(/,\s*/),
-    };
-  } catch (error) {
-    signal.throwIfAborted();
-    if (timeout.aborted) throw new Error(`The server has not answered for ${patienceMinutes} minutes.`);
-    if (error instanceof ApiError && error.status) throw error;
-    throw new Error('The connection to the server was lost.');
-  }
-}
 
 function nthTab(line, n) {
   let at = -1;
@@ -158,11 +136,6 @@ function streams(genome, {text: emptyVCF, missing}, {params}) {
   const limits = {batchSize: 2000, judgedVariants: 500, mostVariants};
   return {...limits, upstream: '', ordersAlleles, takesEitherOrder, annotate, judge, annotateRecords, callFor};
 }
-
-/** mostSent is the number of variants of one job that may go to an upstream server. */
-export const mostSent = 20_000;
-
-export const idPattern = /^[A-Za-z]\w*$(?<!_[ACGT]+)/;
 
 async function readCatalogue(signal) {
   const response = await fetch(`${prefix}/.well-known/catalogue.json`, {signal}).catch(() => null);

@@ -1,7 +1,7 @@
 // Sends variants to an upstream server, as JSON batches. Most servers have none, so this module is loaded on demand.
 import {basesOf, colonName, conventionOf, dashed, fittingReadings} from './annotate-colons.js';
+import {exchange, idPattern, mostSent, options} from './annotate-exchange.js';
 import {fields, resultOf} from './annotate-json.js';
-import {exchange, idPattern, mostSent, options} from './annotate-service.js';
 import {withMANE} from './api.js';
 
 // The Perl server reads each kind of notation only at its own endpoint. The first pattern that fits decides.

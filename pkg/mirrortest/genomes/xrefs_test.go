@@ -153,7 +153,12 @@ func TestXrefTables(t *testing.T) {
 				t.Errorf("external_db selects %s", selected)
 			}
 
+			// These tables name no MANE pair, so a RefSeq name's position may be another on T1.
 			for _, hgvs := range []string{"NM_000001.2:c.4A>G", "NM_000001:c.4A>G", "NP_000001.3:p.Lys2Glu"} {
+				s.expect(t, "/vep/"+species+"/hgvs/"+hgvs, 400, "T1, which cross-references it", "--xrefs")
+			}
+
+			for _, hgvs := range []string{"T1:c.4A>G", "P1:p.Lys2Glu"} {
 				body := s.okBody(t, "/vep/"+species+"/hgvs/"+hgvs+"?xref_refseq=1&uniprot=1")
 				for _, want := range []string{`"K/E"`, `"refseq_transcript_ids":["NM_000001`, `"swissprot":["P12345`} {
 					if !strings.Contains(body, want) {

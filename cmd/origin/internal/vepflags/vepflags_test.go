@@ -128,7 +128,7 @@ func TestNoFlagIsIgnoredSilently(t *testing.T) {
 		}
 		nothingLoaded := func(context.Context, string) (string, error) { return "nothing is loaded", nil }
 		if err := l.CheckData(t.Context(), nothingLoaded); err != nil {
-			t.Fatal(err)
+			told += err.Error()
 		}
 		for _, n := range l.Notes() {
 			told += n.Text

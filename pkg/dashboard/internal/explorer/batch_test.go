@@ -59,7 +59,7 @@ func TestAbsentVariants(t *testing.T) {
 		{"vep_region_post", "7   43810  .  C  A\n7 43000 . N <DEL> . . END=44000", absence{2, none}},
 		{"vep_region_post", "7-43810-C-A\n7:43,810 C>T\n7\u201343810\u2013C\u2013G\n7 43810 43810 C/A +", absence{4, none}},
 		{"vep_region_post", "7:43810-43810:1/A\n7:43810-43810/T\nNC_000007.14:43809:C:A", absence{3, none}},
-		{"vep_region_post", "7\t43810\t.\tC\tA\nhello", absence{2, []string{"hello"}}},
+		{"vep_region_post", "7\t43810\t.\tC\tA\nhello", absence{2, none}}, // it keeps its place, with an error
 		{"vep_id_post", "rsid\tp\nRS699\t0.01\nrs 56116432\nrs6991\nrs69", absence{4, []string{"rs6991", "rs69"}}},
 		{"vep_hgvs_post", "\"7:g.43810C>A\"\nENST00000288602: c.1799del\n7:g.43810del\tnote", absence{3, none}},
 		{"variant_recoder_post", "7\t43810\t.\tC\tA\nrs1\nrs699", absence{3, []string{"rs1"}}},

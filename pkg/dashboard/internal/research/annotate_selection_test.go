@@ -22,7 +22,7 @@ const selectionScript = `Promise.all(JSON.parse(input[0]).map(async ({Alt, Rows,
 	});
 
 	const site = '7\t100\t.\tC\t' + Alt;
-	const results = new Results({variants: [{site, sent: site, line: 1}]});
+	const results = new Results({header: {}, variants: [{site, sent: site, line: 1}]});
 	results.add({fields, answers: [[{rows, codes: '', warnings: '', error: ''}]]});
 
 	const filters = {chosenTerms: new Set(), chosenImpacts: new Set(Tile ? [Tile] : []), text: Text};
