@@ -82,7 +82,7 @@ var labAnswers = []labAnswer{
 	{"/xrefs/id/G1?species=@&external_db=EntrezGene", "entrez.tsv", `"11"`, nil},
 	{"/xrefs/id/T1?species=@&external_db=GO", "go.tsv", `["IEA","IPI"]`, nil},
 	{"/xrefs/id/T1?species=@&external_db=RefSeq_mRNA", "go.tsv", `"xref_identity":90`, nil},
-	{"/vep/@/hgvs/NM_000001.2:c.8G>C", "go.tsv", `"T1"`, []string{"the assembly", "the genetic code"}},
+	{"/vep/@/hgvs/T1:c.8G>C?xref_refseq=1", "go.tsv", "NM_000001", []string{"the assembly", "the genetic code"}},
 
 	{"/variation/@/rsA?pops=1", "a.vcf", `"frequency"`, []string{"the assembly"}},
 	{"/variation/@/rsB", "b.vcf.gz", "A/G", []string{"the assembly"}},

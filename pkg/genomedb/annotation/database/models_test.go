@@ -226,8 +226,22 @@ func TestStoredModels(t *testing.T) {
 	})
 
 	t.Run("need no other table", func(t *testing.T) {
-		compareSources(t, changed(t, path, `DELETE FROM "@.gene"; DELETE FROM "@.exon"; DELETE FROM "@.dna"`), file,
-			testSpecies)
+		// An omitted transcript has no model, so its exons come from their table.
+		var omitted []string
+		for _, sequence := range []string{"line", "circle"} {
+			c, err := read(t.Context(), coldSource(t, file, testSpecies), sequence, 1, 1e6)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, o := range c.omitted {
+				omitted = append(omitted, o.ID)
+			}
+		}
+
+		compareSources(t, changed(t, path, `DELETE FROM "@.gene"; DELETE FROM "@.dna";
+			DELETE FROM "@.exon" WHERE exon_id NOT IN (SELECT exon_id FROM "@.exon_transcript"
+				JOIN "@.transcript" USING (transcript_id) WHERE stable_id IN ('`+strings.Join(omitted, "','")+`'))`),
+			file, testSpecies)
 	})
 
 	t.Run("of another version are ignored", func(t *testing.T) {
