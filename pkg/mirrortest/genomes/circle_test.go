@@ -79,10 +79,10 @@ func TestGeneAcrossTheOrigin(t *testing.T) {
 			c.checkSequences(t, s)
 			c.checkPositions(t, s)
 
-			const warning = "_t cannot be predicted: it crosses the origin"
-			s.expect(t, vep+"/region/"+c.name()+":1-1/-?distance=0", 200, warning)
-			s.expect(t, vep+"/region/"+c.name()+":100-100/-?distance=0", 200, warning)
-			s.expect(t, vep+"/hgvs/"+c.name()+"_t:c.4G>A", 400, warning)
+			const cause = "_t cannot be predicted: it crosses the origin"
+			s.expect(t, vep+"/region/"+c.name()+":1-1/-?distance=0", 400, cause)
+			s.expect(t, vep+"/region/"+c.name()+":100-100/-?distance=0", 400, cause)
+			s.expect(t, vep+"/hgvs/"+c.name()+"_t:c.4G>A", 400, cause)
 
 			outside := get[[]prediction](t, s, vep+"/region/"+c.name()+":50-50/-?distance=0")[0]
 			if outside.Warnings != nil {

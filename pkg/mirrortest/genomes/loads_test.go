@@ -69,6 +69,9 @@ type labAnswer struct {
 	causes []string // words of a report that explain a change, besides the name of file
 }
 
+// A VCF file changes the result of any variant, because colocated_variants is null without one.
+var vepCauses = []string{"the assembly", "the genetic code", ".vcf"}
+
 var labAnswers = []labAnswer{
 	{"/lookup/symbol/@/ABC?expand=1", "", `"P1"`, []string{"the assembly"}},
 	{"/lookup/id/G2?species=@", "", `"G2"`, []string{"the assembly", "the genes"}},
@@ -76,13 +79,13 @@ var labAnswers = []labAnswer{
 	{"/xrefs/id/T1?species=@&external_db=CCDS", "", "CCDS7", nil},
 	{"/sequence/region/@/1:1..40?content-type=text/plain", "", "ATGGCTAGA", nil},
 	{"/sequence/id/P1?species=@&content-type=text/plain", "", "MA", []string{"the genetic code", "pep.fa"}},
-	{"/vep/@/region/1:8-8/C", "", "_variant", []string{"the assembly", "the genetic code"}},
+	{"/vep/@/region/1:8-8/C", "", "_variant", vepCauses},
 	{"/info/assembly/@?synonyms=1", "", "NC_000099", []string{"the assembly", ".chain", "--replace"}},
 
 	{"/xrefs/id/G1?species=@&external_db=EntrezGene", "entrez.tsv", `"11"`, nil},
 	{"/xrefs/id/T1?species=@&external_db=GO", "go.tsv", `["IEA","IPI"]`, nil},
 	{"/xrefs/id/T1?species=@&external_db=RefSeq_mRNA", "go.tsv", `"xref_identity":90`, nil},
-	{"/vep/@/hgvs/T1:c.8G>C?xref_refseq=1", "go.tsv", "NM_000001", []string{"the assembly", "the genetic code"}},
+	{"/vep/@/hgvs/T1:c.8G>C?xref_refseq=1", "go.tsv", "NM_000001", vepCauses},
 
 	{"/variation/@/rsA?pops=1", "a.vcf", `"frequency"`, []string{"the assembly"}},
 	{"/variation/@/rsB", "b.vcf.gz", "A/G", []string{"the assembly"}},

@@ -28,9 +28,9 @@ ATGAAATAA` + strings.Repeat("C", 500) + "\n"
 	s := serve(t, file, "")
 
 	const cause = "line 4 of the annotation (the CDS rows 201-260 and 230-300 overlap"
-	s.expect(t, vep+"/region/chr1:201-201/A?distance=0", 200, "NM_000001", cause)
-	s.expect(t, vep+"/region/1:450-450/A?distance=0", 200, "different strands")
-	s.expect(t, vep+"/hgvs/1:g.300C>A?distance=0", 200, cause)
+	s.expect(t, vep+"/region/chr1:201-201/A?distance=0", 400, "NM_000001", cause)
+	s.expect(t, vep+"/region/1:450-450/A?distance=0", 400, "different strands")
+	s.expect(t, vep+"/hgvs/1:g.300C>A?distance=0", 400, cause)
 	s.expect(t, "/variant_recoder/"+species+"/1:g.250C>A", 200, cause)
 
 	s.expect(t, vep+"/hgvs/NM_000001.2:c.4C>A", 400, cause)
