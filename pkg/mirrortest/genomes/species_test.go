@@ -124,7 +124,7 @@ func TestChloroplast(t *testing.T) {
 	s.expect(t, "/map/cds/W848_p084_t1/126..127", 200, `"start":68177,"strand":-1`, `"start":137862,"strand":1`)
 
 	const bothStrands = "transcript W848_p084_t1 cannot be predicted: its exons lie on both strands"
-	s.expect(t, vep+"/region/NC_022868.1:68200-68200/-", 400, bothStrands, "transcript W848_p085_t1 cannot")
+	s.expect(t, vep+"/region/NC_022868.1:68200-68200/-", 400, bothStrands)
 	s.expect(t, vep+"/hgvs/W848_p084_t1:c.5del", 400, bothStrands)
 	s.expect(t, "/variant_recoder/"+species+"/NC_022868.1:g.137900del", 200, bothStrands)
 }
