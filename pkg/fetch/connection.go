@@ -25,11 +25,11 @@ const (
 // connection is a TCP connection to a source.
 type connection struct {
 	net.Conn
-	socket   io.ReadWriter         // reads and writes Conn, on a link through TLS
-	links    atomic.Pointer[links] // counts it among the open links; nil for a plain connection
-	user     atomic.Pointer[call]  // the current request; nil while idle
-	written  atomic.Int64          // bytes written for the current request
-	outdated atomic.Bool           // the hostname no longer resolves to this address
+	socket   io.ReadWriter           // reads and writes Conn, on a link through TLS
+	links    atomic.Pointer[linkSet] // counts it among the open links; nil for a plain connection
+	user     atomic.Pointer[call]    // the current request; nil while idle
+	written  atomic.Int64            // bytes written for the current request
+	outdated atomic.Bool             // the hostname no longer resolves to this address
 	close    sync.Once
 	onClose  func() // called on Close
 }
@@ -54,8 +54,8 @@ func (c *connection) Write(p []byte) (int, error) {
 
 func (c *connection) Close() error {
 	c.close.Do(c.onClose)
-	if l := c.links.Swap(nil); l != nil {
-		l.open.Add(-1)
+	if set := c.links.Swap(nil); set != nil {
+		set.open.Add(-1)
 	}
 	return c.Conn.Close()
 }

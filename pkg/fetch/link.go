@@ -2,6 +2,8 @@ package fetch
 
 import (
 	"context"
+	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -13,16 +15,11 @@ import (
 	"mirrornet/pkg/link"
 )
 
-// This file chooses the requests that a Pool sends over a link, and keeps links open. link_dial.go opens them.
+// This file chooses the requests that a Pool sends over a link, and their links. link_dial.go opens links, and
+// link_spares.go keeps them open.
 
-const (
-	// offerAgainAfter is how long an origin of ours that has declined a link gets plain requests without a new offer.
-	offerAgainAfter = time.Minute
-	// renewEvery keeps idle links open. Many balancers close a connection that is idle for a minute.
-	renewEvery = 50 * time.Second
-	// reopenEvery is the least time after which links that have failed or were closed are replaced.
-	reopenEvery = 5 * time.Second
-)
+// offerAgainAfter is how long an origin of ours that has declined a link gets plain requests without a new offer.
+const offerAgainAfter = time.Minute
 
 // A linkOrder is the context of a request for which a Pool opens a link, if the URL needs one. A dial outlasts its
 // request, and learns from the order when that has ended.
@@ -100,19 +97,69 @@ type linkEnd struct {
 }
 
 // links holds the connections to one server.
+//
+// A request takes the first link whenever that is free, because TCP is fastest on a connection that has carried much.
+// In one transport, each renewal of the spare links would take that link for a round trip, and put them before it.
 type links struct {
+	first, others linkSet
+	dialer        *dialer
+	keys          []link.PublicKey // of this node, when the links were created
+
+	firstIsBusy atomic.Bool
+	firstUsedAt atomic.Pointer[time.Time] // when its last response ended; nil before that
+	declined    atomic.Pointer[time.Time] // the last offer to an origin that gets plain requests; otherwise nil
+
+	keeping sync.Mutex // guards each set's spares, and is held while they are opened
+}
+
+// A linkSet is a transport of links.
+type linkSet struct {
 	*http.Transport
-	dialer *dialer
-	keys   []link.PublicKey // of this node, when the links were created
+	open   atomic.Int32 // encrypted connections
+	spares spares
+}
 
-	open     atomic.Int32              // encrypted connections
-	declined atomic.Pointer[time.Time] // the last offer to an origin that gets plain requests; otherwise nil
+func (l *links) roundTrip(r *http.Request) (*http.Response, error) {
+	// The first link has been closed, and a spare one saves the handshake.
+	if l.first.open.Load() == 0 && l.others.open.Load() > 0 {
+		return l.others.RoundTrip(r)
+	}
 
-	keeping sync.Mutex // guards the fields below, and is held while spare links are opened
-	keptAt  time.Time
-	asked   int // the number of spare links that was asked for then
-	got     int // those that were open afterwards; a near server responds before all are needed
-	failed  bool
+	wasBusy := l.firstIsBusy.Swap(true)
+	if wasBusy {
+		return l.others.RoundTrip(r)
+	}
+
+	resp, err := l.first.RoundTrip(r)
+	if err != nil {
+		l.firstIsBusy.Store(false)
+		return nil, err
+	}
+
+	resp.Body = &firstLinkBody{ReadCloser: resp.Body, links: l}
+	return resp, nil
+}
+
+// firstLinkBody frees the first link when it is closed.
+type firstLinkBody struct {
+	io.ReadCloser
+	links *links
+	freed sync.Once
+}
+
+func (b *firstLinkBody) Close() error {
+	err := b.ReadCloser.Close()
+
+	b.freed.Do(func() {
+		b.links.firstUsedAt.Store(new(time.Now()))
+		b.links.firstIsBusy.Store(false)
+	})
+	return err
+}
+
+func (l *links) closeIdle() {
+	l.first.CloseIdleConnections()
+	l.others.CloseIdleConnections()
 }
 
 // linksTo returns the connections to the server of u.
@@ -128,12 +175,16 @@ func (p *Pool) linksTo(u *url.URL, order *linkOrder) *links {
 		return l
 	}
 	if l != nil {
-		go l.CloseIdleConnections()
+		go l.closeIdle()
 	}
 
 	l = &links{dialer: p.newDialer(route{}), keys: keys}
-	l.Transport = NewTransport(p.roots, p.connect)
-	l.DialContext = l.dial
+	for _, set := range []*linkSet{&l.first, &l.others} {
+		set.Transport = NewTransport(p.roots, p.connect)
+		set.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+			return l.dial(ctx, set, network, address)
+		}
+	}
 	p.links[end] = l
 	return l
 }
@@ -141,7 +192,7 @@ func (p *Pool) linksTo(u *url.URL, order *linkOrder) *links {
 // roundTripLink sends a request over a link, or plainly to an origin that has declined one.
 func (p *Pool) roundTripLink(order *linkOrder, r *http.Request) (*http.Response, error) {
 	l := p.linksTo(r.URL, order)
-	resp, err := l.RoundTrip(r)
+	resp, err := l.roundTrip(r)
 
 	// Our own origin may be upgraded, or lose its proxy. Any other server would only log each further offer as an attack.
 	declined := l.declined.Load()
@@ -163,7 +214,7 @@ func (p *Pool) offerAgain(l *links, origin *url.URL) {
 	ctx, cancel := context.WithTimeout(context.Background(), offerAgainAfter)
 	defer cancel()
 
-	c, err := l.handshake(ctx, link.Address(origin), &linkOrder{Context: ctx})
+	c, err := l.handshake(ctx, &l.others, link.Address(origin), &linkOrder{Context: ctx})
 	if err != nil {
 		return
 	}
@@ -172,84 +223,5 @@ func (p *Pool) offerAgain(l *links, origin *url.URL) {
 	p.mu.Lock()
 	delete(p.links, linkEnd{host: origin.Host})
 	p.mu.Unlock()
-	l.CloseIdleConnections()
-}
-
-// KeepLinks keeps count idle links to a source open, so that as many requests at once wait for no handshake. Call it
-// about once a second. isNews is false if it had nothing to do; otherwise err tells why no link could be opened.
-func (c *Client) KeepLinks(ctx context.Context, s Source, count int) (isNews bool, err error) {
-	pool, isPool := c.transport.(*Pool)
-	if !isPool {
-		return false, nil
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, reopenEvery)
-	defer cancel()
-	ctx = c.withLinkTo(ctx, s)
-	order := orderOf(ctx)
-	if order == nil {
-		return false, nil
-	}
-
-	// An origin may be another party's server, which an idle edge leaves alone. Only an open link shows that it is ours.
-	l := pool.linksTo(s.URL, order)
-	if s.Kind == Origin && (l.open.Load() == 0 || l.declined.Load() != nil) {
-		return false, nil
-	}
-
-	isFree := l.keeping.TryLock()
-	if !isFree {
-		return false, nil
-	}
-	defer l.keeping.Unlock()
-
-	if !l.needsSpares(count) {
-		return false, nil
-	}
-
-	l.keptAt, l.asked = time.Now(), count
-	err = l.openSpares(ctx, s.URL, count)
-	l.got, l.failed = min(count, int(l.open.Load())), err != nil
-	return true, err
-}
-
-func (l *links) needsSpares(count int) bool {
-	// The server is new, or has become the one that the misses go to.
-	if count > l.asked {
-		return true
-	}
-
-	// The server has refused the links, or has closed some. It may have restarted since.
-	if l.failed || int(l.open.Load()) < l.got {
-		return time.Since(l.keptAt) >= reopenEvery
-	}
-	return time.Since(l.keptAt) >= renewEvery
-}
-
-// openSpares sends count requests at once, so that each takes a link of its own. It fails only if all of them do.
-//
-// A server closes a connection that brings no request. net/http answers "OPTIONS *" itself, so that one reaches no log,
-// limit or metric.
-func (l *links) openSpares(ctx context.Context, server *url.URL, count int) error {
-	results := make(chan error, count)
-	for range count {
-		go func() {
-			r := &http.Request{Method: http.MethodOptions, URL: &url.URL{Scheme: "http", Host: server.Host, Opaque: "*"},
-				Header: http.Header{"User-Agent": {"mirrornet"}}}
-
-			resp, err := l.RoundTrip(r.WithContext(ctx))
-			if err == nil {
-				resp.Body.Close()
-			}
-			results <- err
-		}()
-	}
-
-	failure := <-results
-	for range count - 1 {
-		if err := <-results; err == nil {
-			failure = nil
-		}
-	}
-	return failure
+	l.closeIdle()
 }

@@ -15,14 +15,14 @@ import (
 	"mirrornet/pkg/link"
 )
 
-// dial opens a connection for the transport. Only an origin may get a plain one.
-func (l *links) dial(ctx context.Context, network, address string) (net.Conn, error) {
+// dial opens a connection for a set's transport. Only an origin may get a plain one.
+func (l *links) dial(ctx context.Context, set *linkSet, network, address string) (net.Conn, error) {
 	if l.declined.Load() != nil {
 		return l.dialer.DialContext(ctx, network, address)
 	}
 
 	order := orderOf(ctx)
-	c, err := l.handshake(ctx, address, order)
+	c, err := l.handshake(ctx, set, address, order)
 	if err == nil || order.nodeKeys != nil {
 		return c, err
 	}
@@ -35,7 +35,7 @@ func (l *links) dial(ctx context.Context, network, address string) (net.Conn, er
 			return nil, err
 		}
 
-		c, err = l.handshake(ctx, address, order)
+		c, err = l.handshake(ctx, set, address, order)
 		if err == nil {
 			return c, nil
 		}
@@ -70,7 +70,7 @@ func isUnanswered(err error) bool {
 }
 
 // handshake opens a link. Its error is that of a dial, because nothing of a request was sent.
-func (l *links) handshake(ctx context.Context, address string, order *linkOrder) (net.Conn, error) {
+func (l *links) handshake(ctx context.Context, set *linkSet, address string, order *linkOrder) (net.Conn, error) {
 	c, err := l.dialer.connect(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
@@ -81,8 +81,8 @@ func (l *links) handshake(ctx context.Context, address string, order *linkOrder)
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Addr: c.RemoteAddr(), Err: handshakeError{err}}
 	}
 
-	l.open.Add(1)
-	c.links.Store(l)
+	set.open.Add(1)
+	c.links.Store(set)
 	return c, nil
 }
 

@@ -45,7 +45,8 @@ type linkStage struct {
 	greeting   atomic.Value
 	labelled   atomic.Bool // the server is an origin of ours
 	offers     atomic.Int32
-	plain      atomic.Int32 // requests
+	plain      atomic.Int32                // requests
+	lastLink   atomic.Pointer[sniffedConn] // of the latest request
 }
 
 func linkKeysOf(letters string) *HopKeys {
@@ -85,7 +86,10 @@ func (s *linkStage) listen() {
 			w.Header().Set(apispec.ReleaseField, "115")
 		}
 
-		if _, isEncrypted := r.Context().Value(s).(*sniffedConn).Conn.(*tls.Conn); isEncrypted {
+		used := r.Context().Value(s).(*sniffedConn)
+		s.lastLink.Store(used)
+
+		if _, isEncrypted := used.Conn.(*tls.Conn); isEncrypted {
 			io.WriteString(w, "encrypted")
 			return
 		}
@@ -331,6 +335,36 @@ func TestBurstWaitsForNoHandshake(t *testing.T) {
 			time.Sleep(linkTrip)
 			s.want("encrypted")
 			check("after the server's restart", 2*reopenEvery)
+		})
+	}
+}
+
+// TCP is fastest on the connection that has carried the earlier responses.
+func TestLoneClientKeepsItsLinkBesideTheSpares(t *testing.T) {
+	for _, kind := range []Kind{Parent, Origin} {
+		runLinkStage(t, kind, accepts, func(s *linkStage) {
+			s.want("encrypted")
+			own := s.lastLink.Load()
+
+			// The spares are opened or renewed during some of these requests.
+			for second := range 600 {
+				var keeping sync.WaitGroup
+				keeping.Go(func() { s.KeepLinks(s.t.Context(), s.source, 8) })
+				time.Sleep(linkTrip / 2)
+
+				if second%5 == 0 {
+					began := time.Now()
+					s.want("encrypted")
+
+					took, isOwn := time.Since(began), s.lastLink.Load() == own
+					if took > linkTrip+linkTrip/4 || !isOwn {
+						s.t.Fatalf("%s, second %d: it takes %s; on the same link: %t", kind, second, took, isOwn)
+					}
+				}
+
+				keeping.Wait()
+				time.Sleep(time.Second)
+			}
 		})
 	}
 }
