@@ -268,6 +268,25 @@ func TestInputWithTooManyFeatures(t *testing.T) {
 	})
 }
 
+// In yeast, IMP2 is the symbol of YMR035W, and also the name of the transcript of YIL154C.
+func TestSymbolWinsOverATranscriptsName(t *testing.T) {
+	const unnamed, named = "2|2|T2|1|3|2000|2100|1|lncRNA|lab|\\N|", "2|2|T2|1|3|2000|2100|1|lncRNA|lab|1|"
+
+	genome := readFile(t, "testdata/core.txt")
+	if !strings.Contains(genome, unnamed) {
+		t.Fatalf("the genome lacks the row %s", unnamed)
+	}
+	databases := map[string]string{"homo_sapiens_core_115_1": strings.Replace(genome, unnamed, named, 1)}
+
+	goldentest.OnTables(t, Module(), databases, func(t *testing.T, h http.Handler) {
+		got := lines(t, h, "/table/human/genes?columns=gene_id", idList([]string{"ALPHA", "ALPHA-201"}))
+		want := []string{"ALPHA\tsymbol\tG3", "ALPHA\tsymbol\tG1", "ALPHA-201\tsymbol\tG3"}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("(-want +got)\n%s", diff)
+		}
+	})
+}
+
 func TestDocumentationListsTheColumns(t *testing.T) {
 	page := readFile(t, "../../../docs/tables.md")
 

@@ -61,6 +61,7 @@ func newResolver(ctx context.Context, ex *Export, database string) (_ *resolver,
 		{byStableID, r.stableIDs, false},
 		{byStableID, r.aliases, false},
 		{bySymbol, r.symbols, false},
+		{bySymbol, r.transcriptNames, false}, // yeast's IMP2 is YMR035W, although YIL154C has a transcript of that name
 		{byStableID, r.stableIDs, true},
 		{byExternalID, r.externalIDs, false},
 		{bySynonym, r.synonyms, false},

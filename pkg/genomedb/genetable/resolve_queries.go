@@ -44,9 +44,12 @@ func (r *resolver) stableIDs(ctx context.Context, names []string) (map[string][]
 	return r.collect(ctx, []string{genesByID, transcriptsByID, proteinsByID, exonsByID}, nil, names)
 }
 
-// symbols finds genes and transcripts by their display names.
 func (r *resolver) symbols(ctx context.Context, names []string) (map[string][]hit, error) {
-	return r.collect(ctx, []string{genesByName, transcriptsByName}, nil, names)
+	return r.collect(ctx, []string{genesByName}, nil, names)
+}
+
+func (r *resolver) transcriptNames(ctx context.Context, names []string) (map[string][]hit, error) {
+	return r.collect(ctx, []string{transcriptsByName}, nil, names)
 }
 
 // synonyms finds genes by the synonyms of their symbols and other cross-references.
