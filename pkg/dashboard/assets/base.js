@@ -121,7 +121,7 @@ export function button(label, act, attributes) {
 }
 
 export function copyButton(label, text) {
-  const b = button(label, async () => flash(b, await copy(text)));
+  const b = button(label, async () => flash(b, await copy(text)), {'data-export': true});
   return b;
 }
 

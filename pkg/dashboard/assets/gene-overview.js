@@ -33,11 +33,12 @@ export function genePanels(gene, chosen) {
 class Overview {
   #pending; // the promise of the variants, once they are asked for
   #listing;
+  #awaitsVariants = false; // the picture does
   #figure;
   #short; // the subject with short introns, if the gene can be drawn so
   #tracks; // the subject at true scale
   #features; // the listed variants, for the tracks
-  #scales = ['Short introns', 'True scale'].map((name, i) => button(name, () => this.#choose(i), {'data-scale': i}));
+  #scales = ['Short introns', 'True scale'].map((name, i) => button(name, () => this.#press(i), {'data-scale': i}));
   #switch = el('span', {class: 'segments', role: 'group', 'aria-label': 'Scale'}, ...this.#scales);
   #more = button('', () => this.#toggleMore(), {class: 'link', hidden: true, 'data-more': true});
   #remark = el('span', {role: 'status'});
@@ -91,7 +92,7 @@ class Overview {
     element.append(this.#more);
     p.note(this.#remark);
     this.#showChoice(0);
-    element.ariaBusy = 'false';
+    this.#figure.setBusy(false);
 
     const isAsked = this.#pending || listsAtOnce(this.gene.species);
     if (this.variants && hasListing(this.gene)) {
@@ -132,8 +133,14 @@ class Overview {
     return this.#tracks;
   }
 
+  // press also puts the scale into the address, for a reload and Copy link.
+  #press(scale) {
+    history.replaceState(history.state, '', scale === 1 ? '#tracks' : '#overview');
+    this.#choose(scale);
+  }
+
   async #choose(scale) {
-    this.#figure.element.ariaBusy = String(scale === 1);
+    this.#figure.setBusy(scale === 1 || this.#awaitsVariants);
     this.#showChoice(scale);
 
     try {
@@ -179,7 +186,8 @@ class Overview {
 
   async #drawVariants() {
     const figure = this.#figure;
-    figure.element.ariaBusy = 'true';
+    this.#awaitsVariants = true;
+    figure.setBusy(true);
     this.#remark.replaceChildren();
     this.#short.expectVariants();
     figure.draw();
@@ -194,8 +202,9 @@ class Overview {
       this.#offerVariants(`No variants are drawn. ${error.message} `, isFinal ? '' : 'Try again');
     }
 
+    this.#awaitsVariants = false;
     figure.draw();
-    figure.element.ariaBusy = 'false';
+    if (this.#scales[0].ariaPressed === 'true') figure.setBusy(false); // the tracks wait for their own tiles
   }
 }
 

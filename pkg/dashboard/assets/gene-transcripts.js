@@ -1,11 +1,11 @@
 // The transcripts of a gene, and their sequences.
-import {withMANE} from './api.js';
-import {el} from './base.js';
+import {query, withMANE} from './api.js';
+import {$, el} from './base.js';
 import {panel} from './panel.js';
 import {choice} from './picture-controls.js';
 import {count, grouped, number, objects, text, words} from './values.js';
 import {table} from './result-table.js';
-import {fastaLink, notice, sequenceView} from './result.js';
+import {fastaLink, notice, sequenceView, setParameter} from './result.js';
 
 // The kinds of a transcript's sequence, by the value of the parameter type.
 const kinds = {protein: 'Protein', cds: 'CDS', cdna: 'cDNA', genomic: 'Genomic'};
@@ -63,17 +63,35 @@ function saveLink(gene, transcript, type, label, attributes) {
   return fastaLink(sequenceCall(gene, transcript, type), `${transcript.name}.${type}`, label, attributes);
 }
 
-/** proteinLink returns the button that saves a transcript's protein. */
-export const proteinLink = (gene, transcript) =>
-  saveLink(gene, transcript, 'protein', 'Save protein as FASTA', {
-    class: 'button main',
-    id: 'save-protein',
-    title: `The protein of ${transcript.name}`,
-  });
+// offerProtein puts the button for a transcript's protein beside the heading. It names one that the reader chose.
+function offerProtein(gene, transcript, isChosen) {
+  $('save-protein')?.remove();
+  if (!transcript?.protein) return;
 
-/** transcriptsPanel lists a gene's transcripts. A selected one comes first. */
-export function transcriptsPanel(gene, selected) {
-  const flagsOf = (t) => [t === selected && 'selected', t.canonical && 'canonical', t.mane].filter(Boolean);
+  const label = `Save protein as FASTA${isChosen ? ` (${transcript.name})` : ''}`;
+  const attributes = {class: 'button main', id: 'save-protein', title: `The protein of ${transcript.name}`};
+  $('actions').append(saveLink(gene, transcript, 'protein', label, attributes));
+}
+
+/** transcriptPanels returns the panels Transcripts and Sequences. chosen is the transcript that the address names. */
+export function transcriptPanels(gene, chosen) {
+  const first = chosen ?? gene.transcripts[0];
+  offerProtein(gene, first, Boolean(chosen));
+
+  const list = transcriptsPanel(gene, () => chosen);
+
+  function choose(transcript) {
+    chosen = transcript;
+    setParameter('transcript', chosen.id);
+    offerProtein(gene, chosen, true);
+    if (list.signal) list.run(); // it has loaded with the previous choice
+  }
+  return [list, sequencesPanel(gene, first, choose)];
+}
+
+// transcriptsPanel lists a gene's transcripts. The one that selected() returns comes first.
+function transcriptsPanel(gene, selected) {
+  const flagsOf = (t) => [t === selected() && 'selected', t.canonical && 'canonical', t.mane].filter(Boolean);
   const flag = (label) => [el('span', {class: 'flag'}, label), ' '];
 
   const saveLinks = (t) =>
@@ -100,8 +118,8 @@ export function transcriptsPanel(gene, selected) {
     if (!call.params.mane) p.note('The marks of MANE transcripts are not loaded on this server.');
     if (gene.transcripts.length === 0) return notice(`${gene.name} has no transcripts.`);
 
-    const others = gene.transcripts.filter((t) => t !== selected);
-    return table('transcript', selected ? [selected, ...others] : others, columns);
+    const ordered = new Set([selected(), ...gene.transcripts].filter(Boolean));
+    return table('transcript', [...ordered], columns);
   }
 
   const transcripts = panel({id: 'transcripts', title: 'Transcripts', lazy: true, load});
@@ -109,26 +127,38 @@ export function transcriptsPanel(gene, selected) {
   return transcripts;
 }
 
-/** sequencesPanel shows one sequence of one transcript at a time. */
-export function sequencesPanel(gene, selected) {
+// sequencesPanel shows one sequence of one transcript at a time. onChoose gets each transcript that the reader chooses.
+function sequencesPanel(gene, first, onChoose) {
+  const allTypes = Object.keys(kinds);
   const describe = (t) => `${t.name} (${t.protein ? count(t.protein.length, 'amino acid') : t.biotype})`;
-  const change = () => sequences.run();
-  const transcripts = choice('Transcript', gene.transcripts.map(describe), change, gene.transcripts.indexOf(selected));
-  const types = choice('Sequence', Object.values(kinds), change);
 
-  async function load(p) {
+  const transcripts = choice('Transcript', gene.transcripts.map(describe), change, gene.transcripts.indexOf(first));
+  const types = choice('Sequence', Object.values(kinds), change, allTypes.indexOf(query.get('sequence')));
+  transcripts.control.addEventListener('change', () => onChoose(readChoice().transcript));
+
+  // readChoice first limits the kinds to those that the transcript has.
+  function readChoice() {
     const transcript = gene.transcripts[transcripts.control.selectedIndex];
-    if (!transcript) return notice(`${gene.name} has no transcripts.`);
-
-    const allTypes = Object.keys(kinds);
     const possible = kindsOf(transcript);
     allTypes.forEach((type, i) => {
       types.control.options[i].disabled = !possible.includes(type);
     });
     if (!possible.includes(allTypes[types.control.selectedIndex])) types.control.value = kinds[possible[0]];
 
-    const type = allTypes[types.control.selectedIndex];
-    return sequenceView(p, sequenceCall(gene, transcript, type), `${transcript.name}.${type}`);
+    return {transcript, type: allTypes[types.control.selectedIndex]};
+  }
+
+  function change() {
+    setParameter('sequence', readChoice().type);
+    sequences.run();
+  }
+
+  async function load(p) {
+    if (!first) return notice(`${gene.name} has no transcripts.`);
+
+    const {transcript, type} = readChoice();
+    const proteinCall = type === 'cds' && sequenceCall(gene, transcript, 'protein');
+    return sequenceView(p, sequenceCall(gene, transcript, type), `${transcript.name}.${type}`, proteinCall);
   }
 
   const sequences = panel({id: 'sequences', title: 'Sequences', lazy: true, load});

@@ -1,5 +1,5 @@
 // Reads the response of /variation/:species/gene/:gene, and puts each variant in a class of consequences.
-import {number, objects, strings, text} from './values.js';
+import {number, objects, sentence, strings, text} from './values.js';
 import {mapInSlices} from './slices.js';
 
 /** classes are those of gnomAD, most severe first. The last one has all other terms. */
@@ -51,6 +51,7 @@ export async function readListing(response, gene) {
       otherTranscript: isOfOther ? (names.get(transcriptID) ?? transcriptID) : '',
       hgvsc: text(v.hgvsc),
       hgvsp: text(v.hgvsp),
+      whole: {id: sentence(v.id), hgvsc: sentence(v.hgvsc), hgvsp: sentence(v.hgvsp)}, // these may hold an allele
       frequency: number(v.frequency),
       frequencyIn: text(v.frequency_in),
       significance: listOf(v.clinical_significance),

@@ -24,7 +24,7 @@ export const listingCall = (species, geneID, transcriptID) => ({
 });
 
 export const hasListing = (gene) => has('variation_gene') && !gene.crossesOrigin;
-export const variantLink = (gene, v) => pageLink({variant: v.id, species: gene.species.name});
+export const variantLink = (gene, v) => pageLink({variant: v.whole.id, species: gene.species.name});
 
 /** fetchListing resolves to the variants of a gene, as readListing returns them. */
 export async function fetchListing(gene, call) {
@@ -168,7 +168,7 @@ function savedColumns({gene, loaded, inAnyGene}) {
   const numberText = (n) => (Number.isNaN(n) ? '' : String(n));
 
   const fields = {
-    id: (v) => v.id,
+    id: (v) => v.whole.id,
     other_ids: (v) => v.otherIDs.join('|'),
     seq_region_name: () => gene.sequence,
     start: (v) => numberText(v.start),
@@ -178,8 +178,8 @@ function savedColumns({gene, loaded, inAnyGene}) {
     consequence: (v) => v.consequence,
     consequence_in: () => (inAnyGene ? 'any_gene' : 'gene'),
     transcript_id: (v) => v.transcriptID,
-    hgvsc: (v) => v.hgvsc,
-    hgvsp: (v) => v.hgvsp,
+    hgvsc: (v) => v.whole.hgvsc,
+    hgvsp: (v) => v.whole.hgvsp,
     ...(loaded.includes('frequency') && {
       frequency: (v) => numberText(v.frequency),
       frequency_in: (v) => v.frequencyIn,

@@ -1,10 +1,10 @@
 // The page of a gene.
 import {pageLink, query} from './api.js';
-import {$, el, shellWord} from './base.js';
+import {el, shellWord} from './base.js';
 import {findGene, preloadSearch, similarGenes} from './gene-lookup.js';
 import {genePanels} from './gene-overview.js';
 import {relatedPanels} from './gene-related.js';
-import {lookupCall, proteinLink, sequencesPanel, transcriptsOf, transcriptsPanel} from './gene-transcripts.js';
+import {lookupCall, transcriptPanels, transcriptsOf} from './gene-transcripts.js';
 import {geneLinks} from './links.js';
 import {adviseStoring, panel, sampleAdvice} from './panel.js';
 import {capital, facts, number, strandName, text, words} from './values.js';
@@ -51,7 +51,7 @@ async function load(p) {
   if (gene.summaryOnly) adviseStoring(gene.id, storePage);
 
   const wanted = !gene.summaryOnly && (query.get('transcript')?.trim() || found.transcript);
-  const chosen = wanted ? gene.transcripts.find((t) => t.isNamed(wanted)) : undefined;
+  const chosen = wanted ? transcriptNamed(gene, wanted) : undefined;
   if (wanted && !chosen) notes.push(notice(`${gene.name} has no transcript ${wanted}.`));
 
   setHeading(gene.name, species, withoutSource(gene.response.description));
@@ -62,14 +62,13 @@ async function load(p) {
   return notes;
 }
 
-function showTabs(gene, chosen) {
-  const selected = chosen ?? gene.transcripts[0];
-  if (selected?.protein) $('actions').append(proteinLink(gene, selected));
+// The worm's transcript F07C3.7.1 is no version of F07C3.7, so the whole ID wins.
+const transcriptNamed = ({transcripts}, name) =>
+  transcripts.find((t) => t.id === name) ?? transcripts.find((t) => t.isNamed(name));
 
+function showTabs(gene, chosen) {
   const [overview, variants] = genePanels(gene, chosen);
-  const ofTranscripts = gene.summaryOnly
-    ? [absentTranscripts(gene)]
-    : [transcriptsPanel(gene, chosen), sequencesPanel(gene, selected)];
+  const ofTranscripts = gene.summaryOnly ? [absentTranscripts(gene)] : transcriptPanels(gene, chosen);
 
   const panels = [overview, variants, ...ofTranscripts, ...relatedPanels(gene)];
   addTabs(panels.filter(Boolean), variants ? [] : ['variants']);

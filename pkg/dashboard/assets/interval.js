@@ -2,6 +2,7 @@
 import {pageLink} from './api.js';
 import {$, el} from './base.js';
 import {panel} from './panel.js';
+import {choice} from './picture-controls.js';
 import {count, grouped, number, strandName, text, words} from './values.js';
 import {table} from './result-table.js';
 import {listVariants} from './result-variants.js';
@@ -35,6 +36,10 @@ form.elements.species.value = species.name;
 
 let sequence; // the result of openSequence
 let interval; // the interval that the lists describe
+let isReverse; // the strand of the tab Sequence
+
+// located writes the interval for the address and for /sequence.
+const located = () => locationOf(sequence.name, interval) + (isReverse ? ':-1' : '');
 
 const opening = panel({id: 'summary', title: 'Interval', bare: true, load});
 addPanels(opening);
@@ -43,11 +48,12 @@ async function load(p) {
   const wanted = await readInterval(subjectOf('interval'), p.signal);
   sequence = await openSequence(species, wanted.name);
   interval = clip(wanted);
+  isReverse = wanted.isReverse;
   showPlace();
 
   const lists = [
     panel({id: 'genes', title: 'Genes', lazy: true, load: listGenes}),
-    panel({id: 'sequence', title: 'Sequence', lazy: true, load: showSequence}),
+    sequencePanel(),
     sequence.tiles.variation && panel({id: 'variants', title: 'Variants', lazy: true, load: listOwnVariants}),
   ].filter(Boolean);
 
@@ -66,18 +72,22 @@ async function load(p) {
   return [];
 }
 
-// readInterval resolves to {name, start, end, notes}. /search gives the sequence's own name, which the tiles need.
+// readInterval resolves to {name, start, end, isReverse, notes}. /search gives the sequence's own name, which the tiles
+// need, and leaves out the strand.
 async function readInterval(typed, signal) {
   const found = typed && (await search(species, typed, signal));
   const notes = found?.notes ?? [];
-  const location = found ? text(found.results.find((result) => result.type === 'interval')?.id) : typed;
+  const result = found?.results?.find(({type}) => type === 'interval');
+  const location = (found ? text(result?.id) : typed).replace(/[,\s]/g, '');
 
-  const [, name, start, end] = /^(.+?)(?::(\d+)(?:(?:-|\.\.|–)(\d+))?)?$/.exec(location.replace(/[,\s]/g, '')) ?? [];
+  const [, name, start, end] = /^(.+?)(?::(\d+)(?:(?:-|\.\.|–)(\d+))?(?::[-+]?1?)?)?$/.exec(location) ?? [];
   if (!name) {
     const advice = 'Write a sequence’s name and two positions, as in NAME:1,000-2,000.';
     throw new Error([`“${typed}” is not an interval of ${species.display_name}.`, ...notes, advice].join(' '));
   }
-  return {name, start: Number(start ?? 1), end: Number(end ?? start ?? Infinity), notes};
+
+  const isReverse = /:-1?$/.test(result?.matched_text ?? location);
+  return {name, start: Number(start ?? 1), end: Number(end ?? start ?? Infinity), isReverse, notes};
 }
 
 function clip({start, end}) {
@@ -88,10 +98,14 @@ function clip({start, end}) {
 
 function showPlace() {
   setHeading(placeName(sequence.name, interval), species);
-  showFacts([['Length', count(lengthOf(interval), 'base')], dataFact(species)]);
+  showFacts([
+    ['Length', count(lengthOf(interval), 'base')],
+    ['Sequence', isReverse && 'Reverse strand'],
+    dataFact(species),
+  ]);
 
   const field = form.elements.interval;
-  if (field !== document.activeElement) field.value = locationOf(sequence.name, interval);
+  if (field !== document.activeElement) field.value = located();
 }
 
 // follow returns the function that moves the page to an interval. A hidden tab loads when it is shown again.
@@ -108,7 +122,7 @@ function follow(lists) {
 
   return (view) => {
     interval = view;
-    setParameter('interval', locationOf(sequence.name, interval));
+    setParameter('interval', located());
     showPlace();
 
     for (const p of lists) {
@@ -139,7 +153,7 @@ async function listGenes(p) {
   p.setCount(genes.length);
   if (genes.length === 0) return notice(`No gene lies in ${placeName(sequence.name, listed)}.`);
 
-  return table('gene', genes, [
+  const columns = [
     {
       name: 'Gene',
       text: (v) => text(v.external_name) || text(v.id),
@@ -151,7 +165,9 @@ async function listGenes(p) {
     {name: 'End', numeric: true, text: (v) => grouped(number(v.end))},
     {name: 'Strand', text: (v) => strandName(number(v.strand)).replace(' strand', '')},
     {name: 'Description', text: (v) => withoutSource(v.description)},
-  ]);
+  ];
+  const saved = columns.toSpliced(3, 0, {name: 'Chromosome', text: () => sequence.name});
+  return table('gene', genes, columns, {saved, subject: params.region});
 }
 
 function tooLongToList(limit) {
@@ -159,17 +175,34 @@ function tooLongToList(limit) {
   return notice(`Genes are listed for up to ${count(limit, 'base')}. Zoom in, or `, tables, '.');
 }
 
+function sequencePanel() {
+  const made = panel({id: 'sequence', title: 'Sequence', lazy: true, load: showSequence});
+  const strands = choice('Strand', ['forward', 'reverse'], change, Number(isReverse));
+
+  function change() {
+    isReverse = strands.control.value === 'reverse';
+    setParameter('interval', located());
+    showPlace();
+    made.run();
+  }
+
+  made.body.before(el('p', {class: 'choices'}, strands));
+  return made;
+}
+
 async function showSequence(p) {
-  const region = locationOf(sequence.name, interval);
+  const region = located();
   const call = {endpoint: 'sequence_region', params: {species: species.name, region}};
 
   if (lengthOf(interval) <= longestShown) return sequenceView(p, call, region);
   if (lengthOf(interval) > longestSaved) {
+    p.showCalls();
     return notice(`A sequence can be saved for up to ${count(longestSaved, 'base')}. Zoom in to get it.`);
   }
 
   p.showCalls({...call, accept: 'text/x-fasta'});
-  return notice(`The page shows up to ${count(longestShown, 'base')}. `, fastaLink(call, region, 'Save FASTA'), '.');
+  const saveLink = fastaLink(call, region, 'Save FASTA', {role: 'link', 'data-export': true});
+  return notice(`The page shows up to ${count(longestShown, 'base')}. `, saveLink, '.');
 }
 
 function listOwnVariants(p) {

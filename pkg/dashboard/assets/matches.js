@@ -125,6 +125,9 @@ export async function endpointMatches(text) {
 
 // pageOf returns the parameters of the page that shows a result of /search.
 function pageOf(result) {
+  // The ID of an interval leaves out the strand that was typed.
+  if (result.type === 'interval' && /:-1?$/.test(result.matched_text)) return {interval: `${result.id}:-1`};
+
   const hasOwnPage = ['gene', 'variant', 'interval'].includes(result.type);
   return hasOwnPage ? {[result.type]: result.id} : {gene: result.gene_id, transcript: result.transcript_id};
 }
@@ -214,10 +217,10 @@ function geneResult({id, display_name: name, description, species}) {
 // exactResults stands in for /search on a server that lacks it. It finds only whole names.
 async function exactResults(text, species, ask) {
   const entries = pasted(text);
-  const locus = entries.length === 1 && /^([^:]+):(\d+)(?:(?:-|\.\.)(\d+))?$/.exec(entries[0]);
+  const locus = entries.length === 1 && /^([^:]+):(\d+)(?:(?:-|\.\.)(\d+))?(:-?1)?$/.exec(entries[0]);
   if (locus) {
-    const [, sequence, start, end = start] = locus;
-    return [{type: 'interval', id: `${sequence}:${start}-${end}`, exact: true}];
+    const [, sequence, start, end = start, strand = ''] = locus;
+    return [{type: 'interval', id: `${sequence}:${start}-${end}${strand}`, exact: true}];
   }
 
   if (isVariant(text)) return [{type: 'variant', id: text, exact: true}];

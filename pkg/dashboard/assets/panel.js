@@ -45,6 +45,7 @@ function notStoredNotice(error) {
 /**
  * panel returns a Panel, whose element the caller adds to the page. load(panel) resolves to the content: a node or a
  * list of nodes. A lazy panel is a fold or a tab, and loads when it is first shown. A bare panel hides its title.
+ * A button or link that saves or copies the content has the attribute data-export.
  */
 export const panel = (options) => new Panel(options);
 
@@ -160,6 +161,12 @@ class Panel {
     if (this.element.dataset.state !== 'ready') this.body.replaceChildren();
     this.#calls = [];
     this.#setState('loading');
+
+    // The old content stays until the new one arrives. Its buttons would give the old data for the new choice.
+    for (const control of this.body.querySelectorAll('[data-export]')) {
+      control.setAttribute('aria-disabled', 'true');
+      control.removeAttribute('href');
+    }
 
     try {
       await undefined; // the caller gets the panel before load uses it

@@ -1,14 +1,17 @@
 // Draws a sequence with positions, and DNA with its codons and their translation.
 import {choice, pager} from './picture-controls.js';
-import {count, facts, grouped, largest, number, objects, strandName, text} from './values.js';
+import {count, facts, grouped, largest, objects, strandName, text} from './values.js';
 import {isProtein, margin, measure, residuePainter} from './picture-sheet.js';
 
 const pageSize = 1800;
 
-// NCBI translation tables 1 and 2, with the codons in TCAG order.
+// NCBI translation tables 1 to 5, with the codons in TCAG order.
 const codes = {
   standard: 'FFLLSSSSYY**CC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG',
   'vertebrate mitochondrial': 'FFLLSSSSYY**CCWWLLLLPPPPHHQQRRRRIIMMTTTTNNKKSS**VVVVAAAADDEEGGGG',
+  'yeast mitochondrial': 'FFLLSSSSYY**CCWWTTTTPPPPHHQQRRRRIIMMTTTTNNKKSSRRVVVVAAAADDEEGGGG',
+  'mould and Mycoplasma': 'FFLLSSSSYY**CCWWLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG',
+  'invertebrate mitochondrial': 'FFLLSSSSYY**CCWWLLLLPPPPHHQQRRRRIIMMTTTTNNKKSSSSVVVVAAAADDEEGGGG',
 };
 
 function translate(codon, code) {
@@ -27,6 +30,10 @@ export const parsers = {
     }),
 };
 
+/**
+ * subjects returns the sequences of a response. For a CDS, parameters.protein may give its residues. No response tells
+ * the genetic code or an edit such as selenocysteine, so other DNA is translated only when the reader asks.
+ */
 export const subjects = (value, parameters) =>
   objects(value)
     .filter((v) => typeof v.seq === 'string' && v.seq)
@@ -49,24 +56,26 @@ function open(v, parameters, redraw) {
   const protein = v.molecule ? v.molecule === 'protein' : parameters.type === 'protein' || isProtein(v.seq);
   const place = locate(v);
   const page = pager(v.seq.length, pageSize, redraw, place);
-  // Only a coding sequence has a known frame. The start parameter trims the sequence, which shifts the frame.
-  const trimmed = (number(parameters.start) || 1) - 1;
-  const known = !protein && parameters.type === 'cds' ? 1 + ((3 - (trimmed % 3)) % 3) : 0;
-  const frames = choice('Codons', ['off', 'frame 1', 'frame 2', 'frame 3'], redraw, known);
+  const frames = choice('Codons', ['off', 'frame 1', 'frame 2', 'frame 3'], redraw, parameters.protein ? 1 : 0);
   const code = choice('Code', Object.keys(codes), redraw);
   const unit = protein ? 'amino acid' : 'base';
   return {
     controls: [...(protein ? [] : [frames, code]), ...page.controls],
     draw(sheet) {
       const frame = frames.control.selectedIndex;
-      code.hidden = frame === 0;
-      drawRows(sheet, {letters: v.seq, protein, frame, code: codes[code.control.value], ...place}, page);
+      const residues = frame === 1 && parameters.protein;
+      code.hidden = frame === 0 || Boolean(residues);
+      drawRows(sheet, {letters: v.seq, protein, frame, residues, code: codes[code.control.value], ...place}, page);
+
+      const translation = residues
+        ? 'The amino acids are those of the transcript’s protein'
+        : `Frame ${frame} is translated with the ${code.control.value} code`;
       return (
         `${count(v.seq.length, unit)}. Positions ` +
         (place.region
           ? `are on sequence region ${place.region}, ${strandName(place.direction)}.`
           : 'count from the first letter.') +
-        (frame ? ` Frame ${frame} is translated with the ${code.control.value} code; * is a stop codon.` : '') +
+        (frame ? ` ${translation}; * is a stop codon.` : '') +
         page.note(`${unit}s`)
       );
     },
@@ -74,12 +83,13 @@ function open(v, parameters, redraw) {
 }
 
 // codonAt returns the complete codon that contains letter i, or null.
-function codonAt({letters, frame, code}, i) {
+function codonAt({letters, frame, residues, code}, i) {
   const index = Math.floor((i - frame + 1) / 3);
   const start = 3 * index + frame - 1;
   if (frame === 0 || index < 0 || start + 3 > letters.length) return null;
   const bases = letters.slice(start, start + 3);
-  return {index, start, bases, aminoAcid: translate(bases, code)};
+  const aminoAcid = residues ? (residues[index] ?? '*') : translate(bases, code);
+  return {index, start, bases, aminoAcid};
 }
 
 function drawRows(sheet, sequence, page) {

@@ -5,7 +5,7 @@
 // A view that moves also has help, press, grab and zoomAt, as in picture-tracks.js. A view with isPlain has no frame,
 // title or caption on the screen, and labels the mark that the pointer or the keys have reached.
 import {button, el, save, setText} from './base.js';
-import {choice, followGestures} from './picture-controls.js';
+import {choice, enable, followGestures} from './picture-controls.js';
 import {clamp, grouped, text} from './values.js';
 import {Sheet, svg} from './picture-sheet.js';
 
@@ -83,6 +83,7 @@ export class Figure {
   frame = el('div', {class: 'sheet', tabindex: '0', role: 'application', 'aria-describedby': this.detail.id});
   label = el('p', {class: 'label', 'aria-hidden': 'true'});
   caption = el('figcaption', {'aria-live': 'polite'});
+  #saveButton = button('Save as SVG', () => this.save(), {'data-save': true, 'data-export': true});
 
   constructor(subjects, container, sample) {
     this.sample = sample;
@@ -93,8 +94,7 @@ export class Figure {
     const list = choice(`${label} ${grouped(subjects.length)}`, titles, () =>
       this.open(subjects[list.control.selectedIndex]),
     );
-    const saveButton = button('Save as SVG', () => this.save(), {'data-save': true});
-    const tools = el('div', {class: 'tools'}, titles.length > 1 ? list : null, this.controls, saveButton);
+    const tools = el('div', {class: 'tools'}, titles.length > 1 ? list : null, this.controls, this.#saveButton);
     this.element = el('figure', {class: 'picture'}, tools, this.frame, this.detail, this.caption);
     figures.set(this.element, this);
 
@@ -116,6 +116,12 @@ export class Figure {
     this.frame.classList.toggle('movable', Boolean(this.view.grab));
     this.element.classList.toggle('plain', Boolean(this.view.isPlain));
     this.draw({top: true});
+  }
+
+  /** setBusy tells whether some data of the view is still loading. A file would lack it, so none can be saved. */
+  setBusy(isBusy) {
+    this.element.ariaBusy = String(isBusy);
+    enable(this.#saveButton, !isBusy);
   }
 
   render(sheet) {

@@ -1,6 +1,7 @@
 // The tables of the pages of a gene, a variant and an interval. They can be filtered, sorted and saved.
 import {$, button, el, save} from './base.js';
 import {count, grouped} from './values.js';
+import {abridged} from './result.js';
 import {mapInSlices, sortInSlices} from './slices.js';
 import {escapeCell} from './spreadsheet.js';
 
@@ -14,8 +15,11 @@ const leastFiltered = 15; // a shorter table has no filter
  *
  *   filter     {element, keeps(row)}: more controls, whose input events filter the rows
  *   saved      the columns of the saved file, if they differ
+ *   subject    what the rows belong to, for the file's name; by default the page's heading
+ *   saveLabel  the label of the button that saves
  */
-export function table(noun, rows, allColumns, {filter, saved} = {}) {
+export function table(noun, rows, allColumns, options = {}) {
+  const {filter, saved, subject = $('subject').textContent, saveLabel = 'Save as TSV'} = options;
   const columns = allColumns.filter((column) => !column.text || rows.some(column.text));
   const textColumns = columns.filter((column) => column.text);
   const view = new View(rows, textColumns);
@@ -94,9 +98,8 @@ export function table(noun, rows, allColumns, {filter, saved} = {}) {
   async function saveShown() {
     await updating;
 
-    const subject = $('subject')?.textContent ?? '';
-    const name = `${subject.slice(0, 80)} ${noun}s`.trim().replace(/[^\w.-]+/g, '_');
-    save(await fileOf(shown, saved ?? textColumns), `${name}.tsv`);
+    const fileColumns = saved ?? textColumns;
+    saveTSV(subject, noun, fileColumns, [await linesOf(shown, fileColumns)]);
   }
 
   search.addEventListener('input', update);
@@ -104,10 +107,14 @@ export function table(noun, rows, allColumns, {filter, saved} = {}) {
   show();
 
   const hasSearch = rows.length >= leastFiltered || filter;
-  const saveButton = button('Save as TSV', saveShown, {'aria-label': `Save as TSV: ${noun}s`, 'data-save-table': true});
+  const attributes = {'aria-label': `${saveLabel}: ${noun}s`, 'data-save-table': true, 'data-export': true};
+  const saveButton = button(saveLabel, saveShown, attributes);
   const tools = el('span', {class: 'tools'}, hasSearch ? el('label', {}, 'Filter', search) : null, saveButton);
   return el('div', {class: 'result-table'}, filter?.element, el('p', {class: 'above'}, status, tools), box, more);
 }
+
+/** longColumn returns a column whose text may hold a long allele. The page abridges that, and the file has it whole. */
+export const longColumn = (name, text) => ({name, text, cell: (row) => abridged(text(row))});
 
 function rowOf(row, columns) {
   const cells = columns.map((column) => {
@@ -182,10 +189,17 @@ class View {
   }
 }
 
-async function fileOf(rows, columns) {
-  const lineOf = (cells) => `${cells.map(escapeCell).join('\t')}\n`;
+const lineOf = (cells) => `${cells.map(escapeCell).join('\t')}\n`;
 
+/** linesOf resolves to a Blob with some rows as TSV. The browser may keep a Blob on disk. */
+export async function linesOf(rows, columns) {
   const lines = await mapInSlices(rows, (row) => lineOf(columns.map((column) => plainText(column, row))));
-  const heading = lineOf(columns.map((column) => column.name));
-  return new Blob([heading, lines.join('')], {type: 'text/tab-separated-values'});
+  return new Blob([lines.join('')]);
+}
+
+/** saveTSV saves the titles of some columns, and below them a list of results of linesOf. */
+export function saveTSV(subject, noun, columns, pieces) {
+  const titles = lineOf(columns.map((column) => column.name));
+  const name = `${subject.slice(0, 80)} ${noun}s`.trim().replace(/[^\w.-]+/g, '_');
+  save(new Blob([titles, ...pieces], {type: 'text/tab-separated-values'}), `${name}.tsv`);
 }

@@ -3,7 +3,7 @@ import {has, link, pageLink, query, request, shareLink} from './api.js';
 import {$, copy, copyButton, el, flash} from './base.js';
 import {anchor, isSample} from './links.js';
 import {NotLoaded, sourceOf} from './panel.js';
-import {objects, range, sentence, strings} from './values.js';
+import {grouped, objects, range, sentence, strings, text} from './values.js';
 import {figure} from './picture.js';
 import {currentSpecies} from './species.js';
 import {connectTabs} from './tabs.js';
@@ -120,6 +120,10 @@ export function intervalLink(species, name, interval) {
   return el('a', {href}, placeName(name, interval));
 }
 
+/** abridged shortens each long allele in a text, and tells its length. */
+export const abridged = (s) =>
+  text(s.replace(/[A-Z]{41,}/g, (letters) => `${letters.slice(0, 20)}… (${grouped(letters.length)})`));
+
 /** withoutSource removes the note on its source from a gene's description. */
 export const withoutSource = (description) => sentence(description).replace(/\s*\[Source:[^\]]*\]$/, '');
 
@@ -129,15 +133,22 @@ export function fastaLink(call, fileName, label, attributes) {
   return el('a', {href, download: `${fileName.replace(/[^\w.-]+/g, '_')}.fa`, ...attributes}, label);
 }
 
-/** sequenceView requests a sequence and returns its picture, with buttons that save and copy it as FASTA. */
-export async function sequenceView(p, call, fileName) {
-  const fasta = await p.request({...call, accept: 'text/x-fasta'});
+/**
+ * sequenceView requests a sequence and returns its picture, with buttons that save and copy it as FASTA. For a CDS,
+ * proteinCall asks for the amino acids. The bases are of use without them, so that call may fail.
+ */
+export async function sequenceView(p, call, fileName, proteinCall) {
+  const asFASTA = (wanted) => p.request({...wanted, accept: 'text/x-fasta'});
+  const [fasta, translation] = await Promise.all([asFASTA(call), proteinCall && asFASTA(proteinCall).catch(() => '')]);
 
-  const saveLink = fastaLink(call, fileName, 'Save FASTA', {class: 'button'});
+  const saveLink = fastaLink(call, fileName, 'Save FASTA', {class: 'button', role: 'link', 'data-export': true});
   const tools = el('p', {class: 'tools'}, saveLink, copyButton('Copy FASTA', fasta));
 
   const {parsers} = await import('./picture-sequence.js');
-  const picture = await figure('sequence', parsers['text/x-fasta'](fasta), call.params, p.body, isSample());
+  const parse = parsers['text/x-fasta'];
+  const protein = translation && parse(translation).at(-1).seq;
+
+  const picture = await figure('sequence', parse(fasta), {...call.params, protein}, p.body, isSample());
   return [tools, picture ?? notice('The sequence is empty.')];
 }
 

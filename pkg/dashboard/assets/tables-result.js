@@ -157,7 +157,7 @@ function inputList(doubt, inputs) {
   const sentence = el('p', {}, advice);
 
   const text = `${inputs.join('\n')}\n`;
-  const saveButton = button('Save as text', () => save(text, `${id}.txt`));
+  const saveButton = button('Save as text', () => save(text, `${id}.txt`), {'data-export': true});
 
   const listed = inputs.slice(0, mostListed);
   const rest = inputs.length > mostListed ? ` and ${(inputs.length - mostListed).toLocaleString('en')} more` : '';

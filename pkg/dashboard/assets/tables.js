@@ -50,7 +50,12 @@ async function start() {
   $('table-form').addEventListener('focusin', (event) => {
     if (event.target.list) suggest(event.target.list, species);
   });
-  $('download-list').addEventListener('click', () => (download ? download.abort() : downloadList()));
+  $('download-list').addEventListener('click', (event) => {
+    if (event.detail > 1) return; // the second half of a double click would cancel the first
+
+    if (download) download.abort();
+    else downloadList();
+  });
 }
 
 function showSpecies(entry) {
@@ -131,10 +136,13 @@ function announceFound(summary, {likely, list, keeps}) {
     : 'this is the species of your list';
   const extent = list.comments > 0 ? `without ${count(list.comments, 'comment line')}` : 'row for row';
   const file = keeps ? `is your table, ${extent}, with the results at its right` : `keeps your order${marks}`;
-  const advice = entrezNote(summary, species) ? '' : `Check that ${doubt}.`;
+  const advice = entrezNote(summary, species) ? '' : `Check that ${doubt}. `;
+
+  // Some symbols of one species are also those of another.
+  const warning = 2 * found < asked ? advice : '';
 
   if (found === 0) announce(`Found none of ${all}`, advice);
-  else announce(`Found ${found.toLocaleString('en')} of ${all}`, `${lack}The saved file ${file}.`);
+  else announce(`Found ${found.toLocaleString('en')} of ${all}`, `${warning}${lack}The saved file ${file}.`);
 }
 
 function addressOf({table, format, filters, columns, hasOwnColumns, call}) {

@@ -223,7 +223,7 @@ export class TileSource {
   }
 
   moved(interval) {
-    this.figure.element.ariaBusy = 'true';
+    this.figure.setBusy(true);
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
       this.load();
@@ -234,7 +234,7 @@ export class TileSource {
   async load() {
     const {start, end} = this.interval;
     const types = this.types();
-    this.figure.element.ariaBusy = 'true';
+    this.figure.setBusy(true);
     const calls = types.flatMap((type) => this.opened.calls(type, {start, end}).slice(0, 1));
     this.panel.showCalls(...calls);
 
@@ -251,7 +251,7 @@ export class TileSource {
     }
 
     await Promise.all(Object.values(loading));
-    if (isInView()) this.figure.element.ariaBusy = 'false';
+    if (isInView()) this.figure.setBusy(false);
   }
 
   refresh() {

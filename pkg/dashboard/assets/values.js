@@ -8,8 +8,11 @@ export const objects = (v) => (Array.isArray(v) ? v : [v]).filter(isObject);
 /** printable replaces the characters that XML forbids or that change the writing direction. */
 export const printable = (s) => s.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\ufffe\uffff]/gu, '\ufffd');
 
-/** text returns a string or number as a name of at most 200 characters, and '' for other types. */
-export const text = (v) => (typeof v === 'string' || typeof v === 'number' ? printable(String(v).slice(0, 200)) : '');
+/** text returns a string or number as a name, and '' for other types. After 200 characters, it ends with … */
+export function text(v) {
+  const name = typeof v === 'string' || typeof v === 'number' ? String(v) : '';
+  return printable(name.length > 200 ? `${name.slice(0, 200)}…` : name);
+}
 
 /** sentence is like text, but keeps a long description or allele whole. */
 export const sentence = (v) => (typeof v === 'string' ? v : text(v));

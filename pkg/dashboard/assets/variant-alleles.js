@@ -129,7 +129,7 @@ function knownAs(result, alt, edit) {
       .map(([population, value]) => ({population, frequency: number(value)}))
       .filter(({frequency}) => frequency >= 0);
 
-    return [{id: text(record.id), record, theirs, frequencies, ...significanceOf(record, theirs)}];
+    return [{id: sentence(record.id), record, theirs, frequencies, ...significanceOf(record, theirs)}];
   });
 }
 

@@ -1,7 +1,7 @@
 // The frequency and the clinical significance of an allele, as its summary states them.
 import {promptly, request} from './api.js';
 import {el} from './base.js';
-import {groupBy, number, objects, strings, text, words} from './values.js';
+import {groupBy, number, objects, sentence, strings, text, words} from './values.js';
 import {hasVariants} from './result.js';
 import {requestAbout} from './variant-subject.js';
 
@@ -47,7 +47,7 @@ function fromPrediction({known}) {
 // fromVariation returns the frequencies of /variation, which knows more studies than /vep, and those of genotype files.
 function fromVariation(variant, {id, theirs, record}) {
   // A frequency names only its allele, so it is unclear if the ID has that allele at two places.
-  const hasAllele = (mapping) => text(mapping.allele_string).split('/').includes(theirs);
+  const hasAllele = (mapping) => sentence(mapping.allele_string).split('/').includes(theirs);
   const places = objects(variant.mappings).filter((mapping) => hasAllele(mapping) && !isPatch(mapping));
   if (new Set(places.map((mapping) => text(mapping.location))).size > 1) return [];
 

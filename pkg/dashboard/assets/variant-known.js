@@ -2,8 +2,8 @@
 import {el} from './base.js';
 import {panel} from './panel.js';
 import {grouped, isObject, number, objects, sentence, strings, text, words} from './values.js';
-import {table} from './result-table.js';
-import {factList, hasPhenotypes, hasVariants, notice, notLoaded} from './result.js';
+import {longColumn, table} from './result-table.js';
+import {abridged, factList, hasPhenotypes, hasVariants, notice, notLoaded} from './result.js';
 import {frequencyOf, loadedKinds, populationName} from './variant-evidence.js';
 import {requestAbout, subject, variantLink} from './variant-subject.js';
 
@@ -11,7 +11,7 @@ const entriesOf = (v) => (isObject(v) ? Object.entries(v) : []);
 
 const frequencyColumns = [
   {name: 'Population', text: (v) => text(v.population)},
-  {name: 'Allele', text: (v) => text(v.allele)},
+  longColumn('Allele', (v) => sentence(v.allele)),
   {name: 'Frequency', numeric: true, text: (v) => frequencyOf(v.frequency)},
   {name: 'Count', numeric: true, text: (v) => text(v.allele_count) && grouped(number(v.allele_count))},
 ];
@@ -19,7 +19,7 @@ const frequencyColumns = [
 /** knownPanels returns the panels about the known variants in a prediction of /vep. */
 export function knownPanels(species, {call, results, omitsKnown, omitsLocal}, alleles) {
   const colocated = results.flatMap((result) => objects(result.colocated_variants));
-  const known = [...new Map(colocated.map((v) => [text(v.id), v])).values()];
+  const known = [...new Map(colocated.map((v) => [sentence(v.id), v])).values()];
 
   async function listKnown(p) {
     p.showCalls(call);
@@ -35,26 +35,26 @@ export function knownPanels(species, {call, results, omitsKnown, omitsLocal}, al
 
   // The details are those of the requested ID, or else of the first germline variant.
   const main = known.find((v) => v.id === subject) ?? known.find((v) => !v.somatic) ?? known[0];
-  const id = text(main.id);
+  const id = sentence(main.id);
   const lazy = (name, title, load) => panel({id: name, title, lazy: true, load: (p) => load(p, species, id)});
   return [
     list,
-    lazy('frequencies', `Frequencies of ${id}`, listFrequencies),
-    lazy('phenotypes', `Phenotypes of ${id}`, listPhenotypes),
+    lazy('frequencies', `Frequencies of ${abridged(id)}`, listFrequencies),
+    lazy('phenotypes', `Phenotypes of ${abridged(id)}`, listPhenotypes),
   ];
 }
 
 function knownTable(species, known) {
-  const minorAllele = (v) => text(v.minor_allele) && `${text(v.minor_allele)} ${frequencyOf(v.minor_allele_freq)}`;
+  const minorAllele = (v) => text(v.minor_allele) && `${sentence(v.minor_allele)} ${frequencyOf(v.minor_allele_freq)}`;
   const byAllele = (v) => sentence(v.clin_sig_allele).replaceAll('_', ' ').replaceAll(':', ': ').replaceAll(';', '; ');
-  const isByAllele = (v) => text(v.allele_string).split('/').length > 2 && /^[^:]+:/.test(byAllele(v));
+  const isByAllele = (v) => sentence(v.allele_string).split('/').length > 2 && /^[^:]+:/.test(byAllele(v));
   const significance = (v) => (isByAllele(v) ? byAllele(v) : strings(v.clin_sig).map(words).join(', '));
 
   return table('known variant', known, [
-    {name: 'ID', text: (v) => text(v.id), href: (v) => variantLink(species, text(v.id))},
-    {name: 'Alleles', text: (v) => text(v.allele_string)},
+    {...longColumn('ID', (v) => sentence(v.id)), href: (v) => variantLink(species, sentence(v.id))},
+    longColumn('Alleles', (v) => sentence(v.allele_string)),
     {name: 'Origin', text: (v) => (v.somatic ? 'somatic' : '')},
-    {name: 'Minor allele and frequency', text: minorAllele},
+    longColumn('Minor allele and frequency', minorAllele),
     {name: 'Clinical significance', text: significance},
     {name: 'Publications', numeric: true, text: (v) => text(strings(v.pubmed).length || '')},
   ]);
@@ -69,7 +69,7 @@ function cachedFrequencies(alleles) {
     }
   }
 
-  const columns = [{name: 'Variant', text: (v) => v.id}, ...frequencyColumns];
+  const columns = [longColumn('Variant', (v) => v.id), ...frequencyColumns];
   return rows.length > 0 ? [table('frequency value', rows, columns)] : [];
 }
 
@@ -97,7 +97,7 @@ async function listPhenotypes(p, species, id) {
   return table('association', rows, [
     {name: 'Phenotype', text: (v) => sentence(v.trait)},
     {name: 'Source', text: (v) => text(v.source)},
-    {name: 'Risk allele', text: (v) => text(v.risk_allele)},
+    longColumn('Risk allele', (v) => sentence(v.risk_allele)),
     {name: 'p-value', numeric: true, text: (v) => text(v.pvalue)},
     {name: 'Study', text: (v) => text(v.study)},
   ]);
@@ -118,7 +118,7 @@ export function notationsPanel(species, id) {
   function listOf([allele, names]) {
     const lines = (field) => strings(names[field]).map((name) => el('div', {}, el('code', {}, name)));
     const rows = Object.entries(notations).map(([field, label]) => [label, ...lines(field)]);
-    return [el('h3', {}, `Allele ${text(allele)}`), factList(rows)];
+    return [el('h3', {}, `Allele ${abridged(allele)}`), factList(rows)];
   }
 
   async function load(p) {

@@ -4,7 +4,7 @@ import {el} from './base.js';
 import {impactOf, rolesOf} from './consequence-terms.js';
 import {anchor, variantLinks} from './links.js';
 import {capital, count, grouped, number, objects, sentence, strings, text, words} from './values.js';
-import {factList, intervalLink, placeName} from './result.js';
+import {abridged, factList, intervalLink, placeName} from './result.js';
 import {severityOf, termsOf} from './variant-alleles.js';
 import {soft} from './variant-evidence.js';
 import {isOwn, subject as asked, variantLink} from './variant-subject.js';
@@ -107,7 +107,7 @@ const nameView = (name) => name && el('b', {class: 'hgvs'}, name);
 function siteRows(species, {result, bases, known}, isAlone) {
   const isInsertion = number(result.start) > number(result.end);
   const allele = (letters) => shorten(letters, 60) || 'none';
-  const link = (id) => el('a', {href: variantLink(species, id)}, id);
+  const link = (id) => el('a', {href: variantLink(species, id)}, abridged(id));
   const ids = [...new Set(known.map(({id}) => id))].filter(Boolean);
   const place = [text(result.seq_region_name), intervalOf(result)];
 
@@ -171,7 +171,7 @@ export async function summary({species, residue, alleles, evidenceOf}) {
     const inVCF = strings(allele.result.vcf_string);
 
     if (alleles.length === 1) {
-      const rest = [...evidence, ['As in VCF', inVCF.map(text).join(', ')], ...last];
+      const rest = [...evidence, ['As in VCF', inVCF.map(abridged).join(', ')], ...last];
       return el('div', {class: 'card allele alone'}, factList(first), factList(rest));
     }
 

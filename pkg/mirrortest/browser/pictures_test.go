@@ -22,7 +22,7 @@ var pictures = []struct{ name, query, keys, want string }{
 	{"gene", "lookup_id&id=ENSG00000157764&expand=1", kb.Home + kb.ArrowDown, `transcript, .* strand, \d+ exons`},
 	{"region", "overlap_region&species=human&region=7:1-100000&feature=transcript&feature=exon&feature=cds" +
 		"&feature=variation", kb.End + kb.Enter, `variation, .* 20 bases`},
-	{"sequence", "sequence_id&id=ENST00000288602&type=cds", kb.Home + kb.ArrowRight, `^T at 2, codon 1: ATG → M`},
+	{"sequence", "sequence_id&id=ENST00000288602&type=cds", kb.Home + kb.ArrowRight, `^T at 2 .* bases`},
 }
 
 // hostileNames makes the page receive markup, and characters that XML forbids, after each name in a response.

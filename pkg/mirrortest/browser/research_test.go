@@ -81,8 +81,8 @@ func genomeFile(t *testing.T, name string) string {
 	return sharedtest.Path(t, "genomes/"+name)
 }
 
-// loadGenomes returns a new data folder with human chromosome 22 and yeast.
-func loadGenomes(t *testing.T) string {
+// loadGenomes returns a new data folder with human chromosome 22 and yeast. forHuman are more flags of its load.
+func loadGenomes(t *testing.T, forHuman ...string) string {
 	t.Helper()
 	folder := filepath.Join(t.TempDir(), "genomes")
 	bin := t.TempDir()
@@ -96,6 +96,9 @@ func loadGenomes(t *testing.T) string {
 			"--annotation", genomeFile(t, g.source+"/"+g.annotation), "--fasta", genomeFile(t, g.source+"/genome.fa.gz"),
 			"--species", g.species, "--assembly", g.assembly, "--release", g.release)
 		load.Dir = mirrortest.Root(t)
+		if g.species == "homo_sapiens" {
+			load.Args = append(load.Args, forHuman...)
+		}
 
 		if out, err := load.CombinedOutput(); err != nil {
 			t.Fatalf("loading %s: %v\n%s", g.source, err, out)
