@@ -147,7 +147,8 @@ func testVariant(t *testing.T, c *chromium) {
 
 	// The first base of yeast's chromosome I is C.
 	p.result("/?variant=I-1-G-T" + ofYeast)
-	p.shows("#summary .warning", "reference")
+	p.shows("#summary .problem", "reference")
+	p.result("/?variant=I-1-C-T" + ofYeast)
 	p.shows("#tracks figcaption", "I:1–")
 
 	p.result("/?variant=rs699" + ofHuman)
