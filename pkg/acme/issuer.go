@@ -196,6 +196,12 @@ func certificateRecord(name string, chain, key []byte) (record, error) {
 	if err := r.parse(); err != nil {
 		return record{}, refusal{err}
 	}
+
+	// Clients could not verify what is left of the chain.
+	if strings.Count(string(chain), "-----BEGIN CERTIFICATE") != len(r.pair.Certificate) {
+		return record{}, refusal{errors.New("the CA sent a damaged chain")}
+	}
+
 	// The lifetime counts from now, because CAs backdate NotBefore.
 	end := r.pair.Leaf.NotAfter
 	if time.Until(end) <= 0 {

@@ -46,7 +46,8 @@ type Config struct {
 // A Manager keeps a certificate for each hostname.
 type Manager struct {
 	config   Config
-	records  *records
+	records  *records // shared and saved
+	own      *records // the failures for which only this node waits
 	disk     *disk
 	issuer   authority
 	previous map[string]*tls.Certificate // from other CAs, by hostname; read-only
@@ -62,7 +63,7 @@ func New(c Config) (*Manager, error) {
 	if c.Network == nil {
 		c.Network = standalone{}
 	}
-	m := &Manager{config: c, records: &records{byID: map[string]record{}}, disk: newDisk(c)}
+	m := &Manager{config: c, records: newRecords(), own: newRecords(), disk: newDisk(c)}
 	m.issuer = newIssuer(c, m.records)
 	m.previous = m.disk.load(m.records)
 	return m, nil
@@ -95,16 +96,6 @@ func (m *Manager) Certificate(name string) *tls.Certificate {
 	return cmp.Or(m.records.get(kindCertificate, name).pair, m.previous[name])
 }
 
-// Retry makes all failed orders due now, or as soon as the CA's Retry-After allows.
-func (m *Manager) Retry() {
-	for _, r := range m.records.all() {
-		if r.Kind == kindFailure && time.Now().Before(r.Due) {
-			r.Due = later(time.Now(), r.RetryAfter)
-			_ = m.records.put(r) // r is already validated
-		}
-	}
-}
-
 // Status summarizes the certificates of the current hostnames.
 type Status struct {
 	Expiry   time.Time // the earliest; zero if there is no certificate
@@ -115,7 +106,7 @@ type Status struct {
 // Status returns the state at the given time.
 func (m *Manager) Status(now time.Time) (s Status) {
 	for _, name := range m.config.Names() {
-		pair, failure := m.Certificate(name), m.records.failure(name)
+		pair, failure := m.Certificate(name), m.failure(name)
 		text := name + " has no certificate yet"
 		if pair != nil {
 			end := pair.Leaf.NotAfter

@@ -5,16 +5,10 @@ import (
 	"errors"
 	"log/slog"
 	"math/rand/v2"
-	"slices"
-	"strings"
 	"time"
 )
 
-const (
-	orderTimeout = 3 * time.Minute
-	// maxMessage limits the stored error message of a failed order.
-	maxMessage = 1000
-)
+const orderTimeout = 3 * time.Minute
 
 var errBusy = errors.New("another node is ordering")
 
@@ -47,7 +41,6 @@ func (o *orderer) step(ctx context.Context) {
 	}
 
 	// All nodes find a certificate due at once. About one of them tries in each second, so that they rarely collide.
-	// Chance also moves a retry away from a node that cannot reach the CA.
 	if rand.N(1+len(o.config.Network.Statements(topicIndex))*int(time.Second/pollEvery)) != 0 {
 		return
 	}
@@ -73,21 +66,13 @@ func (o *orderer) due(now time.Time) (first string) {
 	earliest := now
 	for _, name := range o.config.Names() {
 		renewal := o.advice[name].renewalTime(o.records.get(kindCertificate, name))
-		at := later(renewal, o.records.failure(name).Due)
+		at := later(renewal, o.failure(name).Due)
 
 		if at.Before(earliest) {
 			first, earliest = name, at
 		}
 	}
 	return first
-}
-
-// unavailable reports whether the CA has asked all orders to wait.
-func (o *orderer) unavailable(now time.Time) bool {
-	return slices.ContainsFunc(o.config.Names(), func(name string) bool {
-		failure := o.records.failure(name)
-		return failure.Outage && now.Before(failure.RetryAfter)
-	})
 }
 
 // exclusive pulls the records of all peers and reports whether this node may order.
@@ -123,30 +108,8 @@ func (o *orderer) order(ctx context.Context, name string) bool {
 		o.disk.saveAndMerge(o.records, r)
 		o.config.Logger.Info("acme: obtained a certificate", "name", name, "until", r.pair.Leaf.NotAfter, "renewal", r.Due)
 	} else if ctx.Err() == nil {
-		failure := o.records.failure(name).failedAgain(err, time.Now())
-		err = errors.Join(err, o.records.put(failure))
-		o.config.Logger.Error("acme: cannot obtain a certificate", "name", name, "retry", failure.Due, "error", err)
+		err = errors.Join(err, o.noteFailure(name, err))
+		o.config.Logger.Error("acme: cannot obtain a certificate", "name", name, "retry", o.failure(name).Due, "error", err)
 	}
 	return err == nil
-}
-
-// failedAgain adds a failed order to r. Refusals are retried slowly, because Let's Encrypt allows five failed
-// validations of a name per hour. Other errors, such as an unreachable CA, are retried sooner. No retry comes before
-// the CA's Retry-After.
-func (r record) failedAgain(err error, now time.Time) record {
-	if _, refused := errors.AsType[refusal](err); refused {
-		r.Due = now.Add(min(time.Minute<<(2*min(uint(r.Refusals), 3)), time.Hour))
-		r.Refusals++
-	} else {
-		r.Due = now.Add(min(5*time.Second<<min(uint(r.Errors), 7), 10*time.Minute))
-		r.Errors++
-	}
-
-	postponed, _ := errors.AsType[postponement](err)
-	r.RetryAfter, r.Outage = postponed.until, postponed.outage()
-	r.Due = later(r.Due, r.RetryAfter)
-
-	text := strings.Join(strings.Fields(err.Error()), " ")
-	r.Text = strings.ToValidUTF8(text[:min(len(text), maxMessage)], "")
-	return r
 }

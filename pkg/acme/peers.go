@@ -15,12 +15,14 @@ import (
 type index struct {
 	Directory string           `json:"directory"`
 	Ordering  bool             `json:"ordering"`
-	Versions  map[string]int64 `json:"versions"` // by record ID
+	Versions  map[string]int64 `json:"versions"`       // by record ID
+	Clock     time.Time        `json:"clock,omitzero"` // the node's time; 0.10.0 sends none
 }
 
 func (m *Manager) index() index {
 	// The mark is read first. An index without it then includes the result of the last order.
-	x := index{Directory: m.config.Directory, Ordering: m.ordering.Load(), Versions: map[string]int64{}}
+	x := index{Directory: m.config.Directory, Ordering: m.ordering.Load(), Versions: map[string]int64{},
+		Clock: time.Now()}
 	for id, r := range m.records.all() {
 		x.Versions[id] = r.Version
 	}
@@ -63,6 +65,12 @@ func (m *Manager) pull(ctx context.Context, peer string) (ordering bool, err err
 	if err := json.Unmarshal(data, &x); err != nil || x.Directory != m.config.Directory {
 		return false, err
 	}
+
+	var lag time.Duration // of the peer's clock
+	if !x.Clock.IsZero() {
+		lag = time.Since(x.Clock)
+	}
+
 	var invalid error
 	for id, version := range x.Versions {
 		if version <= m.records.find(id).Version {
@@ -71,11 +79,18 @@ func (m *Manager) pull(ctx context.Context, peer string) (ordering bool, err err
 		if data, err = m.fetch(ctx, peer, topicRecord+id); err != nil {
 			return x.Ordering, err
 		}
-		if r, err := decodeRecord(data); err != nil {
+
+		r, err := decodeRecord(data)
+		if err != nil {
 			invalid = errors.Join(invalid, err)
-		} else {
-			m.disk.saveAndMerge(m.records, r)
+			continue
 		}
+
+		// By its own times, a peer with a fast clock would make the others wait too long, and always retry before them.
+		if r.Kind == kindFailure {
+			r = r.delayed(lag)
+		}
+		m.disk.saveAndMerge(m.records, r)
 	}
 	return x.Ordering, invalid
 }

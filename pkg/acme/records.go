@@ -84,6 +84,8 @@ type records struct {
 	byID map[string]record
 }
 
+func newRecords() *records { return &records{byID: map[string]record{}} }
+
 // get returns the zero record if there is no such record.
 func (recs *records) get(kind, name string) record { return recs.find(recordID(kind, name)) }
 
@@ -97,16 +99,6 @@ func (recs *records) all() map[string]record {
 	recs.mu.RLock()
 	defer recs.mu.RUnlock()
 	return maps.Clone(recs.byID)
-}
-
-// failure returns the record of the failed orders since the name's latest certificate. If no order has failed, its Text
-// is empty.
-func (recs *records) failure(name string) record {
-	current := recs.get(kindCertificate, name).Version
-	if r := recs.get(kindFailure, name); r.Text != "" && r.Replaces == current {
-		return r
-	}
-	return record{Kind: kindFailure, Name: name, Replaces: current}
 }
 
 // asLatest parses r and gives it the highest version, even if this node's clock is behind the previous writer's.

@@ -6,9 +6,11 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/x509"
+	"encoding/json"
 	"encoding/pem"
 	"errors"
 	"log/slog"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -45,6 +47,10 @@ type testNode struct {
 	delay      time.Duration // of each order
 	err        error         // of each order
 	advice     time.Time
+
+	// transport, if not nil, leads to a [testCA], which then issues in place of the node itself.
+	transport http.RoundTripper
+	ahead     time.Duration // of the node's clock
 }
 
 func (s *simulation) start(name string, change func(*testNode)) *testNode {
@@ -61,7 +67,11 @@ func (s *simulation) start(name string, change func(*testNode)) *testNode {
 	if n.manager, err = New(n.config); err != nil {
 		s.t.Fatal(err)
 	}
-	n.manager.issuer = n
+	if n.transport != nil {
+		n.manager.issuer.(*issuer).transport = n.transport
+	} else {
+		n.manager.issuer = n
+	}
 	s.nodes.Store(name, n)
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
@@ -125,7 +135,27 @@ func (n *testNode) Query(_ context.Context, name, topic string) ([]byte, error) 
 	if topic == topicChallenge {
 		return peer.(*testNode).config.Challenges.Respond(topic), nil
 	}
-	return peer.(*testNode).manager.Respond(topic), nil
+	return n.shiftTimes(topic, peer.(*testNode).manager.Respond(topic), peer.(*testNode).ahead-n.ahead), nil
+}
+
+// shiftTimes stands in for different clocks, because a simulation has only one. To a node whose clock is ahead, all
+// times from its peers seem early.
+func (n *testNode) shiftTimes(topic string, sealed []byte, by time.Duration) []byte {
+	data, err := unseal(n.keys, topic, sealed)
+	if by == 0 || err != nil {
+		return sealed
+	}
+
+	if topic == topicIndex {
+		var x index
+		json.Unmarshal(data, &x)
+		x.Clock = x.Clock.Add(by)
+		data, _ = json.Marshal(x)
+	} else {
+		r, _ := decodeRecord(data)
+		data, _ = json.Marshal(r.delayed(by))
+	}
+	return seal(n.keys, topic, data)
 }
 
 func (n *testNode) issue(ctx context.Context, name string) (record, error) {
