@@ -1,8 +1,10 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"log/slog"
 	"os"
@@ -29,7 +31,7 @@ const (
 type certificate struct {
 	certFile, keyFile string
 	logger            *slog.Logger
-	current           atomic.Pointer[tls.Certificate]
+	current           atomic.Pointer[settings.KeyPair]
 	mu                sync.Mutex             // guards seen and tried
 	seen, tried       [2]stamp               // both files at the last poll, and at the last load
 	rejection         atomic.Pointer[string] // why the last load failed; nil if it succeeded
@@ -61,8 +63,8 @@ func openCertificate(certFile, keyFile string, logger *slog.Logger) (*certificat
 	return c, c.Reload(time.Now())
 }
 
-// Reload loads the files. An expired certificate never replaces a valid one. It is accepted at start-up, because it
-// still serves clients that skip verification.
+// Reload loads the files. An expired certificate or a damaged chain never replaces a good one. It is accepted at
+// start-up, because it still serves some clients.
 func (c *certificate) Reload(now time.Time) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -86,17 +88,48 @@ func (c *certificate) load(now time.Time) error {
 	old := c.current.Load()
 	begins, ends := pair.Leaf.NotBefore, pair.Leaf.NotAfter
 	isValid := now.Before(ends) && !now.Before(begins)
+	hasValid := old != nil && now.Before(old.Leaf.NotAfter)
+
+	if hasValid && old.Damage == nil && pair.Damage != nil {
+		return pair.Damage
+	}
+
+	// A file that is cut between two certificates looks whole.
+	if hasValid && lacksIssuer(pair, old) {
+		return fmt.Errorf("%s lacks the certificate of its authority, which the previous file had; append it, or "+
+			"restart the node if clients do not need it", c.certFile)
+	}
 
 	if !isValid {
-		if old != nil && now.Before(old.Leaf.NotAfter) {
+		if hasValid {
 			return fmt.Errorf("%s is valid only from %s to %s", c.certFile, begins.UTC().Format(time.RFC3339),
 				ends.UTC().Format(time.RFC3339))
 		}
 		c.logger.Warn("the certificate is not currently valid", "file", c.certFile, "from", begins, "to", ends)
 	}
 
+	if pair.Damage != nil {
+		c.logger.Warn("the certificate's file is damaged", "error", pair.Damage)
+	}
+
 	c.current.Store(pair)
 	return nil
+}
+
+// lacksIssuer reports whether next has no chain, although an intermediate authority of the old chain has signed it.
+func lacksIssuer(next, old *settings.KeyPair) bool {
+	chain, oldChain := next.Certificate.Certificate, old.Certificate.Certificate
+	if len(chain) > 1 || len(oldChain) == 1 {
+		return false
+	}
+
+	issuer, err := x509.ParseCertificate(oldChain[1])
+	if err != nil {
+		return false
+	}
+
+	isRoot := bytes.Equal(issuer.RawIssuer, issuer.RawSubject) // clients have their own copy
+	return !isRoot && next.Leaf.CheckSignatureFrom(issuer) == nil
 }
 
 // poll reloads the files once they have changed and then stayed the same for one poll. The delay leaves time to write
@@ -155,6 +188,9 @@ func (c *certificate) warnings(now time.Time) (list []string) {
 		list = append(list, field+"the certificate is valid only from "+leaf.NotBefore.UTC().Format(time.RFC3339))
 	}
 
+	if damage := c.current.Load().Damage; damage != nil {
+		list = append(list, field+damage.Error())
+	}
 	if rejection := c.rejection.Load(); rejection != nil {
 		list = append(list, field+"the previous certificate stays in use: "+*rejection)
 	}
@@ -165,7 +201,7 @@ func (c *certificate) warnings(now time.Time) (list []string) {
 func (c *certificates) expiring(now time.Time) (count int) {
 	var pairs []*tls.Certificate
 	if c.files != nil {
-		pairs = append(pairs, c.files.current.Load())
+		pairs = append(pairs, &c.files.current.Load().Certificate)
 	}
 	if c.managed != nil {
 		for _, name := range c.names() {

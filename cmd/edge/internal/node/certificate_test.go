@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/pem"
 	"log/slog"
 	"os"
@@ -149,5 +150,88 @@ func TestExpiringDependsOnTheLifetime(t *testing.T) {
 		if got := (&certificates{files: files}).expiring(now); got != test.want {
 			t.Errorf("%+v: got %d", test, got)
 		}
+	}
+}
+
+// chainOfThree returns a root, an intermediate authority, and a function that issues a leaf with its key.
+func chainOfThree(t *testing.T) (root, middle string, issue func() (leaf, key string)) {
+	sign := func(name string, parent *x509.Certificate, signer ed25519.PrivateKey) (
+		*x509.Certificate, ed25519.PrivateKey, string) {
+		public, private, _ := ed25519.GenerateKey(nil)
+		cert := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotAfter: time.Now().Add(time.Hour),
+			IsCA: name != "leaf", BasicConstraintsValid: true}
+		if parent == nil {
+			parent, signer = cert, private
+		}
+
+		der, err := x509.CreateCertificate(rand.Reader, cert, parent, public, signer)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return cert, private, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
+	}
+
+	rootCert, rootKey, root := sign("root", nil, nil)
+	middleCert, middleKey, middle := sign("middle", rootCert, rootKey)
+
+	return root, middle, func() (string, string) {
+		_, private, leaf := sign("leaf", middleCert, middleKey)
+		der, _ := x509.MarshalPKCS8PrivateKey(private)
+		return leaf, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}))
+	}
+}
+
+func TestDamagedChainNeverReplacesAGoodOne(t *testing.T) {
+	root, middle, issue := chainOfThree(t)
+	lines := strings.SplitAfter(middle, "\n")
+
+	for _, test := range []struct {
+		name, chain         string // behind the leaf
+		replaces, isDamaged bool
+	}{
+		{name: "whole", chain: middle + root, replaces: true},
+		{name: "without the root", chain: middle, replaces: true},
+		{name: "CRLF and remarks", chain: strings.ReplaceAll("issuer\n"+middle+"# end", "\n", "\r\n"), replaces: true},
+		{name: "no last line end", chain: strings.TrimSpace(middle), replaces: true},
+		{name: "cut behind the leaf"},
+		{name: "cut in BEGIN", chain: middle[:7], isDamaged: true},
+		{name: "cut in the second", chain: middle[:200], isDamaged: true},
+		{name: "cut in END", chain: middle[:len(middle)-4], isDamaged: true},
+		{name: "cut in the third", chain: middle + root[:200], isDamaged: true},
+		{name: "cut, and then continued", chain: lines[0] + lines[1] + root, isDamaged: true},
+		{name: "a line is missing", chain: strings.Replace(middle, lines[2], "", 1), isDamaged: true},
+		{name: "zeros", chain: strings.Repeat("\x00", len(middle)), isDamaged: true},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			dir, logger := t.TempDir(), slog.New(slog.DiscardHandler)
+			certFile, keyFile := filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
+			renew := func(chain string) {
+				leaf, key := issue()
+				edgetest.WriteFile(t, certFile, []byte(leaf+chain))
+				edgetest.WriteFile(t, keyFile, []byte(key))
+			}
+
+			renew(middle + root)
+			c, err := openCertificate(certFile, keyFile, logger)
+			if err != nil {
+				t.Fatal(err)
+			}
+			old := c.current.Load()
+
+			renew(test.chain)
+			err = c.Reload(time.Now())
+			if replaced := c.current.Load() != old; replaced != test.replaces || (c.warnings(time.Now()) == nil) != replaced {
+				t.Errorf("replaced = %v, %v, with the warnings %q", replaced, err, c.warnings(time.Now()))
+			}
+
+			if err := c.Reload(time.Now().Add(2 * time.Hour)); err != nil {
+				t.Errorf("it does not replace an expired one: %v", err)
+			}
+
+			c, err = openCertificate(certFile, keyFile, logger)
+			if err != nil || (c.warnings(time.Now()) != nil) != test.isDamaged {
+				t.Errorf("at the start: %v, want a warning = %v", err, test.isDamaged)
+			}
+		})
 	}
 }

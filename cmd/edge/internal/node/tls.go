@@ -61,7 +61,7 @@ func (c *certificates) choose(name string) *tls.Certificate {
 		}
 	}
 	if c.files != nil {
-		return c.files.current.Load()
+		return &c.files.current.Load().Certificate
 	}
 	for _, fallback := range c.names() {
 		if pair := c.managed.Certificate(fallback); pair != nil {

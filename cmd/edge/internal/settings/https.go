@@ -1,11 +1,15 @@
 package settings
 
 import (
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/asn1"
+	"encoding/pem"
 	"fmt"
 	"net"
 	"os"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/textfile"
@@ -93,8 +97,15 @@ func readPEM(file string) ([]byte, error) {
 	return data, nil
 }
 
+// A KeyPair is the content of a certificate's files.
+type KeyPair struct {
+	tls.Certificate
+	// Damage tells why clients may be unable to verify the chain, although it can be served. It is nil for a whole file.
+	Damage error
+}
+
 // LoadCertificate reads a certificate and its key from PEM files.
-func LoadCertificate(certFile, keyFile string) (*tls.Certificate, error) {
+func LoadCertificate(certFile, keyFile string) (*KeyPair, error) {
 	cert, err := readPEM(certFile)
 	if err != nil {
 		return nil, err
@@ -107,5 +118,37 @@ func LoadCertificate(certFile, keyFile string) (*tls.Certificate, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s with %s: %w", certFile, keyFile, err)
 	}
-	return &pair, nil
+
+	loaded := &KeyPair{Certificate: pair}
+	if !isWholeChain(cert) {
+		loaded.Damage = fmt.Errorf("%s is cut off or damaged, so clients may refuse its chain; copy it again", certFile)
+	}
+	return loaded, nil
+}
+
+// isWholeChain finds the damage that [tls.X509KeyPair] passes over, which is all damage behind the first certificate.
+func isWholeChain(text []byte) bool {
+	const begin = "-----BEGIN"
+	begun := bytes.Count(append([]byte("\n"), text...), []byte("\n"+begin))
+
+	blocks := 0
+	for {
+		block, rest := pem.Decode(text)
+		if block == nil {
+			break
+		}
+		blocks, text = blocks+1, rest
+
+		var value asn1.RawValue // not a certificate, because Go refuses some that clients accept
+		_, err := asn1.Unmarshal(block.Bytes, &value)
+		if err != nil && block.Type == "CERTIFICATE" {
+			return false
+		}
+	}
+
+	tail := string(bytes.TrimSpace(text))
+	endsInBegin := tail != "" && strings.HasPrefix(begin, tail)
+	endsInZeros := strings.HasSuffix(tail, "\x00\x00") // as a power cut leaves them
+
+	return blocks == begun && !endsInBegin && !endsInZeros
 }

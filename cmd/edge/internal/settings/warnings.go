@@ -110,6 +110,10 @@ func (c Config) certificateWarnings(m *region.Map, now time.Time) (list []string
 	}
 
 	const field = "listen.https.cert_file: "
+	if pair.Damage != nil {
+		list = append(list, field+pair.Damage.Error())
+	}
+
 	if leaf := pair.Leaf; now.After(leaf.NotAfter) {
 		list = append(list, field+"the certificate expired on "+leaf.NotAfter.UTC().Format(time.DateOnly)+
 			"; clients will refuse it")
