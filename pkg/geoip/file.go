@@ -17,6 +17,7 @@ type file struct {
 	path     string
 	kind     kind
 	optional bool                     // the file may be missing or invalid at the start
+	initial  string                   // see [Config.Initial]
 	current  atomic.Pointer[database] // nil without a database
 	failed   atomic.Pointer[string]
 
@@ -54,7 +55,21 @@ func (f *file) open() error {
 		f.failed.Store(new(err.Error()))
 	}
 
+	if err != nil && f.initial != "" {
+		f.openInitial()
+	}
 	return nil
+}
+
+// openInitial uses the initial file if it is valid. Otherwise the download is awaited as it is without one.
+func (f *file) openInitial() {
+	db, _, err := f.load(f.initial)
+	if err != nil {
+		return
+	}
+
+	db.info.Path, db.info.Credit = f.initial, creditFor(db.reader.Metadata, f.initial)
+	f.current.Store(db)
 }
 
 // check loads the file if it has changed and is valid. It reports whether the database was replaced.
@@ -66,7 +81,7 @@ func (f *file) check(logger *slog.Logger) bool {
 		return false
 	}
 
-	awaited := f.current.Load() == nil && errors.Is(err, fs.ErrNotExist)
+	awaited := f.info().Path != f.path && errors.Is(err, fs.ErrNotExist)
 	if awaited {
 		f.failed.Store(nil)
 		return false
@@ -103,7 +118,7 @@ func unchanged(a, b os.FileInfo) bool {
 
 var errChanged = errors.New("the file changed while it was being read")
 
-// load reads and parses a consistent snapshot of path, which is or becomes f.path. The FileInfo is nil if the file is
+// load reads and parses a consistent snapshot of path, and describes it as f.path. The FileInfo is nil if the file is
 // missing.
 func (f *file) load(path string) (*database, os.FileInfo, error) {
 	opened, err := os.Open(path)

@@ -49,7 +49,7 @@ func (f *file) verify(ctx context.Context, path string) error {
 	}
 
 	if err := db.checkCoverage(old); err != nil {
-		return fmt.Errorf("it %w; to use it anyway, delete %s and restart the node", err, f.path)
+		return fmt.Errorf("it %w; to use it anyway, move %s away and restart the node", err, old.info.Path)
 	}
 
 	return db.readAll(ctx)

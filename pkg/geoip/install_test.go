@@ -52,6 +52,38 @@ func TestInstallReadsEveryRecord(t *testing.T) {
 	}
 }
 
+func TestInitialFileServesUntilTheFirstDownload(t *testing.T) {
+	dir := t.TempDir()
+	config := Config{Database: filepath.Join(dir, "downloaded"), Initial: filepath.Join(dir, "own"), Optional: true}
+	own := makeDB(t, "Test", records{"133.0.0.0/8": mmdbtype.Map{"country": code("iso_code", "JP")}})
+	write(t, config.Initial, own)
+
+	openWanting := func(country string) *Locator {
+		t.Helper()
+		l, err := Open(config)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		l.Reload()
+		if got := l.Locate(netip.MustParseAddr("133.1.1.1")).Country; got != country || l.Info().Err != "" {
+			t.Errorf("%s from %+v, want %s", got, l.Info(), country)
+		}
+		return l
+	}
+
+	path := filepath.Join(dir, "new")
+	write(t, path, makeDB(t, "Test", records{"133.0.0.0/8": mmdbtype.Map{"country": code("iso_code", "FR")}}))
+	if err := openWanting("JP").Install(t.Context(), path); err != nil {
+		t.Fatal(err)
+	}
+
+	openWanting("FR")
+	if now, _ := os.ReadFile(config.Initial); !bytes.Equal(now, own) {
+		t.Error("the initial file has changed")
+	}
+}
+
 func TestOlderThan(t *testing.T) {
 	now := time.Now()
 	built := func(kind string, daysAgo int) Info { return Info{Type: kind, Built: now.AddDate(0, 0, -daysAgo)} }

@@ -17,6 +17,8 @@ type Config struct {
 	Database string
 	// Optional lets Open succeed although Database is missing or invalid, because a download will supply it.
 	Optional bool
+	// Initial is the path of a file that is used until an Optional Database is there. It is never written.
+	Initial string
 	// ASN is the path of an ASN .mmdb file. If it is empty, all ASNs are unknown.
 	ASN string
 	// CheckEvery is the interval between checks for changed files. The default is 5 s.
@@ -59,7 +61,7 @@ func Open(cfg Config) (*Locator, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	l := &Locator{
 		cfg:    cfg,
-		places: file{path: cfg.Database, optional: cfg.Optional},
+		places: file{path: cfg.Database, optional: cfg.Optional, initial: cfg.Initial},
 		asns:   file{path: cfg.ASN, kind: numbers},
 	}
 	for _, f := range l.files() {

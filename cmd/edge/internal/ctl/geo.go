@@ -9,6 +9,15 @@ import (
 	"mirrornet/pkg/geoip"
 )
 
+// openGeoIP opens the node's databases. A file that the command line names is used even if the node has a download.
+func (cl *client) openGeoIP(c settings.Config) (*geoip.Locator, error) {
+	config := c.GeoIP()
+	if cl.given("geo-database") && config.Initial != "" {
+		config.Database, config.Optional = config.Initial, false
+	}
+	return geoip.Open(config)
+}
+
 // noteAwaitedDatabase explains why a command locates no client before geo.update has downloaded a database.
 func noteAwaitedDatabase(w io.Writer, c settings.Config, places *geoip.Locator) {
 	info := places.Info()

@@ -13,7 +13,6 @@ import (
 
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/cli"
-	"mirrornet/pkg/geoip"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/replay"
 	"mirrornet/pkg/rtt"
@@ -58,7 +57,7 @@ or a log collector are ignored.`,
 			return err
 		}
 		cfg, _ := cl.config() // only the GeoIP and proxy settings matter here
-		geo, err := geoip.Open(cfg.GeoIP())
+		geo, err := cl.openGeoIP(cfg)
 		if err != nil {
 			return cli.Problems{"geo: " + err.Error()}
 		}

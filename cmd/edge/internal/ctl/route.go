@@ -140,7 +140,7 @@ func (cl *client) loadFiles(notes io.Writer) (*region.Map, settings.Config, *geo
 	if _, ok := m.Region(c.Region); !ok {
 		return nil, c, nil, settings.MissingRegion(c, m)
 	}
-	places, err := geoip.Open(c.GeoIP())
+	places, err := cl.openGeoIP(c)
 	if err != nil {
 		return nil, c, nil, cli.Problems{"geo: " + err.Error()}
 	}

@@ -53,6 +53,7 @@ type Config struct {
 	DiskSize        int64  // bytes
 	Files           Files
 	GeoDatabase     string // with GeoUpdate, the place of the download
+	GeoInitial      string // geo.database, if the download has another place
 	GeoUpdate       geoupdate.Source
 	ASNDatabase     string
 	Gossip          netip.AddrPort // listen address; the zero value disables gossip

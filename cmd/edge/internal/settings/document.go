@@ -217,7 +217,7 @@ func (doc *document) all() []setting {
 		{"cache.warm_bandwidth", &doc.Cache.WarmBandwidth, aSize, "bytes per second for copying entries; default 16MiB"},
 		{"geo.database", &doc.Geo.Database, aFile, "GeoIP City or Country database, for locating clients"},
 		{"geo.update", &doc.Geo.Update, aChoice,
-			"source that keeps the GeoIP database current: dbip, dbip-country or a URL"},
+			"source of GeoIP downloads, which supersede geo.database: dbip, dbip-country or a URL"},
 		{"geo.asn_database", &doc.Geo.ASNDatabase, aFile, "GeoIP ASN database, for asns rules in region files"},
 		{"gossip.listen", &doc.Gossip.Listen, anAddress,
 			"address of the gossip listener; empty runs the node standalone"},

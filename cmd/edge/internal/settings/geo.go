@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/region"
 )
 
-// downloadedDatabase is the file in the state folder that geo.update writes, unless geo.database names another.
+// downloadedDatabase is the file in the state folder that geo.update writes.
 const downloadedDatabase = "geoip.mmdb"
 
 // geo parses geo.update. With updates, Config.GeoDatabase is the place of the download.
@@ -21,20 +21,23 @@ func (doc *document) geo(c *Config, report reportFunc) {
 	}
 
 	c.GeoUpdate = source
-	if !source.Enabled() || c.GeoDatabase != "" {
+	if !source.Enabled() {
 		return
 	}
 
-	if doc.State == "" {
-		report("geo.update", "needs a place for the database; write a folder as state, or a file as geo.database")
-		return
+	// geo.database may be the operator's only copy, so it takes the downloads only if there is no other place.
+	if doc.State != "" {
+		c.GeoInitial, c.GeoDatabase = c.GeoDatabase, filepath.Join(doc.State, downloadedDatabase)
 	}
-	c.GeoDatabase = filepath.Join(doc.State, downloadedDatabase)
+	if c.GeoDatabase == "" {
+		report("geo.update", "needs a place for the database; write a folder as state, or a file as geo.database")
+	}
 }
 
 // GeoIP returns the configuration for [geoip.Open]. With geo.update, the database need not exist yet.
 func (c Config) GeoIP() geoip.Config {
-	return geoip.Config{Database: c.GeoDatabase, ASN: c.ASNDatabase, Optional: c.GeoUpdate.Enabled()}
+	return geoip.Config{Database: c.GeoDatabase, Initial: c.GeoInitial, ASN: c.ASNDatabase,
+		Optional: c.GeoUpdate.Enabled()}
 }
 
 // DatabaseWarnings warns about missing or outdated GeoIP databases.

@@ -9,7 +9,7 @@ import (
 func TestGeoUpdate(t *testing.T) {
 	for _, test := range []struct{ update, state, database, want string }{
 		{"dbip", "/state", "", "/state/geoip.mmdb"},
-		{"dbip", "/state", "/geo/city.mmdb", "/geo/city.mmdb"},
+		{"dbip", "/state", "/geo/city.mmdb", "/state/geoip.mmdb"},
 		{"dbip", "", "", "EDGE_GEO_UPDATE: needs a place for the database"},
 		{"ftp://u:secret@a.test", "/state", "", "EDGE_GEO_UPDATE: the value is not an http or https URL"},
 		{`"https://u:secret@a.test"`, "/state", "", "is in quotes"},

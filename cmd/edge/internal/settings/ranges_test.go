@@ -269,3 +269,17 @@ func TestNodeWaitsForItsFirstGeoIPDatabase(t *testing.T) {
 		t.Errorf("%q", warnings)
 	}
 }
+
+func TestPlaceOfGeoIPDownloads(t *testing.T) {
+	for flags, want := range map[string][2]string{
+		"geo-update=dbip state=/state":                   {"/state/geoip.mmdb", ""},
+		"geo-update=dbip state=/state geo-database=/own": {"/state/geoip.mmdb", "/own"},
+		"geo-update=dbip geo-database=/own":              {"/own", ""},
+		"state=/state geo-database=/own":                 {"/own", ""},
+	} {
+		config := mustReadFlags(t, flags).GeoIP()
+		if got := [2]string{config.Database, config.Initial}; got != want {
+			t.Errorf("%s: %q, want %q", flags, got, want)
+		}
+	}
+}
