@@ -18,6 +18,9 @@ func applyCommand() *cobra.Command {
 		Long: `Validate a folder of region files, show the difference and the countries that
 move, sign the files with the operator's key, and send them to all nodes.
 
+The command refuses an exported file that you have not edited if the network has
+changed it since. Export again to update such files.
+
 If a node does not confirm, the exit status is 1. The revision stays in force,
 and a disconnected node applies it when it reconnects.`,
 		Example: `  edge regions apply ./regions --dry-run
@@ -25,6 +28,8 @@ and a disconnected node applies it when it reconnects.`,
 		Args: cli.Args(cobra.ExactArgs(1))}
 
 	r := newReviser(c)
+	force := c.Flags().Bool("force", false, "apply also the files that undo changes since the export")
+
 	c.RunE = func(c *cobra.Command, args []string) error {
 		dir := args[0]
 		files, m, err := revision.ReadFolder(dir)
@@ -51,9 +56,36 @@ and a disconnected node applies it when it reconnects.`,
 			return strandedError(dir, base, stranded, sameNodeFlags(c))
 		}
 
-		return r.revise(base, revision.Draft{Files: files})
+		return applyFolder(r, base, dir, files, *force)
 	}
 	return c
+}
+
+// applyFolder sends a folder's files, unless its notes show that they are outdated. It keeps those notes current.
+func applyFolder(r *reviser, base *revision.Base, dir string, files revision.Files, force bool) error {
+	warnings := r.command.ErrOrStderr()
+
+	notes, hasNotes, err := readNotes(dir, r.overview)
+	if err != nil && !force {
+		return err
+	}
+
+	err = notes.checkNothingUndone(files, base, warnings)
+	if err != nil && !force {
+		return fmt.Errorf("%w\n  to keep the network's changes and your edits: edge regions export %s%s\n"+
+			"  to undo the network's changes: add --force\nnothing was applied", err, shellWord(dir),
+			sameNodeFlags(r.command))
+	}
+
+	err = r.revise(base, revision.Draft{Files: files})
+
+	// Otherwise these files would count as edited for good, and a later apply could undo somebody's change of them.
+	if hasNotes && r.sent != "" {
+		if err := newNotes(r.overview, r.sent, files).write(dir); err != nil {
+			fmt.Fprintln(warnings, "warning: cannot update the notes of the export:", err)
+		}
+	}
+	return err
 }
 
 func strandedError(dir string, base *revision.Base, names []region.Name, sameNode string) error {

@@ -4,11 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
-	"maps"
-	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -17,7 +12,6 @@ import (
 
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/pkg/cli"
-	"mirrornet/pkg/writefile"
 )
 
 // fetchRecords allows more time than other requests have, because a revision can have a megabyte.
@@ -103,100 +97,4 @@ writes its files.`,
 		})
 	}
 	return c
-}
-
-func exportCommand() *cobra.Command {
-	c := &cobra.Command{Use: "export DIR", Short: "Write the current region files to a folder",
-		Long: `Write the current region files to a folder, including those of joined and announced
-regions. Files that the folder has already stay as they are, unless you give --force.
-The command never deletes a file.`,
-		Example: `  edge regions export network
-  edge regions export earlier --revision 3`,
-		Args: cli.Args(cobra.ExactArgs(1))}
-
-	cl := newClient(c)
-	c.Flags().Lookup("output").Hidden = true
-	force := c.Flags().Bool("force", false, "replace files that differ")
-	wanted := c.Flags().String("revision", "", "`ID` or number of an earlier revision to write instead")
-
-	c.RunE = func(c *cobra.Command, args []string) error {
-		o, err := fetchOverview(cl)
-		if err != nil {
-			return err
-		}
-
-		files, err := filesToExport(cl, o, *wanted)
-		if err != nil {
-			return err
-		}
-		if _, err := files.Map(); err != nil { // also checks the files' names
-			return err
-		}
-		if err := writeRegionFiles(c.OutOrStdout(), args[0], files, *force); err != nil {
-			return err
-		}
-
-		if sameFolder(args[0], o.Dir) {
-			fmt.Fprintf(c.ErrOrStderr(), liveFolderNote, args[0])
-		}
-		return nil
-	}
-	return c
-}
-
-const liveFolderNote = `note: %s is the node's live regions folder. Until the first apply, an edit there takes effect
-at once, and no rollback undoes it. To prepare a change, export to another folder, such as network.
-`
-
-func filesToExport(cl *client, o revision.Overview, wanted string) (revision.Files, error) {
-	if wanted != "" {
-		record, err := fetchRevision(cl, o, o.Verifier(), wanted)
-		if err != nil {
-			return nil, err
-		}
-		return record.Revision.Files, nil
-	}
-
-	base, err := o.Verify(o.Verifier())
-	if err != nil {
-		return nil, err
-	}
-	return base.AllFiles(), nil
-}
-
-func writeRegionFiles(out io.Writer, dir string, files revision.Files, force bool) error {
-	existing, err := revision.Paths(dir)
-	if err != nil && !os.IsNotExist(err) {
-		return err
-	}
-
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		path, exists := existing[name]
-		if !exists {
-			path = filepath.Join(dir, name)
-		}
-
-		text, _ := revision.ReadFile(path) // a missing or unreadable file differs
-		switch {
-		case text == files[name]:
-			fmt.Fprintln(out, "unchanged", path)
-			continue
-		case exists && !force:
-			fmt.Fprintf(out, "kept %s, which differs from the network's file; --force replaces it\n", path)
-			continue
-		}
-
-		if err := writefile.Replace(path, []byte(files[name]), 0o644); err != nil {
-			return err
-		}
-		fmt.Fprintln(out, "wrote", path)
-	}
-
-	for _, name := range slices.Sorted(maps.Keys(existing)) {
-		if _, exported := files[name]; !exported {
-			fmt.Fprintf(out, "kept %s, which the network lacks; delete it, or an apply of this folder adds the region\n",
-				existing[name])
-		}
-	}
-	return nil
 }

@@ -35,6 +35,8 @@ type reviser struct {
 	overview revision.Overview
 	key      ed25519.PrivateKey // nil in a dry run
 	trusted  revision.Verifier
+
+	sent revision.ID // once the node has accepted it, even if others do not confirm it
 }
 
 func newReviser(c *cobra.Command) *reviser {
@@ -140,7 +142,27 @@ func (r *reviser) revise(base *revision.Base, draft revision.Draft) error {
 	if err != nil {
 		return err
 	}
+
+	r.sent = revision.ID(receipt.ID)
 	return r.report(receipt, p)
+}
+
+// checkStillCurrent fails if a colleague has applied a revision while the question was open. One of the two changes
+// would be lost.
+func (r *reviser) checkStillCurrent() error {
+	now, err := fetchOverview(r.client)
+	if err != nil {
+		return err
+	}
+
+	if len(now.History) == 0 {
+		return nil
+	}
+	if len(r.overview.History) > 0 && r.overview.History[0].ID == now.History[0].ID {
+		return nil
+	}
+	return fmt.Errorf("%s has applied revision %s meanwhile, so nothing was applied; run the command again",
+		now.History[0].Author, now.History[0].ID)
 }
 
 // firstLine lets a whole commit message serve as the reason.
@@ -165,7 +187,11 @@ func (r *reviser) askToApply(p plan) error {
 	if asks && r.output == "json" {
 		p.print(r.command.ErrOrStderr())
 	}
-	return r.ask("Apply this to all nodes?")
+
+	if err := r.ask("Apply this to all nodes?"); err != nil || r.yes {
+		return err
+	}
+	return r.checkStillCurrent()
 }
 
 // ask returns an error unless the user agrees.
