@@ -117,6 +117,21 @@ func TestGeoUpdate(t *testing.T) {
 	}
 }
 
+func TestInitWithADatabaseLeavesUpdatesOff(t *testing.T) {
+	dir := t.TempDir()
+	own := filepath.Join(dir, "own.mmdb")
+	edgetest.WriteFile(t, own, dbipDatabase(t))
+
+	var out bytes.Buffer
+	runPatiently([]string{"init", "--dir", dir, "--origins", "http://127.0.0.1:8000", "--country", "GB",
+		"--geo-update", "dbip", "--geo-database", own}, &out, &out)
+
+	text, _ := os.ReadFile(filepath.Join(dir, "edge.yaml"))
+	if !bytes.Contains(text, []byte(own)) || bytes.Contains(text, []byte("dbip")) {
+		t.Errorf("after\n%sedge.yaml has\n%s", &out, text)
+	}
+}
+
 func TestGeoUpdateWithARealDatabase(t *testing.T) {
 	parallelWithoutDetector(t)
 	if testing.Short() {

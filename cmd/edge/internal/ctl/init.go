@@ -87,6 +87,9 @@ var setupGroups = []flaggroup.Group{
 		Flags: "origins dir node listen-http admin-listen state cache-memcached catalogue origin-key-file"},
 	{Title: "Reach the other nodes",
 		Flags: "gossip-listen gossip-advertise advertise gossip-join gossip-key-file gossip-label regions"},
+	{Title: "Serve HTTPS", Flags: "listen-https-listen listen-https-cert-file listen-https-key-file advertise-ca-file " +
+		"listen-https-acme-email listen-https-acme-directory listen-https-acme-ca-file listen-https-acme-eab-key-id " +
+		"listen-https-acme-eab-key-file listen-https-acme-profile"},
 	{Title: "Locate clients", Flags: "geo-update geo-database"},
 }
 
@@ -119,6 +122,7 @@ func (s *setup) ask(c *cobra.Command, mayPrompt bool) error {
 		err = s.collect(&prompter{lines: bufio.NewScanner(in), out: c.ErrOrStderr(), terminal: cli.IsTerminal(in)})
 	}
 	if err == nil {
+		s.preferOwnDatabase(c.OutOrStdout())
 		return nil
 	}
 
@@ -126,6 +130,16 @@ func (s *setup) ask(c *cobra.Command, mayPrompt bool) error {
 		return cli.Usagef("%w; nothing was written\nedge invite and edge join need no copied files", err)
 	}
 	return cli.Usagef("%w; nothing was written", err)
+}
+
+// preferOwnDatabase turns GeoIP downloads off if the operator names a database, because they would supersede it.
+func (s *setup) preferOwnDatabase(out io.Writer) {
+	if s.values["geo-database"] == "" || s.values["geo-update"] == "" {
+		return
+	}
+
+	s.values["geo-update"] = ""
+	fmt.Fprintln(out, "The node uses the file of --geo-database, so geo.update stays off.")
 }
 
 // existingFile returns the path of a file in the target folder, or "" if there is no such file.

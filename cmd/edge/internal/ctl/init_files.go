@@ -70,7 +70,8 @@ func (s *setup) files() ([]newFile, error) {
 
 // makePathsAbsolute changes the values that name files. In edge.yaml, a relative path would start at its folder.
 func (s *setup) makePathsAbsolute() (err error) {
-	for _, flag := range []string{"state", "geo-database"} {
+	for _, flag := range []string{"state", "geo-database", "listen-https-cert-file", "listen-https-key-file",
+		"advertise-ca-file", "listen-https-acme-ca-file", "listen-https-acme-eab-key-file"} {
 		if s.values[flag] == "" {
 			continue
 		}
@@ -199,8 +200,11 @@ func (s *setup) settingsText(key, originKey, token bool) string {
 		return textIf(len(items) > 0, name+": ["+strings.Join(items, ", ")+"]\n")
 	}
 	section := func(name string, lines ...string) string {
-		lines = slices.DeleteFunc(lines, func(l string) bool { return l == "" })
-		return textIf(len(lines) > 0, name+":\n  "+strings.Join(lines, "  "))
+		body := ""
+		for text := range strings.Lines(strings.Join(lines, "")) {
+			body += "  " + text
+		}
+		return textIf(body != "", name+":\n"+body)
 	}
 
 	v, kept := s.values, s.installation.kept
@@ -211,19 +215,26 @@ func (s *setup) settingsText(key, originKey, token bool) string {
 		disk, diskSize = kept["disk"], kept["disk_size"]
 	}
 
+	acme := section("acme", line("email", v["listen-https-acme-email"]),
+		line("directory", v["listen-https-acme-directory"]), line("ca_file", v["listen-https-acme-ca-file"]),
+		line("eab_key_id", v["listen-https-acme-eab-key-id"]), line("eab_key_file", v["listen-https-acme-eab-key-file"]),
+		line("profile", v["listen-https-acme-profile"]))
+	https := section("https", line("listen", v["listen-https-listen"]), line("cert_file", v["listen-https-cert-file"]),
+		line("key_file", v["listen-https-key-file"]), acme)
+
 	return "# edge serve --help-all lists the settings. Paths are relative to this file.\n" +
 		line("node", v["node"]) + line("region", v["region"]) + line("regions", "regions") +
 		line("state", state) +
 		list("origins", v["origins"]) + line("catalogue", v["catalogue"]) +
 		line(originKeySetting, textIf(originKey, originKeyFile)) +
-		section("listen", line("http", v["listen-http"])) +
+		section("listen", line("http", v["listen-http"]), https) +
 		section("admin", line("listen", v["admin-listen"]), line("token_file", textIf(token, tokenFile)),
 			textIf(token, "guard_reads: true\n")) +
 		section("cache", line("memory", kept["memory"]), list("memcached", v["cache-memcached"]),
 			line("disk", disk), line("disk_size", diskSize), list("ignore_query", v["cache-ignore-query"])) +
 		section("timeouts", line("answer", v["timeouts-answer"]), line("unsafe_answer", v["timeouts-unsafe-answer"])) +
 		section("geo", line("database", v["geo-database"]), line("update", v["geo-update"])) +
-		line("advertise", v["advertise"]) +
+		line("advertise", v["advertise"]) + line("advertise_ca_file", v["advertise-ca-file"]) +
 		section("gossip", line("listen", v["gossip-listen"]), line("advertise", v["gossip-advertise"]),
 			list("join", v["gossip-join"]), line("label", v["gossip-label"]), line("key_file", textIf(key, keyFile)))
 }

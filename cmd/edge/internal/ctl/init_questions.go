@@ -22,7 +22,8 @@ import (
 
 // questions returns all questions, with the defaults that follow from the values so far.
 func (s *setup) questions() []question {
-	list := slices.Concat(s.nodeQuestions(), s.networkQuestions(), s.regionQuestions(), []question{s.geoQuestion()})
+	list := slices.Concat(s.nodeQuestions(), s.networkQuestions(), s.regionQuestions(), httpsQuestions(),
+		[]question{s.geoQuestion()})
 	if s.invitation != nil {
 		for i, q := range list {
 			list[i] = s.adaptForJoin(q)
@@ -57,6 +58,23 @@ func (s *setup) nodeQuestions() []question {
 			aliases: map[string]string{"none": ""}},
 		{flag: "geo-database", help: "`file` of a GeoIP City or Country database, for locating clients"},
 		originKeyQuestion(),
+	}
+}
+
+// httpsQuestions have no defaults, not even from the inviting node, because a proxy may handle a node's TLS.
+func httpsQuestions() []question {
+	return []question{
+		{flag: "listen-https-listen", help: "`address` of the HTTPS listener, like 0.0.0.0:443"},
+		{flag: "listen-https-cert-file", help: "PEM `file` with the certificate and its chain"},
+		{flag: "listen-https-key-file", help: "PEM `file` with the certificate's private key"},
+		{flag: "advertise-ca-file", help: "PEM `file` with the private authority of other nodes' certificates"},
+		{flag: "listen-https-acme-email",
+			help: "contact `address`; enables automatic certificates and accepts the authority's terms"},
+		{flag: "listen-https-acme-directory", help: "`URL` of the ACME directory (default: Let's Encrypt)"},
+		{flag: "listen-https-acme-ca-file", help: "PEM `file` with extra authorities for HTTPS to the ACME directory"},
+		{flag: "listen-https-acme-eab-key-id", help: "key `ID` for external account binding"},
+		{flag: "listen-https-acme-eab-key-file", help: "`file` with the HMAC key for external account binding"},
+		{flag: "listen-https-acme-profile", help: "`name` of a certificate profile, such as shortlived"},
 	}
 }
 

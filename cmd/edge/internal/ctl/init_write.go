@@ -312,8 +312,11 @@ func (s *setup) printNextSteps(c *cobra.Command, cfg settings.Config, m *region.
 	}
 
 	fmt.Fprintf(out, "Links and redirects use %s and %s, so clients must reach these URLs.\n", r.URL, m.CanonicalURL())
-	if strings.HasPrefix(r.URL, "https:") {
+	if strings.HasPrefix(r.URL, "https:") && cfg.HTTPS == "" {
 		fmt.Fprintln(out, "For HTTPS, add listen.https to edge.yaml, unless a proxy in front of the node handles TLS.")
+	}
+	if cfg.CertFile != "" && s.installation.group != nil {
+		fmt.Fprintf(out, "The user %s must be able to read %s and %s.\n", serviceUser, cfg.CertFile, cfg.CertKeyFile)
 	}
 	if cfg.GeoDatabase == "" && cfg.Gossip.IsValid() {
 		fmt.Fprintln(out, "To send clients to their nearest region, add geo: {update: dbip} to edge.yaml.")

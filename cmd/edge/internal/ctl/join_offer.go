@@ -73,8 +73,6 @@ func (s *setup) adaptForJoin(q question) question {
 		q.preset = netip.AddrPortFrom(i.local, defaultGossipPort).String()
 	case "gossip-advertise":
 		q.preset = i.publicAddress(s.values["gossip-listen"])
-	case "geo-update": // a database of the operator's own must not be overwritten
-		q.preset = textIf(s.values["geo-database"] == "", i.Settings[q.flag])
 	default:
 		q.preset = cmp.Or(i.Settings[q.flag], q.preset)
 	}
@@ -152,7 +150,7 @@ func (s *setup) invitationWarnings(cfg settings.Config) []string {
 	}
 
 	notCopied := slices.DeleteFunc(slices.Clone(i.NotCopied), func(setting string) bool {
-		return setting == originKeySetting && cfg.OriginKeyFile != ""
+		return slices.Contains(cfg.Unshared(), setting) // this node has its own
 	})
 	if len(notCopied) > 0 {
 		list = append(list, fmt.Sprintf("%s has settings that are not copied; add them to %s if this node needs them: %s",

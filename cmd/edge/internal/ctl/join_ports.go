@@ -42,7 +42,7 @@ func (s *setup) checkApplication(c *cobra.Command, client *invite.Client, skipPo
 	}
 	defer responder.Close()
 
-	for _, flag := range []string{"listen-http", "admin-listen"} {
+	for _, flag := range []string{"listen-http", "listen-https-listen", "admin-listen"} {
 		listener, err := s.holdPort(s.values[flag])
 		if err != nil {
 			return s.cannotListen(flag, err)

@@ -14,6 +14,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"mirrornet/cmd/edge/internal/edgetest"
 	"mirrornet/cmd/edge/internal/invite"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/region"
@@ -35,7 +36,7 @@ func (inviter) Busy() error               { return nil }
 func (inviter) Offer(name region.Name) (invite.Offer, error) {
 	return invite.Offer{Inviter: "europe-1", Region: name, Label: "lab", Encrypted: true,
 		Members:    []netip.AddrPort{netip.MustParseAddrPort("127.0.0.1:1"), netip.MustParseAddrPort("127.0.0.1:2")},
-		TakenNames: []string{settings.DefaultNode(), "europe-1"}, NotCopied: []string{"listen.dns"},
+		TakenNames: []string{settings.DefaultNode(), "europe-1"}, NotCopied: []string{"listen.dns", "listen.https"},
 		Settings: map[string]string{"origins": "http://origin.test", "catalogue": "none"},
 		Files: map[string]string{"network.yaml": "canonical: [https://rest.test]\nhome: europe\n",
 			"europe.yaml": regionText("europe", "")}}, nil
@@ -112,6 +113,34 @@ func TestJoinWritesTheSettingsOfTheNetwork(t *testing.T) {
 		if file, _ := os.ReadFile(c.GossipKeyFile); exported != string(file) {
 			t.Errorf("edge keys export prints %q, and the file has %q", exported, file)
 		}
+	}
+}
+
+func TestJoinSetsUpHTTPS(t *testing.T) {
+	t.Chdir(t.TempDir())
+	authority := edgetest.NewAuthority(t)
+	cert, key := authority.Pair(time.Now().Add(time.Hour))
+	putFiles(t, ".", map[string]string{"cert.pem": string(cert), "key.pem": string(key)})
+
+	service := startInviting(t, inviter{make(chan invite.Application, 1)})
+	issued, err := service.Issue(invite.Request{Region: "europe", For: time.Hour})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	join := "join - --skip-port-check --cache-memcached none --dir node --listen-https-listen :8443 " +
+		"--listen-https-cert-file cert.pem --advertise-ca-file " + authority.File(".")
+	if out := execute(issued.Token, strings.Fields(join)...); !strings.Contains(out, "key_file: is required") {
+		t.Errorf("without the key:\n%s", out)
+	}
+
+	out := execute(issued.Token, strings.Fields(join+" --listen-https-key-file key.pem")...)
+	c, _, err := checkSettings("node/edge.yaml", nil)
+	if err != nil || c.HTTPS != ":8443" || c.Roots == nil || strings.Contains(out, "add listen.https") {
+		t.Errorf("%v, HTTPS at %q, after\n%s", err, c.HTTPS, out)
+	}
+	if !strings.Contains(out, "needs them: listen.dns\n") {
+		t.Errorf("want a warning only of listen.dns:\n%s", out)
 	}
 }
 
