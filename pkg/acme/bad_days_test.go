@@ -171,7 +171,7 @@ func TestBadDaysOfTheAuthority(t *testing.T) {
 func TestOneSoundNodeRenews(t *testing.T) {
 	race.SkipCostly(t)
 
-	for _, ahead := range []time.Duration{0, 25 * time.Second, 20 * day} {
+	for _, ahead := range []time.Duration{0, 25 * time.Second, 3 * day} {
 		for _, bad := range badDays {
 			withCA(t, fmt.Sprint(bad.name, "/", ahead), func(t *testing.T, ca *testCA) {
 				r := beforeRenewal(t, ca)
