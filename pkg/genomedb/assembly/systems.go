@@ -90,10 +90,20 @@ func (cs *coordSystems) tableSystems(ctx context.Context, db *genomedb.Database,
 	var out []featureSystem
 	for _, row := range all {
 		if row.table == table && cs.byID[row.system] != nil {
-			out = append(out, featureSystem{cs.byID[row.system], row.maxLength})
+			out = append(out, featureSystem{cs.byID[row.system], longestOf(row, all)})
 		}
 	}
 	return out, err
+}
+
+// longestOf returns the greatest length that a feature of a row's table can have, or 0 if that is unknown. A dump may
+// understate it for transcripts, which would hide the long ones. But none is longer than its gene.
+func longestOf(row metaCoord, all []metaCoord) int64 {
+	genes := slices.IndexFunc(all, func(m metaCoord) bool { return m.table == "gene" && m.system == row.system })
+	if row.table != "transcript" || row.maxLength == 0 || genes < 0 {
+		return row.maxLength
+	}
+	return max(row.maxLength, all[genes].maxLength)
 }
 
 // metaCoord is a row of meta_coord.
