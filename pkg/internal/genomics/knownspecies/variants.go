@@ -24,13 +24,17 @@ var withVariants = strings.Fields(`
 	fusarium_oxysporum puccinia_graminis puccinia_graminisug99 saccharomyces_cerevisiae schizosaccharomyces_pombe
 	verticillium_dahliaejr2 zymoseptoria_tritici phaeodactylum_tricornutum phytophthora_infestans`)
 
-// sometimesWithVariants lists further species that have them in other releases, or from VCF files that Ensembl's own
-// server reads. The list may be incomplete.
+// sometimesWithVariants lists further species that have them: first those whose VCF files Ensembl's own server reads,
+// and then some that had a database in an earlier release.
 var sometimesWithVariants = strings.Fields(`
-	bos_grunniens canis_familiaris chlorocebus_sabaeus coturnix_japonica drosophila_melanogaster ficedula_albicollis
-	ixodes_scapularis macaca_mulatta meleagris_gallopavo microtus_ochrogaster neovison_vison nomascus_leucogenys
-	oreochromis_niloticus oryctolagus_cuniculus ovis_aries_rambouillet pan_troglodytes parus_major pongo_abelii
-	salmo_salar sander_lucioperca seriola_dumerili taeniopygia_guttata vitis_vinifera`)
+	anas_platyrhynchos anas_platyrhynchos_platyrhynchos bison_bison_bison bos_grunniens callithrix_jacchus
+	camelus_dromedarius cavia_porcellus chlorocebus_sabaeus ciona_intestinalis clupea_harengus coturnix_japonica
+	dicentrarchus_labrax drosophila_melanogaster ficedula_albicollis macaca_fascicularis macaca_mulatta
+	manacus_vitellinus meleagris_gallopavo microcebus_murinus microtus_ochrogaster neovison_vison nomascus_leucogenys
+	oncorhynchus_mykiss oreochromis_niloticus oryctolagus_cuniculus pan_troglodytes parus_major
+	peromyscus_maniculatus_bairdii pongo_abelii salmo_salar sander_lucioperca seriola_dumerili taeniopygia_guttata
+
+	canis_familiaris ixodes_scapularis ovis_aries_rambouillet vitis_vinifera`)
 
 // HasVariants reports whether Ensembl has known variants for a species, whatever a copy of its download site shows.
 func HasVariants(productionName string) bool {
