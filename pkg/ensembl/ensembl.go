@@ -150,7 +150,7 @@ type Call struct {
 	// Missing lists what the origin's upstream server could add to the response, if it cannot be asked. These are
 	// values of the header Ensembl-Missing. A handler may warn of them.
 	Missing []string
-	// StandsIn means that the upstream server has failed the request, so the client expects that server's data.
+	// StandsIn means that the client expects the data of the upstream server, which has failed or would misread it.
 	StandsIn bool
 	// Notify, if set, is told each warning and error of a batch of lines. It may be called concurrently.
 	Notify func(Notice)

@@ -6,7 +6,7 @@ type serverState uint8
 const (
 	serverAddsNothing serverState = iota // there is none, or the request's species is only local
 	serverIsOpen                         // it may be asked
-	serverIsClosed                       // by --no-forward, for a stream, or because its response is empty
+	serverIsClosed                       // by --no-forward, by the kind of request, or by an empty response
 	serverIsForbidden                    // by this client, so another client may get a better response
 	serverHasFailed                      // it has responded to this request with an error
 )

@@ -25,7 +25,7 @@ func ignoredParam(query apispec.Values, body map[string]json.RawMessage) *ensemb
 	for _, name := range inputParams {
 		if batch.Flag(ensembl.Call{Request: apispec.Request{Query: query}, Body: body}, name) {
 			return ensembl.BadRequest("%s works only with this server's own data, because an upstream server may ignore "+
-				"it. Send the variants to /vep as a stream, on a server that has their genome", name)
+				"it. Send the variants to a server that has their genome", name)
 		}
 	}
 	return nil

@@ -68,6 +68,35 @@ func TestNoVariantLooksNovelForLackOfData(t *testing.T) {
 	}
 }
 
+// The upstream server would ignore these parameters, so the local data answers if it can.
+func TestInputParamsStayLocal(t *testing.T) {
+	upstream := newOrigin(t, origin.Config{Modules: quickModules(),
+		Genome: untagged(t, "homo_sapiens", vcfHeader+"1\t5\trs1\tA\tC\t.\t.\t.\n")})
+
+	for _, variants := range []string{"", vcfHeader + "1\t6\tlab1\tA\tG\t.\t.\t.\n"} {
+		h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: untagged(t, "homo_sapiens", variants),
+			Fallback: upstream})
+		const target = "/vep/homo_sapiens/region"
+
+		for _, q := range []question{
+			postJSON(target+"?either_order=1", `{"variants":["1 5 . C A"]}`),
+			postJSON(target, `{"either_order":1,"variants":["1 5 . C A"]}`),
+			postJSON(target+"?input_assembly=Lab1", `{"variants":["1 5 . A C"]}`),
+		} {
+			w := q.ask(h)
+			body := w.Body.String()
+			if !strings.Contains(body, `"allele_string":"A/C"`) || !strings.Contains(body, `"colocated_variants":null`) {
+				t.Errorf("%s gives %d %.600s, want A/C with unknown colocated variants", q, w.Code, body)
+			}
+		}
+
+		q := postJSON("/vep/mus_musculus/region?either_order=1", `{"variants":["1 5 . C A"]}`)
+		if w := q.ask(h); w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), "either_order") {
+			t.Errorf("%s gives %d %.300s, want an error that names the parameter", q, w.Code, w.Body)
+		}
+	}
+}
+
 func TestFilterWithoutItsTagsIsRefused(t *testing.T) {
 	for _, species := range []string{"homo_sapiens", "gorilla_gorilla", "avis_ficta"} {
 		h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: untagged(t, species, "")})
