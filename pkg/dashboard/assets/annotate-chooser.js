@@ -32,10 +32,11 @@ const orderNote =
   'The genome tells which allele is REF, but not for most indels. If one column is always REF, choose REF and ALT.';
 
 /** idNote returns a sentence if some variants of a table are read by their IDs, and otherwise ''. */
-export const idNote = (variants) =>
-  variants.some((variant) => knownID.test(variant?.sent))
-    ? 'Each ID stands for all its known alleles. Your alleles and genotypes were not read.'
-    : '';
+export function idNote(variants) {
+  const ofIDs = variants.filter((variant) => knownID.test(variant?.sent));
+  if (ofIDs.some(({alleles}) => alleles)) return 'Each ID stands only for the alleles in its row, which are not sent.';
+  return ofIDs.length > 0 ? 'Each ID stands for all its known alleles. Your alleles and genotypes were not read.' : '';
+}
 
 /** describeChoice names the columns that were read. */
 export function describeChoice({table, roles}) {

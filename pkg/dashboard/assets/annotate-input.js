@@ -1,8 +1,9 @@
 // Finds the variants in a file. Comments and titles of columns hold the names of samples, so they are never sent.
-import {RowFault, valueOf} from './annotate-choice.js';
+import {allele, rankOf, ranks, RowFault, valueOf} from './annotate-choice.js';
 import {readFile, TooLarge} from './annotate-file.js';
 import {findCells, fixedColumns, fromLine, resemblesVariant, unquote, variantOf} from './annotate-line.js';
 import {isBlank, isRemark, listLines, rowGroups} from './annotate-rows.js';
+import {alleleColumnsOf} from './annotate-titles.js';
 import {assemblyError} from './annotate-verdict.js';
 import {headingLines} from './heading.js';
 import {dateCause, looksLikeDate} from './spreadsheet.js';
@@ -36,6 +37,9 @@ function fromChosenCells(row, choice) {
   const variant = isUnordered || place ? {sent: text, isUnordered} : fromLine(text, {}, true);
   if (!variant) return null;
 
+  const isID = 'variant' in at && rankOf(text) <= ranks.id && !/[: ]/.test(text);
+  if (isID) variant.alleles = allelesBesideID(row, choice);
+
   const gene = valueOf(row, at.gene);
   if (looksLikeDate(gene)) variant.hint = `“${gene}” ${dateCause}`;
 
@@ -45,6 +49,20 @@ function fromChosenCells(row, choice) {
 
   if (place && !isUnordered) variant.site = [place, id, alleles].join('\t');
   return {...variant, id};
+}
+
+// allelesBesideID returns a row's alleles as REF>ALT/ALT or A1/A2, or ''. PLINK writes 0 for a missing one.
+function allelesBesideID(row, choice) {
+  choice.alleleColumns ??= alleleColumnsOf(choice.table.titles);
+  const allelesIn = (column) =>
+    allele(valueOf(row, column))
+      .toUpperCase()
+      .split(/[/>,;|[\] ]/)
+      .filter((text) => !/^[.0?]?$/.test(text));
+
+  const ref = allelesIn(choice.alleleColumns.ref);
+  const others = choice.alleleColumns.others.flatMap(allelesIn).join('/');
+  return ref.length === 1 && others ? `${ref[0]}>${others}` : others;
 }
 
 /** commentOf returns a line without a spreadsheet's quotes and empty cells if it is a comment, and otherwise ''. */
@@ -189,13 +207,16 @@ export async function annotateBatch(service, variants, header, signal) {
   const emptyRow = '\t'.repeat(response.fields.length - 1);
   const refusal = {site: '\t\t\t\t', rows: [emptyRow], codes: '', warnings: ''};
 
+  const {keepRowAlleles} = variants.some(({alleles}) => alleles) ? await import('./annotate-alleles.js') : {};
+
   let next = 0;
   const answers = variants.map((variant) => {
     const {isWithheld, fault = error, hint} = variant;
     const ofAssembly = assemblyError(header, variant);
     if (ofAssembly) return [{...refusal, codes: 'other_assembly', warnings: ofAssembly, error: ofAssembly}];
 
-    const results = isWithheld ? [{...refusal, error: fault}] : response.answers[next++];
+    let results = isWithheld ? [{...refusal, error: fault}] : response.answers[next++];
+    if (variant.alleles) results = results.map((result) => ({...refusal, ...keepRowAlleles(result, variant)}));
 
     // Only a row that has failed gets its hint, because sep-1 is a gene of the worm.
     return results.map((result) => (hint && result.error ? {...result, error: `${result.error}. ${hint}`} : result));

@@ -35,6 +35,13 @@ function roleOf(title) {
   return roleOfTitle.get(withoutNoise(title));
 }
 
+/** alleleColumnsOf returns the columns whose titles promise alleles: {ref, others}. ref may be -1. */
+export function alleleColumnsOf(titles) {
+  const roles = titles.map(roleOf);
+  const others = roles.flatMap((role, column) => (['alt', 'alt2', 'alleles', unordered].includes(role) ? column : []));
+  return {ref: roles.lastIndexOf('ref'), others};
+}
+
 /** fallbackRoleOf returns the role that a title names, if any. It also knows titles such as POS_b37. */
 export function fallbackRoleOf(title) {
   if (title.length > longestTitle) return undefined;

@@ -1,7 +1,8 @@
 // Sends variants to an upstream server, as JSON batches. Most servers have none, so this module is loaded on demand.
-import {basesOf, colonName, conventionOf, dashed, fittingReadings} from './annotate-colons.js';
+import {basesOf, colonName, dashed, fittingReadings} from './annotate-colons.js';
 import {exchange, idPattern, mostSent, options} from './annotate-exchange.js';
 import {fields, resultOf} from './annotate-json.js';
+import {conventionOf} from './annotate-vote.js';
 import {withMANE} from './api.js';
 
 // The Perl server reads each kind of notation only at its own endpoint. The first pattern that fits decides.
@@ -30,9 +31,13 @@ async function withoutColons(species, variants, {counting}, signal) {
     // The server refuses a name that fits nowhere, and one without ALT can only be SPDI.
     if (fitting.length === 0 || !name.alt) return {sent};
 
-    const ofList = name.isAccession ? (counting.accessions ?? 0) : counting.plain;
+    // Below ##counts-from=1, an accession without a vote may still be SPDI.
+    const withoutVote = counting.plain === 1 ? 'disputed' : counting.plain;
+    const ofList = name.isAccession ? (counting.accessions ?? withoutVote) : counting.plain;
+
     const onlyFit = fitting.length === 1 ? fitting[0] : undefined;
-    const from = {unknown: conventionOf(name) ?? onlyFit, both: onlyFit, 0: 0, 1: 1}[ofList];
+    const disputed = onlyFit === undefined ? undefined : 1;
+    const from = {unknown: conventionOf(name) ?? onlyFit, both: onlyFit, disputed, 0: 0, 1: 1}[ofList];
     if (fitting.includes(from)) return {sent: name.isAccession && from === 0 ? sent : dashed(name, from)};
 
     // The Perl server does not check REF, so the error must come from here.

@@ -53,3 +53,32 @@ export function vote(names, isEitherOrder) {
   const isJoined = showsTwoLists(byRef, byEither, misfits.length, names.length);
   return lead === 0 || mayBeChance || isDisputed || isJoined ? {isSplit: true} : {from, majority, total};
 }
+
+// conventionOf returns how a name with this spelling usually counts, if it has a convention.
+export function conventionOf({sequence, isAccession}) {
+  if (isAccession) return 0;
+  return /^chr/i.test(sequence) ? 1 : undefined;
+}
+
+// questionAbout returns why the visitor must say how some names count, or ''.
+export function questionAbout(names, fits, {isSplit, from}, isShort) {
+  const example = names.find(({alt}) => alt);
+  if (!example) return '';
+
+  const {sequence, position, ref, alt} = example;
+  const meanings =
+    `${sequence}:${position}:${ref}:${alt} is at position ${position} if it counts from 1, ` +
+    `and at ${position + 1} if it counts from 0.`;
+  if (isSplit) return `Some of your variants fit the genome only if they count from 1, and others from 0. ${meanings}`;
+
+  // An accession is SPDI as it is written, and any other name stands at the position that it shows.
+  const asWritten = example.isAccession ? 0 : 1;
+  if (isShort && from === 1 - asWritten) {
+    return `Your variants fit the genome if they count from ${from}, but so few can fit by chance. ${meanings}`;
+  }
+
+  const fitsBoth = (name, i) => name.alt && conventionOf(name) === undefined && fits[i].length === 2;
+  return from === undefined && names.some(fitsBoth)
+    ? `The genome does not tell how your variants count. ${meanings}`
+    : '';
+}

@@ -1,7 +1,7 @@
 // The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
 import {assembliesIn, otherAssemblyIn, titleOfInput} from './annotate-assembly.js';
 import {showChooser} from './annotate-chooser.js';
-import {chosenCounting, findCounting, statedCounting} from './annotate-colons.js';
+import {findCounting, statedCounting} from './annotate-colons.js';
 import {writeCommands} from './annotate-commands.js';
 import {TooLarge} from './annotate-file.js';
 import {acceptDrops, ask, doubtAbout, focusMenu, show, showForm, showMenu, showProgress} from './annotate-frame.js';
@@ -297,10 +297,9 @@ class Job {
     header.isEitherOrder = this.isEitherOrder;
 
     // The loaded genome's bases cannot tell how the positions of another assembly count.
-    header.counting ??= this.countsFrom === undefined ? statedCounting(input) : chosenCounting(this.countsFrom);
     header.counting ??= this.liftFrom
-      ? {plain: 1}
-      : await findCounting(this.results.species.name, input, service, signal);
+      ? (statedCounting(input) ?? {plain: this.countsFrom ?? 1})
+      : await findCounting(this.results.species.name, input, service, this.countsFrom, signal);
 
     const {question} = header.counting;
     const isJudgedByItsRequest = !service.upstream && input.variants.length <= service.batchSize && !question;

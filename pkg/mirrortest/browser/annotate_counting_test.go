@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -30,8 +31,13 @@ func TestCounting(t *testing.T) {
 	mirrortest.Build(t, mirrortest.Root(t), bin)
 	r := countingRig{origin: filepath.Join(bin, "origin"), db: t.TempDir() + "/data/"}
 
+	known := filepath.Join(t.TempDir(), "known.vcf")
+	if err := os.WriteFile(known, []byte(knownSites), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
 	load := exec.Command(r.origin, "load", "--db", r.db, "--annotation", annotation, "--fasta", fasta,
-		"--species", "homo_sapiens", "--assembly", "GRCh38")
+		"--species", "homo_sapiens", "--assembly", "GRCh38", "--variants", known)
 	if out, err := load.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -39,6 +45,9 @@ func TestCounting(t *testing.T) {
 
 	t.Run("drawn", r.testDrawnLists)
 	t.Run("stated", r.testStatedCounting)
+	t.Run("accessions", r.testAccessionsBelowOne)
+	t.Run("misfits", r.testShortMisfits)
+	t.Run("IDs", r.testAllelesBesideIDs)
 }
 
 // command returns the table of origin annotate for a file, or "" if it refuses that.
@@ -91,6 +100,25 @@ func findingsIn(table string) (all []string) {
 		all = append(all, strings.Join(slices.Sorted(slices.Values(byLine[line])), "\n"))
 	}
 	return all
+}
+
+// Below ##counts-from=1, enough accessions show by themselves whether the line is meant for them.
+func (r countingRig) testAccessionsBelowOne(t *testing.T) {
+	p := openAnnotate(t, r.chromium, "", "human")
+
+	for from := range 2 {
+		l, clean := drawnList{header: "##counts-from=1\n" + fitsTwice}, "22-50625988-T-C\n"
+		for _, v := range realVariantsOf(hg002(t))[:20] {
+			l.rows = append(l.rows, fmt.Sprintf("NC_000022.11:%d:%s:%s", v.position-1+from, v.ref, v.alt))
+			clean += fmt.Sprintf("22-%d-%s-%s\n", v.position, v.ref, v.alt)
+		}
+
+		want := findingsIn(r.stream(t, clean))
+		sameLines(t, "the command", findingsIn(r.command(t, l.text())), want)
+
+		shown, _ := onPage(p, fmt.Sprint("from", from), l)
+		sameLines(t, "the page", shown, want)
+	}
 }
 
 // The stated counting holds although the list would elect the other one.

@@ -39,10 +39,10 @@ type notation struct {
 	onlySNVs bool
 }
 
-// The rig's genome has no accessions, so TestColonsFollowTheirList has those.
 var notations = []notation{
 	{format: "22:%d:%s:%s", from: 1}, {format: "22:%d:%s:%s"},
 	{format: "chr22:%d:%s:%s", from: 1}, {format: "chr22:%d:%s:%s"},
+	{format: "NC_000022.11:%d:%s:%s", from: 1}, {format: "NC_000022.11:%d:%s:%s"},
 	{format: "22-%d-%s-%s", from: 1}, {format: "22\t%d\t.\t%s\t%s", from: 1},
 	{format: "22 %d %[1]d %s/%s +", from: 1, onlySNVs: true}, {format: "22:g.%d%s>%s", from: 1, onlySNVs: true},
 }
@@ -50,6 +50,7 @@ var notations = []notation{
 // drawnList is a list whose rows may have faults, and the same variants in a form without any doubt.
 type drawnList struct {
 	header      string // a stated counting
+	from        int
 	rows, clean []string
 	isFaulty    []bool
 }
@@ -60,6 +61,7 @@ func (l drawnList) text() string { return l.header + strings.Join(l.rows, "\n") 
 func drawList(seed int, variants []realVariant) (l drawnList) {
 	random := rand.New(rand.NewPCG(uint64(seed), 0))
 	n := notations[seed/2%len(notations)]
+	l.from = n.from
 	size := [][2]int{{1, 20}, {20, 21}, {20, 60}, {60, 201}, {201, 1001}}[random.IntN(5)]
 	rows := size[0] + random.IntN(size[1]-size[0])
 
@@ -119,18 +121,25 @@ func (r countingRig) batch(t *testing.T, rows []string) (all []string) {
 	return all
 }
 
-// onPage is like findingsIn for the page. It returns nil if that asks a question or annotates nothing.
-func onPage(p annotatePage, name, list string) []string {
+// onPage is like findingsIn for the page, whose question gets the true answer. It returns nil if nothing is annotated.
+func onPage(p annotatePage, name string, l drawnList) (found []string, wasAsked bool) {
+	const ended = `!/reading|running/.test(document.querySelector('#job').dataset.state)`
+
 	p.Helper()
-	p.drop(name+".txt", list)
+	p.drop(name+".txt", l.text())
 	p.shows("#source", name)
-	p.until("the job has ended", `!/reading|running/.test(document.querySelector('#job').dataset.state)`)
+	p.until("the job has ended", ended)
+
+	wasAsked = strings.Contains(p.text("h1"), "How do your positions count?")
+	if wasAsked {
+		p.click(fmt.Sprintf("#job-answers button:nth-child(%d)", 2-l.from))
+		p.until("the answered job has ended", ended+` && !document.querySelector('#job-answers button')`)
+	}
 
 	if !strings.Contains(p.text("h1"), "impact") {
-		return nil
+		return nil, wasAsked
 	}
-	p.saveAllRows()
-	return findingsIn(p.saved(name + ".consequences.tsv"))
+	return p.savedFindings(name), wasAsked
 }
 
 // In a list of 20 rows, or with a stated counting, each row gets the result of its clean form or an error.
@@ -144,7 +153,7 @@ func (r countingRig) testDrawnLists(t *testing.T) {
 	}
 
 	type share struct{ errors, rows int }
-	ofClean := map[string]share{}
+	ofClean, questions := map[string]share{}, 0
 
 	for seed := range lists {
 		l := drawList(seed, variants)
@@ -168,7 +177,10 @@ func (r countingRig) testDrawnLists(t *testing.T) {
 			}
 
 			errors := len(slices.DeleteFunc(got, func(found string) bool { return found != "" }))
-			if errors > 0 && isLong {
+
+			// A stream does not wait for a vote below a stated counting, and without one an accession may be SPDI.
+			mayBeSPDI := way == "a stream" && l.header == "##counts-from=1\n" && strings.HasPrefix(l.rows[0], "NC_")
+			if errors > 0 && isLong && !mayBeSPDI {
 				t.Errorf("seed %d, %s: a clean list of %d rows has %d errors", seed, way, len(want), errors)
 			}
 			ofClean[way] = share{ofClean[way].errors + errors, ofClean[way].rows + len(want)}
@@ -178,13 +190,19 @@ func (r countingRig) testDrawnLists(t *testing.T) {
 		isCertain := isLong || l.header != ""
 		check("the command", isCertain, findingsIn(r.command(t, l.text())), want)
 		check("a stream", isCertain, findingsIn(r.stream(t, l.text())), want)
-		check("the page", isCertain, onPage(p, fmt.Sprint("list", seed, "of"), l.text()), want)
+
+		shown, wasAsked := onPage(p, fmt.Sprint("list", seed, "of"), l)
+		check("the page", isCertain, shown, want)
+		if wasAsked && !slices.Contains(l.isFaulty, true) {
+			questions++
+		}
 
 		most := min(len(l.rows), 200)
 		check("a JSON batch", isLong, r.batch(t, l.rows[:most]), r.batch(t, l.clean[:most]))
 	}
 
 	for way, s := range ofClean {
-		t.Logf("%s: %d of %d rows of clean lists got an error or a question", way, s.errors, s.rows)
+		t.Logf("%s: %d of %d rows of clean lists got an error", way, s.errors, s.rows)
 	}
+	t.Logf("the page asked how %d clean lists count", questions)
 }

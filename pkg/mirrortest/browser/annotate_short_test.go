@@ -52,15 +52,6 @@ func testShortLists(p annotatePage) {
 	p.review("annotate-other-assembly")
 	p.click("#job-action")
 	p.shows("h1", "3 lines failed")
-
-	// These swapped names fit the genome one base further on.
-	p.drop("colons.txt", "22:45287423:C:G\n22:45426076:G:C\n22:45332489:G:A\n")
-	p.shows("h1", "How do your positions count?")
-	p.review("annotate-counting")
-	p.click("#job-answers button")
-	p.shows("#job-action", "either order")
-	p.click("#job-action")
-	p.shows("#table", "22-45287423-G-C")
 }
 
 // If all rows fail, the page points to their columns, and the visitor can mend those in place.

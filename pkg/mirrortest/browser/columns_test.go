@@ -244,7 +244,7 @@ func (e exampleTable) annotate(p annotatePage) {
 }
 
 func (e exampleTable) checkVariants(p annotatePage) {
-	const note = "Each ID stands for all its known alleles"
+	const note = "Each ID stands"
 	isByID := strings.HasPrefix(e.answers[0], "rs")
 	before := p.text("#chooser")
 

@@ -1,0 +1,153 @@
+package browser
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// savedFindings saves the results of a dropped file, and returns them as findingsIn does.
+func (p annotatePage) savedFindings(name string) []string {
+	p.Helper()
+	p.saveAllRows()
+	return findingsIn(p.saved(name + ".consequences.tsv"))
+}
+
+// Lists that are too short for a vote or a verdict to be safe, as visitors paste them.
+func (r countingRig) testShortMisfits(t *testing.T) {
+	const fromOne = "#job-answers button"
+
+	t.Run("two of three are swapped, and fit one base later", func(t *testing.T) {
+		p := openAnnotate(t, r.chromium, "", "human")
+		p.drop("later.txt", "22:45287423:C:G\n22:45426076:G:C\n22:45332489:G:A\n")
+		p.shows("h1", "How do your positions count?")
+		p.review("annotate-counting")
+
+		p.click(fromOne)
+		p.shows("h1", "2 lines failed")
+		p.shows("#job-action", "either order")
+		p.click("#job-action")
+		p.annotated("of 3 variants")
+
+		clean := r.stream(t, "22-45287423-G-C\n22-45426076-C-G\n22-45332489-G-A\n")
+		sameLines(t, "the saved table", p.savedFindings("later"), findingsIn(clean))
+	})
+
+	t.Run("two of four are swapped", func(t *testing.T) {
+		names := []string{"22:45287423:G:C", "22:45332489:A:G", "22:45354086:G:C", "22:45371511:T:C"}
+		want := findingsIn(r.stream(t, "22-45287423-G-C\n22-45332489-G-A\n22-45354086-G-C\n22-45371511-C-T\n"))
+
+		table := "SNP\tCHR\tBP\tA1\tA2\n"
+		for _, name := range names {
+			table += name + "\t" + strings.ReplaceAll(name, ":", "\t") + "\n"
+		}
+
+		for _, text := range []string{strings.Join(names, "\n"), table} {
+			p := openAnnotate(t, r.chromium, "", "human")
+			p.drop("gwas.txt", text)
+			if text == table {
+				p.click("#annotate-rows")
+			}
+
+			p.shows("h1", "2 lines failed")
+			sameLines(t, "the first table", p.savedFindings("gwas"), []string{want[0], "", want[2], ""})
+
+			p.shows("#job-action", "either order")
+			p.click("#job-action")
+			p.annotated("4 of 4 variants")
+		}
+	})
+
+	t.Run("mistyped names that all fit one base later", func(t *testing.T) {
+		p := openAnnotate(t, r.chromium, "", "human")
+		p.drop("typed.txt", "22:45527814:C:T\n22:47225589:G:A\n22:50393451:G:C\n")
+		p.shows("h1", "How do your positions count?")
+		p.click(fromOne)
+		p.shows("h1", "No variant could be annotated")
+	})
+
+	// In both, the first variant fits by chance.
+	for name, text := range map[string]string{
+		"list": "22-50255520-G-C\n22-49296629-A-G\n22-50464119-C-T\n22-45432011-A-G\n22-45990805-T-C\n",
+		"table": "CHR,BP,A1,A2\n22,50255520,C,G\n22,50625999,C,T\n22,45287423,A,T\n22,45332489,C,T\n" +
+			"22,45354086,A,T\n",
+	} {
+		t.Run("a "+name+" of another assembly", func(t *testing.T) {
+			p := openAnnotate(t, r.chromium, "", "human")
+			p.drop("other.txt", text)
+			if name == "table" {
+				p.click("#annotate-rows")
+			}
+
+			p.shows("#job", "5 variants, probably of another assembly")
+			p.shows("h1", "No variant could be annotated")
+			sameLines(t, "the saved table", p.savedFindings("other"), make([]string, 5))
+		})
+	}
+
+	t.Run("the answer leaves SPDI alone", func(t *testing.T) {
+		p := openAnnotate(t, r.chromium, "", "human")
+		p.drop("mixed.txt", fitsTwice+"NC_000022.11:50625988:T:C\n")
+		p.shows("h1", "How do your positions count?")
+		p.click(fromOne)
+		p.annotated("of 2 variants")
+
+		clean := r.stream(t, "22-50625988-T-C\n22-50625989-T-C\n")
+		sameLines(t, "the saved table", p.savedFindings("mixed"), findingsIn(clean))
+	})
+}
+
+const knownSites = "##fileformat=VCFv4.2\n" + vcfColumns + "\n" +
+	"22\t45059316\trs2\tCA\tCAA,C\t.\t.\t.\n" +
+	"22\t45097935\trs3\tTTGTGTGTGTG\tTTG,T\t.\t.\t.\n" +
+	"22\t45287423\trs4\tG\tGT\t.\t.\t.\n" +
+	"22\t50625999\trs1\tG\tA,T\t.\t.\t.\n"
+
+// allelesIn returns the alleles that have consequences in each input line of a table of results.
+func allelesIn(table string) (all []string) {
+	byLine := map[int][]string{}
+	for _, row := range onlyColumns(table, []string{"LINE", "Allele"}) {
+		number, allele, _ := strings.Cut(row, "\t")
+		if line, err := strconv.Atoi(number); err == nil {
+			byLine[line] = append(byLine[line], allele)
+		}
+	}
+
+	for _, line := range slices.Sorted(maps.Keys(byLine)) {
+		all = append(all, strings.Join(slices.Compact(byLine[line]), " "))
+	}
+	return all
+}
+
+// The page and the server each have the rules for the alleles beside an ID.
+func (r countingRig) testAllelesBesideIDs(t *testing.T) {
+	for titles, rows := range map[string][][2]string{
+		"SNP,A1,A2": {
+			{"rs1,A,G", "A"}, {"rs1,g,t", "T"}, {"rs1,T,C", "A"}, {"rs1,G,0", "A T"}, {"rs1,NA,NA", "A T"},
+			{"rs1,G,C", ""}, {"rs1,G,G", ""}, {"rs2,CA,CAA", ""}, {"rs3,TTGTGTGTGTG,T", "-"}, {"rs4,I,D", "T"},
+			{"rs4,-,T", "T"}, {"rs4,A,C", ""},
+		},
+		"rsid,ref,alt": {{"rs2,C,CA", "A"}, {"rs2,CA,C", "-"}, {"rs1,G,T", "T"}},
+		"rsid,alleles": {{"rs1,[A/G]", "A"}, {"rs1,GT", "T"}},
+	} {
+		table, want := titles+"\n", []string{}
+		for _, row := range rows {
+			table, want = table+row[0]+"\n", append(want, row[1])
+		}
+		sameLines(t, "the stream of "+titles, allelesIn(r.stream(t, table)), want)
+
+		p := openAnnotate(t, r.chromium, "", "human")
+		p.drop("ids.csv", table)
+		p.shows("#chooser", "only for the alleles in its row")
+		p.review("annotate-id-alleles")
+		p.click("#annotate-rows")
+		p.shows("h1", "impact")
+
+		// The page keeps the spelling that an allele has beside the others of its ID.
+		p.saveAllRows()
+		saved := strings.ReplaceAll(p.saved("ids.consequences.tsv"), "\tAA\t", "\tA\t")
+		sameLines(t, "the page of "+titles, allelesIn(saved), want)
+	}
+}
