@@ -93,9 +93,9 @@ var adviceCases = []adviceCase{
 	{name: "GTF and variants", covers: "NoVariants", before: loadGTF, get: "/variation/homo_sapiens/rs1",
 		says: "origin load --variants VCF --species homo_sapiens --db data/", gives: "mappings"},
 	{name: "GTF and an rsID", covers: "Sentence", before: loadGTF, get: "/vep/homo_sapiens/id/rs1", gives: "missense"},
-	{name: "GTF and a RefSeq ID", before: loadGTF, get: "/vep/homo_sapiens/hgvs/NM_000001.1:c.4G%3EC",
-		values: map[string]string{"TABLE": "$FILES/mane.txt"}, // any other cross-reference gives no position
-		says:   "origin load --xrefs TABLE --species homo_sapiens --db data/", gives: "missense"},
+	{name: "GTF and a RefSeq ID", covers: "NoMANEPairs", before: loadGTF,
+		get:  "/vep/homo_sapiens/hgvs/NM_000001.1:c.4G%3EC",
+		says: "origin load --xrefs MANE --species homo_sapiens --db data/", gives: "missense"},
 	{name: "downloaded genome and variants", before: "origin load --genome R64-1-1 --site $GENOMES --db data/",
 		get: "/variation/saccharomyces_cerevisiae/rs1", says: "--variants VCF --species", gives: "mappings"},
 	{name: "GTF and RefSeq", before: loadGTF, get: inCache + "?refseq=1", gives: "most_severe_consequence"},
@@ -240,6 +240,7 @@ var adviceValues = map[string]string{
 	"CACHE": "$CACHES", "SCORES": "$FILES/scores.yaml", "GENOTYPES": "$GENOTYPES", "REFERENCES": "$FILES/references.json",
 	"UPSTREAM": "$UPSTREAM", "RELEASE": "115", "LIST": "$FILES/ids.txt", "DIR": "new", "WORD": "yeast",
 
+	"MANE":       "$FILES/mane.txt",
 	"TABLE":      "$FILES/xref.tsv",
 	"HOMOLOGIES": "$(ls $FILES/site/pub/release-115/tsv/*/*/*/*.tsv | sed '2,$s/^/--homologies /')",
 }

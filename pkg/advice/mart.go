@@ -23,6 +23,14 @@ func (d Data) NoExternalIDs() Lack {
 	return No("xrefs", d.Species, d.addFile("cross-references", "--xrefs", "TABLE"))
 }
 
+// NoMANEPairs tells how to let the species read HGVS names on MANE's RefSeq transcripts.
+func (d Data) NoMANEPairs() Lack {
+	if d.OnServer {
+		return d.NoExternalIDs()
+	}
+	return No("xrefs", d.Species, d.addFile("the MANE pairs", "--xrefs", "MANE"))
+}
+
 // NoEvidenceCodes tells how to give evidence codes to the species' GO accessions.
 func (d Data) NoEvidenceCodes() Lack {
 	switch {

@@ -1,9 +1,11 @@
 package goldentest
 
 import (
+	"fmt"
 	"net/http"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -15,6 +17,7 @@ func init() {
 	corrections = append(corrections,
 		correction{"a variant that does not fit the genome gets no consequences", maskMisfits},
 		correction{"an unreadable input keeps its place", maskKeptPlaces},
+		correction{"SPDI that fits two positions counts its deleted bases", maskCountedSPDI},
 	)
 
 	replacements = append(replacements,
@@ -87,4 +90,37 @@ func maskKeptPlaces(a *answers) {
 		}
 		return true
 	})
+}
+
+// maskCountedSPDI writes a recorded name with the number of its deleted bases, if the recoder has it in that form.
+func maskCountedSPDI(a *answers) {
+	var ours []any
+	eachSPDI(a.ours, func(name *any) { ours = append(ours, *name) })
+
+	eachSPDI(a.recorded, func(name *any) {
+		parts := strings.Split(fmt.Sprint(*name), ":")
+		if len(parts) != 4 || strings.HasPrefix(parts[0], "NC_") {
+			return
+		}
+
+		parts[2] = strconv.Itoa(len(parts[2]))
+		if counted := strings.Join(parts, ":"); slices.Contains(ours, any(counted)) {
+			*name = counted
+		}
+	})
+}
+
+// eachSPDI lets visit change each SPDI name in the recoder's results.
+func eachSPDI(results []object, visit func(name *any)) {
+	for _, result := range results {
+		for _, value := range result {
+			allele, _ := value.(map[string]any)
+			names := slices.Clone(object(allele).list("spdi"))
+
+			for i := range names {
+				visit(&names[i])
+				allele["spdi"] = names
+			}
+		}
+	}
 }

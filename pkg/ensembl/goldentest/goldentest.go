@@ -155,9 +155,14 @@ func CheckSameAnswers(t *testing.T, a, b Report) {
 
 func run(t *testing.T, modules []ensembl.Module, genome *genomedb.Registry, filter func(Record) bool) Report {
 	t.Helper()
+	return runWithCache(t, modules, genome, sharedtest.Path(t, cacheFolder), filter)
+}
+
+func runWithCache(t *testing.T, modules []ensembl.Module, genome *genomedb.Registry, vep string,
+	filter func(Record) bool) Report {
+	t.Helper()
 	records := Records(t)
 	var logged bytes.Buffer // explains a 500
-	vep := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep")
 	caches, err := cached.Open(vep, vepcache.Options{})
 	if err == nil {
 		err = caches.ReadFASTA(filepath.Join(vep, "7.fa.gz"), nil)

@@ -199,7 +199,7 @@ func (e *examples) recode(text string) ([]string, error) {
 
 	entries, err := r.entries(e.Context(), []string{text})
 	e.must(err)
-	list, err := r.recodeAll(e.Context(), entries, input.IDLookup{})
+	list, err := r.recodeAll(e.Context(), entries, input.IDLookup{}, r.reader.JudgeBatch)
 	if err != nil {
 		return nil, err
 	}
@@ -215,8 +215,9 @@ func (e *examples) asFile(q *request, input string) (results []string, err error
 		lines = append(lines, ensembl.Line{Text: text, Number: i + 1})
 	}
 
-	s := &stream{request: q, list: "variants", file: output.NewFile(e.call, &q.data, q.outputOptions())}
-	s.followAssembly(new(ensembl.Lines))
+	s := &stream{judgedStream: judgedStream{request: q}, list: "variants",
+		file: output.NewFile(e.call, &q.data, q.outputOptions())}
+	s.followAssembly(new(ensembl.Lines), s.list)
 
 	header, err := s.readHeader(e.Context(), nil, lines[0])
 	e.must(err)

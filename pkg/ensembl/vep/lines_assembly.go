@@ -17,9 +17,19 @@ import (
 //	a pipe            is that on its first lines together, and then follows the recent samples
 //	any other stream  follows the recent samples, because its client may wait for each result
 
-// followAssembly adds the verdict to the steps of a stream.
-func (s *stream) followAssembly(l *ensembl.Lines) {
-	s.checker = input.NewAssemblyChecker(s.data, s.filter, s.input, s.list)
+// judgedStream is a request whose lines get a verdict on their assembly.
+type judgedStream struct {
+	*request
+
+	checker      *input.AssemblyChecker
+	stated       *input.StatedAssembly // nil unless the header differs from the genome
+	isJudged     bool                  // nothing has overridden the verdict on the assembly
+	wasReadAgain bool                  // see [FileOptions.ReadAgain]
+}
+
+// followAssembly adds the verdict to the steps of a stream, whose Header must call readClaims.
+func (s *judgedStream) followAssembly(l *ensembl.Lines, list string) {
+	s.checker = input.NewAssemblyChecker(s.data, s.filter, s.input, list)
 	if l.Given != nil {
 		s.checker.JudgeTogether(input.WholeList)
 	}
@@ -49,7 +59,8 @@ func (s *stream) followAssembly(l *ensembl.Lines) {
 }
 
 // readClaims compares what the header and the titles say about the assembly with the genome.
-func (s *stream) readClaims(ctx context.Context, comments []string, h *varfile.Header, first ensembl.Line) (err error) {
+func (s *judgedStream) readClaims(ctx context.Context, comments []string, h *varfile.Header,
+	first ensembl.Line) (err error) {
 	s.isJudged = s.checker.ReadHeader(comments)
 	if !s.isJudged {
 		return nil
@@ -64,7 +75,7 @@ func (s *stream) readClaims(ctx context.Context, comments []string, h *varfile.H
 }
 
 // claimsOf returns what contradicts the genome in the header, and in the title above a line.
-func (s *stream) claimsOf(line ensembl.Line) input.Claims {
+func (s *judgedStream) claimsOf(line ensembl.Line) input.Claims {
 	if !s.isJudged {
 		return input.Claims{}
 	}
@@ -72,7 +83,7 @@ func (s *stream) claimsOf(line ensembl.Line) input.Claims {
 }
 
 // inspect samples a group of lines, and judges a whole file if they raise a doubt.
-func (s *stream) inspect(ctx context.Context, lines []ensembl.Line) error {
+func (s *judgedStream) inspect(ctx context.Context, lines []ensembl.Line) error {
 	if s.local.onlyCounts || s.wasReadAgain || !s.isJudged {
 		return nil
 	}
@@ -90,7 +101,7 @@ func (s *stream) inspect(ctx context.Context, lines []ensembl.Line) error {
 }
 
 // judgeFile ends the stream if its whole input is of another assembly.
-func (s *stream) judgeFile(ctx context.Context) error {
+func (s *judgedStream) judgeFile(ctx context.Context) error {
 	s.wasReadAgain = true
 
 	// A table is read in the same way only if a command would be told about it.

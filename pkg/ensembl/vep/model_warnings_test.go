@@ -329,6 +329,11 @@ func TestInnerStopGetsNoTerm(t *testing.T) {
 					t.Errorf("%s: %+v", line, got)
 				}
 
+				names := postFile(t, l.testServer, "/variant_recoder/homo_sapiens", apispec.NDJSON, line)
+				if !strings.Contains(names, `"hgvsc"`) || strings.Contains(names, `"hgvsp"`) == isRefused {
+					t.Errorf("%s is recoded as %s", line, names)
+				}
+
 				for _, format := range []string{apispec.VCF, apispec.TSV} {
 					got := postFile(t, l.testServer, "/vep/homo_sapiens/region", format, line)
 					if strings.Contains(got, "selenocysteine") != isRefused || (isRefused && strings.Contains(got, "stop_lost")) {

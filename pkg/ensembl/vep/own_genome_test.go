@@ -71,6 +71,9 @@ func TestMANETableNamesThePair(t *testing.T) {
 	mane := tabFile(t, "MANE.txt", header+"GeneID:1|g1|NM_01.2|NP_01.1|ENST01.3|p1|MANE Select\r\n")
 	later := tabFile(t, "later.txt", header+"GeneID:1|g1|NM_01.2|NP_01.1|ENST01.4|p1|MANE Select\r\n")
 
+	goldentest.CheckResponses(t, serveFolder(t, loadSmallGenome(t, smallGene, "")),
+		map[string]string{name + "NM_01.2:c.5del": `400 .*summary.txt.*--xrefs MANE`})
+
 	db := loadSmallGenome(t, smallGene, linked)
 	addTo(t, load.AddConfig{DB: db, Xrefs: []string{later}})
 	goldentest.CheckResponses(t, serveFolder(t, db), map[string]string{name + "NM_01.2:c.5del": `400 .*MANE.*--xrefs`})
@@ -128,6 +131,42 @@ func TestRowWithAnIDGetsOnlyItsAlleles(t *testing.T) {
 				if !strings.Contains(got, "missense_variant") || strings.Contains(got, "stop_gained") {
 					t.Errorf("%q with %q: %s", table, query, got)
 				}
+			}
+		}
+	})
+}
+
+func TestRecodedNamesLeadBack(t *testing.T) {
+	h := serveFolder(t, loadSmallGenome(t, smallGene, ""))
+
+	// The genome has AAA at 23 to 25.
+	for change, name := range map[string]string{
+		"23-A-T": "1:22:A:T", "24-A-T": "1:23:1:T", "24-AA-TC": "1:23:2:TC", "23-AA-TC": "1:22:AA:TC",
+	} {
+		goldentest.CheckResponses(t, h, map[string]string{
+			"/variant_recoder/homo_sapiens/1-" + change:        `200 .*"spdi":\["` + name,
+			"/vep/homo_sapiens/hgvs/" + name + "?vcf_string=1": `200 .*"vcf_string":"1-` + change,
+		})
+	}
+}
+
+func TestRecodedStreamGetsAVerdict(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := newServer(t, serveFolder(t, loadSmallGenome(t, smallGene, "")))
+		const fitting, foreign = "1\t23\t.\tA\tT\n", "1\t1\t.\tA\tT\n1\t2\t.\tA\tT\n1\t3\t.\tA\tT\n"
+
+		for _, c := range []struct {
+			query, body string
+			isRecoded   bool
+		}{
+			{"", fitting, true},
+			{"", foreign + fitting, false},
+			{"", `{"ids": ["1-23-A-T", "1-1-A-T", "1-2-A-T", "1-3-A-T"]}`, false},
+			{"?input_assembly=v1", foreign + fitting, true},
+		} {
+			got := postFile(t, server, "/variant_recoder/homo_sapiens"+c.query, apispec.NDJSON, c.body)
+			if strings.Contains(got, "g.23A") != c.isRecoded || strings.Contains(got, "another assembly") == c.isRecoded {
+				t.Errorf("%q with %q: %s", c.body, c.query, got)
 			}
 		}
 	})

@@ -44,7 +44,7 @@ func (r *recoder) recode(ctx context.Context, all []spelling.Entry) (ensembl.Ans
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	list, err := r.recodeAll(ctx, all, found)
+	list, err := r.recodeAll(ctx, all, found, r.reader.JudgeBatch)
 	return ensembl.Answer{Value: list, Tags: []string{"species:" + r.data.Species.Name}}, err
 }
 
@@ -58,15 +58,16 @@ func (r *recoder) lookUpEntries(ctx context.Context, all []spelling.Entry) (inpu
 }
 
 // recodeAll returns one recoding per distinct input. If all inputs are invalid, or with strict=1 any, it returns the
-// first reason as an error.
-func (r *recoder) recodeAll(ctx context.Context, all []spelling.Entry, found input.IDLookup) ([]recoding, error) {
+// first reason as an error. judge rejects the variants of another assembly.
+func (r *recoder) recodeAll(ctx context.Context, all []spelling.Entry, found input.IDLookup,
+	judge func([]*variant.Variant)) ([]recoding, error) {
 	r.size, r.listed = result.Size{}, map[listedName]bool{}
 
 	variants, err := r.readAll(ctx, all, found)
 	if err != nil {
 		return nil, err
 	}
-	r.reader.JudgeBatch(variants)
+	judge(variants)
 	if err := r.checkValid(variants); err != nil {
 		return nil, err
 	}

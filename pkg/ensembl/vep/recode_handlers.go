@@ -14,6 +14,8 @@ import (
 	"mirrornet/pkg/ensembl/vep/internal/annotate"
 	"mirrornet/pkg/ensembl/vep/internal/input"
 	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/varfile"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/internal/genomics/datakind"
 	"mirrornet/pkg/textfile"
@@ -169,23 +171,32 @@ func (m *module) recodeLines(ctx context.Context, c ensembl.Call) (l ensembl.Lin
 
 	var tables input.TableOptions
 	err = cmp.Or(err, tables.Choose(c.Query.Get(input.ColumnsParam)))
+	if err != nil {
+		return l, err
+	}
+
+	s := &judgedStream{request: r.request}
+	tables.Assembly = r.data.Version
 	l.Rewrite = tables.ReadTables
+
+	l.Header = func(ctx context.Context, comments []string, first ensembl.Line) ([]byte, error) {
+		return nil, s.readClaims(ctx, comments, varfile.ReadHeader(comments, first.Text, ""), first)
+	}
 	l.Prepare = func(ctx context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
 		// Groups of lines run concurrently, so each needs its own buffers.
 		group := *r
 		group.reader = r.request.newReader(new(source.Window))
 
-		return group.prepareLines(ctx, lines)
+		return group.prepareLines(ctx, s, lines)
 	}
 
-	if err == nil {
-		r.request.followMajority(&l, "ids")
-	}
-	return l, err
+	r.request.followMajority(&l, "ids")
+	s.followAssembly(&l, "ids")
+	return l, nil
 }
 
 // prepareLines returns a function that recodes the i-th line. It looks up the IDs of all lines at once.
-func (r *recoder) prepareLines(ctx context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
+func (r *recoder) prepareLines(ctx context.Context, s *judgedStream, lines []ensembl.Line) (ensembl.AppendLine, error) {
 	each, errs := make([][]spelling.Entry, len(lines)), make([]error, len(lines))
 	for i, line := range lines {
 		var text string
@@ -194,7 +205,10 @@ func (r *recoder) prepareLines(ctx context.Context, lines []ensembl.Line) (ensem
 			each[i], errs[i] = r.entries(ctx, []string{text})
 		}
 	}
+
 	found, err := r.lookUpEntries(ctx, slices.Concat(each...))
+	verdicts := s.checker.Verdicts()
+
 	return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
 		if errs[i] != nil {
 			return nil, errs[i]
@@ -202,7 +216,9 @@ func (r *recoder) prepareLines(ctx context.Context, lines []ensembl.Line) (ensem
 		r.reader.Reset(lines[i])
 		r.reported = 0
 
-		list, err := r.recodeAll(ctx, each[i], found)
+		list, err := r.recodeAll(ctx, each[i], found, func(all []*variant.Variant) {
+			r.reader.ApplyVerdict(all, verdicts.At(lines[i].Number), s.claimsOf(lines[i]))
+		})
 		if err != nil {
 			return nil, err
 		}

@@ -94,7 +94,7 @@ func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) 
 		}
 		onGenome[i] = v.OnGenome(a, title, genome)
 		r.add("hgvsg", &names[i].HGVSg, onGenome[i])
-		if err := r.addSPDIName(names[i], a, title); err != nil {
+		if err := r.addSPDIName(names[i], a, title, v.On.Name, genome); err != nil {
 			return err
 		}
 	}
@@ -113,8 +113,9 @@ func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) 
 // maxSPDIDeleted is the longest deletion that an SPDI name spells out. Longer ones are written as a count.
 const maxSPDIDeleted = 20
 
-// addSPDIName adds an allele's SPDI name and the GA4GH VRS allele derived from it.
-func (r *recoder) addSPDIName(to *recoded, a *variant.Allele, title string) error {
+// addSPDIName adds an allele's SPDI name and the GA4GH VRS allele derived from it. title is how names call the
+// sequence.
+func (r *recoder) addSPDIName(to *recoded, a *variant.Allele, title, sequence string, genome *source.Window) error {
 	if a.Start < 1 || a.End < 1 || strings.Trim(a.Ref+a.Alt, "ACGTN") != "" {
 		return nil
 	}
@@ -124,7 +125,7 @@ func (r *recoder) addSPDIName(to *recoded, a *variant.Allele, title string) erro
 		n.Deleted = ""
 	}
 
-	r.add("spdi", &to.SPDI, input.WriteSPDI(n))
+	r.add("spdi", &to.SPDI, input.WriteSPDI(n, sequence, genome))
 	if !r.ga4gh {
 		return nil
 	}
@@ -192,6 +193,11 @@ func (r *recoder) transcriptNames(ctx context.Context, v *variant.Variant, genom
 			named := n.HGVSTranscript != ""
 			v.Warnings.AddModelWarnings(t, variant.ModelUse{Numbers: named, Coding: named, Protein: n.HGVSProtein != ""})
 			v.WarnOfGap(t, &a.Variant, genome)
+
+			// The name would be that of a lost stop. The names of the bases are right all the same.
+			if n.HGVSProtein != "" && variant.InnerStopIn(t, t.Predict(&a.Variant).Protein) > 0 {
+				n.HGVSProtein = ""
+			}
 
 			r.add("hgvsc", &names[i].HGVSc, n.HGVSTranscript)
 			r.add("hgvsp", &names[i].HGVSp, n.HGVSProtein)

@@ -66,9 +66,6 @@ func TestSourcesAgree(t *testing.T) {
 				for _, exon := range tr.Exons {
 					for _, at := range []int{exon.Start - 3, exon.Start - 1, exon.Start, (exon.Start + exon.End) / 2, exon.End,
 						exon.End + 1, exon.End + 7} {
-						if gaps, _ := source.Missing(t.Context(), vepcache.TranscriptPart, chromosome, at, at+1); len(gaps) > 0 {
-							continue
-						}
 						variants = append(variants, fmt.Sprintf("%s %d %d N/- 1", chromosome, at, at),
 							fmt.Sprintf("%s %d %d -/A 1", chromosome, at+1, at))
 					}
@@ -92,7 +89,7 @@ func TestSourcesAgree(t *testing.T) {
 				}
 			}
 		}
-		if both < 590 || coding < 120 {
+		if both < 700 || coding < 150 {
 			t.Errorf("%d consequences were compared, %d of them in coding sequences", both, coding)
 		}
 	})

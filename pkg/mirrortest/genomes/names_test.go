@@ -124,15 +124,9 @@ func TestEverySequenceNameCanBeAskedFor(t *testing.T) {
 			}
 		}
 
-		// The recoder writes that number only where a name with bases would count from 1.
-		recoded := ":103:G:A"
-		if strings.HasPrefix(name, "chr") {
-			recoded = spdi
-		}
-
 		for _, variant := range []string{name + ":g.104G>A", name + spdi, transcript + ":c.4G>A"} {
 			ok("/vep/test_species/hgvs/"+inPath(variant), transcript, "missense_variant")
-			ok("/variant_recoder/test_species/"+inPath(variant), name+recoded, transcript+":c.4G")
+			ok("/variant_recoder/test_species/"+inPath(variant), name+spdi, transcript+":c.4G")
 		}
 	}
 }

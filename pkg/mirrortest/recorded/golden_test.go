@@ -30,6 +30,15 @@ func TestGolden(t *testing.T) {
 	checkVerdicts(t, inFolder)
 	checkHaplotypes(t, inFolder)
 
+	t.Run("whole cache", func(t *testing.T) {
+		whole := goldentest.WithWholeCache(t, all.Modules(), inFolder)
+		goldentest.Check(t, whole)
+
+		if strings.Contains(whole.Verdicts(), "variant in a missing file") {
+			t.Errorf("some variants still lack their files:\n%s", whole.Verdicts())
+		}
+	})
+
 	t.Run("file", func(t *testing.T) {
 		if testing.Short() {
 			goldentest.Check(t, goldentest.Run(t, all.Modules(), partOfEachGroup(t)))

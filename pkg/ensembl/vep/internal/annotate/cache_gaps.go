@@ -35,7 +35,10 @@ func (an *Annotator) checkCache(ctx context.Context, v *variant.Variant, reach i
 	if err != nil {
 		return err
 	}
-	if len(gaps) > 0 {
+
+	// A transcript that reaches in from another file is whole, so a request for it alone misses nothing.
+	hasChosen := slices.ContainsFunc(near, func(t *annotation.Transcript) bool { return t.ID == an.Filter.Transcript })
+	if len(gaps) > 0 && !hasChosen {
 		v.Reject(variant.CacheIncomplete, fmt.Sprintf("This server's VEP cache lacks the transcripts of %s:%d-%d",
 			v.On.Name, gaps[0].Start, min(int64(gaps[0].End), v.On.Length)), "Unpack the whole cache again")
 		return nil

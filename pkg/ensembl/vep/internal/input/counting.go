@@ -204,6 +204,17 @@ func (b ballot) outcome() outcome {
 	return outcome{kind: settled, leader: leader, isLone: v.total() == 1}
 }
 
+// outcomeBelowOne is the outcome for accessions below ##counts-from=1. A few faults can decide a short list's vote, so
+// that may confirm the line, but not overrule it.
+func (b ballot) outcomeBelowOne() outcome {
+	o := b.outcome()
+	confirms := b.counted().zero == 0
+	if o.kind == settled && (confirms || b.names >= longList) {
+		return outcome{kind: settled, leader: o.leader}
+	}
+	return outcome{kind: disputed, leader: fromOne}
+}
+
 // showsTwoLists reports whether both countings have more votes than faults could give them.
 func (b ballot) showsTwoLists() bool {
 	minority := b.byRef.minority()

@@ -153,15 +153,19 @@ func (r *tableReader) remarkOnColumns() {
 	}
 }
 
-// remarkOnIDs says once that the cells beside an ID do not select its alleles.
+// remarkOnIDs says once which alleles an ID stands for.
 func (r *tableReader) remarkOnIDs(line ensembl.Line) {
 	if r.hasIDs || r.first.Len() <= 1 {
 		return
 	}
 
 	name, _, _ := strings.Cut(line.Text, string(r.first.separator))
-	if spelling.IsKnownID(strings.Trim(name, `"`)) {
-		r.hasIDs = true
+	r.hasIDs = spelling.IsKnownID(strings.Trim(name, `"`))
+
+	switch {
+	case r.hasIDs && line.Alleles != "":
+		r.Remark("Each ID stands only for the alleles in its row. Your genotypes were not read.")
+	case r.hasIDs:
 		r.Remark("Each ID stands for all its known alleles. Your alleles and genotypes were not read.")
 	}
 }

@@ -41,6 +41,13 @@ func (r *Reader) unknownReference(ctx context.Context, in hgvs.Input) error {
 	}
 
 	lack, err := unloaded.Name(ctx, core, name)
+
+	// Any other cross-reference would give the name no position.
+	needsMANE := isRefSeq && datakind.EnsemblMayHave(r.Data.Species, datakind.MANE)
+	if lack != nil && needsMANE {
+		lack = genomedb.RefuseFor(core.Advice().NoMANEPairs(), "%s", lack.Unloaded.Cause)
+	}
+
 	switch {
 	case err != nil:
 		return err

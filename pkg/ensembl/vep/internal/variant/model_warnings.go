@@ -54,21 +54,31 @@ func isKnownAsBroken(t *annotation.Transcript) bool {
 	return strings.HasSuffix(t.Biotype, "pseudogene") || t.Biotype == "protein_coding_LoF"
 }
 
-// RejectAtInnerStop rejects a variant that changes an unexplained stop within a protein. That is often a
-// selenocysteine, so stop_lost would be false.
-func (v *Variant) RejectAtInnerStop(t *annotation.Transcript, residues effect.Range) {
+// InnerStopIn returns the first of some residues that is an unexplained stop within a protein, or 0. That is often a
+// selenocysteine, so to call its change a lost stop would be false.
+func InnerStopIn(t *annotation.Transcript, residues effect.Range) int {
 	protein := strings.TrimRight(t.Protein, "*")
 	from, to := max(residues.Start, 1)-1, min(residues.End, len(protein))
 	if from >= to {
-		return
+		return 0
 	}
 
 	stop := strings.IndexByte(protein[from:to], '*')
 	if stop < 0 || isKnownAsBroken(t) {
+		return 0
+	}
+	return from + stop + 1
+}
+
+// RejectAtInnerStop rejects a variant that changes such a stop.
+func (v *Variant) RejectAtInnerStop(t *annotation.Transcript, residues effect.Range) {
+	codon := InnerStopIn(t, residues)
+	if codon == 0 {
 		return
 	}
+
 	v.Reject(InnerStop, fmt.Sprintf("The variant changes codon %d of %s, which reads as a stop although the protein "+
-		"goes on", from+stop+1, t.ID), "If it is a selenocysteine, load the genome with --proteins. Otherwise correct "+
+		"goes on", codon, t.ID), "If it is a selenocysteine, load the genome with --proteins. Otherwise correct "+
 		"the annotation, or choose another transcript with transcript_id")
 }
 
