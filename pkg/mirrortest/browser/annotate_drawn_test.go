@@ -116,7 +116,8 @@ func (r countingRig) batch(t *testing.T, rows []string) (all []string) {
 	}
 
 	for _, result := range results {
-		all = append(all, strings.TrimSpace(strings.TrimPrefix(result.Site, "chr")+" "+result.Worst))
+		_, site, _ := strings.Cut(result.Site, "-") // the sequence is spelt as in the input
+		all = append(all, strings.TrimSpace(site+" "+result.Worst))
 	}
 	return all
 }
