@@ -38,13 +38,27 @@ func (m *machine) countOutage(now time.Time) {
 
 // hasWaitedEnough reports whether a target that has had enough successes may serve again.
 func (m *machine) hasWaitedEnough(now time.Time) bool {
+	return !now.Before(m.endOfWait())
+}
+
+// endOfWait returns when a target that keeps passing its probes may serve again.
+func (m *machine) endOfWait() time.Time {
 	// Restarts and drains have no hold time. Only this limit keeps a crash loop, or a series of drains, from moving
 	// clients back and forth.
-	if now.Sub(m.lastRecovery) < m.damping.betweenRecoveries {
-		return false
-	}
+	nextRecovery := m.lastRecovery.Add(m.damping.betweenRecoveries)
 
-	return now.Sub(m.progress.holdStart) >= m.holdTime()
+	return later(nextRecovery, m.progress.holdStart.Add(m.holdTime()))
+}
+
+// heldUntil returns endOfWait if nothing else keeps the target from serving, and otherwise the zero time.
+func (m *machine) heldUntil() time.Time {
+	p := &m.progress
+	passesProbes := p.back || p.successes >= m.successesNeeded
+
+	if !passesProbes || p.holdStart.IsZero() {
+		return time.Time{}
+	}
+	return m.endOfWait()
 }
 
 // holdTime returns how long the target must pass probes before it serves again.

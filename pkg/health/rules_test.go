@@ -240,3 +240,32 @@ func TestVotesOfOtherMachinesKeepTheirStates(t *testing.T) {
 		}
 	}
 }
+
+func TestHeldTargetServesAtTheTimeThatItNames(t *testing.T) {
+	for name, outage := range map[string]sample{"a crash": {outcome: failed}, "a drain": {outcome: drains}} {
+		m, now := newMachine(defaultRules, t0), t0
+		repeat := func(s sample, times int) {
+			for range times {
+				now = now.Add(time.Second)
+				m.step(s, now)
+			}
+		}
+
+		repeat(sample{outcome: succeeded}, 1)
+		for range 2 {
+			repeat(outage, 3)
+			if until := m.heldUntil(); !until.IsZero() {
+				t.Errorf("%s: a target that is out is held until %v", name, until)
+			}
+			repeat(sample{outcome: succeeded, restarted: true}, 4)
+		}
+
+		until := m.heldUntil()
+		for m.state != Serving {
+			repeat(sample{outcome: succeeded}, 1)
+		}
+		if !now.Equal(until) || !m.heldUntil().IsZero() {
+			t.Errorf("%s: it serves at %v, and was held until %v", name, now, until)
+		}
+	}
+}

@@ -13,6 +13,9 @@ type tally struct {
 	draining int            // votes for Draining
 	lacking  map[string]int // by endpoint class, the observers that say that the node cannot serve it
 
+	holds   []int64 // when the votes against the node that only wait will turn, as Unix times
+	ownHold int64   // the same for Self's vote, or 0
+
 	lastObserver *Node // whose vote was added last
 }
 
@@ -20,7 +23,9 @@ type tally struct {
 func (e *Electorate) newTally(n Node) *tally {
 	t := &tally{node: n}
 	t.own, t.probed = e.Own[n.Name]
+	t.ownHold = e.OwnHeld[n.Name]
 	t.add(t.own)
+	t.addHold(t.ownHold)
 	return t
 }
 
@@ -34,6 +39,12 @@ func (t *tally) add(vote State) {
 		t.draining++
 	}
 	t.votes++
+}
+
+func (t *tally) addHold(until int64) {
+	if until > 0 {
+		t.holds = append(t.holds, until)
+	}
 }
 
 // addVoteOf adds an observer's vote. The caller adds all votes of one observer before those of the next.
@@ -50,6 +61,7 @@ func (t *tally) addVoteOf(observer *Node, said *Said) {
 	}
 	t.lastObserver = observer
 	t.add(said.of(t.node.Name))
+	t.addHold(said.Held[t.node.Name])
 
 	// Self's own probes tell it which endpoint classes the node lacks.
 	if t.probed {
@@ -65,7 +77,24 @@ func (t *tally) addVoteOf(observer *Node, said *Said) {
 }
 
 func (t *tally) verdict() Verdict {
-	return Verdict{State: t.state(), For: t.serving, Of: t.votes, Without: t.lostClasses()}
+	return Verdict{State: t.state(), For: t.serving, Of: t.votes, Without: t.lostClasses(), HeldUntil: t.heldUntil()}
+}
+
+// heldUntil is [Verdict.HeldUntil].
+func (t *tally) heldUntil() int64 {
+	if len(t.holds) == 0 || t.state() == Serving {
+		return 0
+	}
+
+	// The node has failed again, or has begun to drain. The observers may not have heard that yet.
+	if t.probed && t.own != Serving && t.ownHold == 0 {
+		return 0
+	}
+
+	// The node gets clients once half of the votes are for it, so the longest hold need not end.
+	missing := (t.votes+1)/2 - t.serving
+	slices.Sort(t.holds)
+	return t.holds[min(max(missing, 1), len(t.holds))-1]
 }
 
 // state returns the state that the votes give the node.

@@ -16,12 +16,14 @@ type Said struct {
 	Not map[string]State `json:"not,omitempty"`
 	// Without lists, by node, the endpoint classes that the node cannot serve.
 	Without map[string][]string `json:"without,omitempty"`
+	// Held holds, for the nodes of Not that pass its probes again, the Unix time at which it will vote for them.
+	Held map[string]int64 `json:"held,omitempty"`
 }
 
 // MaxSaid limits the bytes of an encoded [Said], so that it fits in one packet.
 const MaxSaid = 1000
 
-// Encode returns s as JSON. If that exceeds [MaxSaid], it omits Without and then some nodes.
+// Encode returns s as JSON. If that exceeds [MaxSaid], it omits Without, Held and then some nodes.
 func (s Said) Encode(nodes []string) []byte {
 	for {
 		text, err := json.Marshal(s)
@@ -34,6 +36,8 @@ func (s Said) Encode(nodes []string) []byte {
 		switch {
 		case len(s.Without) > 0:
 			s.Without = nil
+		case len(s.Held) > 0:
+			s.Held = nil
 		case s.Seen == nil:
 			s.Seen = slices.AppendSeq([]string{}, slices.Values(nodes)) // never nil, which would mean all nodes
 			slices.Sort(s.Seen)

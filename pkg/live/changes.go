@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"mirrornet/pkg/status"
 	"mirrornet/pkg/words"
@@ -25,6 +26,14 @@ func Changes(prev, cur *status.Report) []status.Event {
 	}
 	c.upstreams()
 	return c.events
+}
+
+// stallEvent tells that the reporting node did not run between two times, as when its machine is suspended or swamped.
+func stallEvent(r *status.Report, from, to time.Time) status.Event {
+	length := words.Duration(to.Sub(from).Round(time.Second))
+
+	return status.Event{Time: from.UTC(), Kind: status.Stalled, Region: r.Region, Node: r.Node, To: length,
+		Text: r.Node + " stood still for " + length}
 }
 
 // unknown is the state before the first health check.
@@ -93,7 +102,7 @@ func (c *changes) members() {
 func (c *changes) regions() {
 	for i := range c.cur.Regions {
 		r := &c.cur.Regions[i]
-		e := status.Event{Kind: status.State, Region: r.Name, To: r.State}
+		e := status.Event{Kind: status.State, Region: r.Name, To: r.Condition()}
 		before := regionOf(c.prev, r)
 		switch {
 		case before == nil && r.Announced:
@@ -102,12 +111,11 @@ func (c *changes) regions() {
 			c.add(e, "%s is a new region; it is %s", r.Name, r.State)
 		case before.Drained != r.Drained:
 			c.drainChanged(e, string(r.Name), r.Drained)
-		case before.State != r.State && r.State == "serving":
-			c.add(e, "%s is serving", r.Name)
-		case before.State != r.State && r.Why != "":
-			c.add(e, "%s is %s: %s", r.Name, r.State, r.Why)
-		case before.State != r.State:
-			c.add(e, "%s is %s", r.Name, r.State)
+		case before.Condition() == e.To: // nothing has changed
+		case e.To == "serving" || r.Why == "":
+			c.add(e, "%s is %s", r.Name, e.To)
+		default:
+			c.add(e, "%s is %s: %s", r.Name, e.To, r.Why)
 		}
 	}
 	for i := range c.prev.Regions {

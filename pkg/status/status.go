@@ -73,6 +73,7 @@ const (
 	Revision      EventKind = "revision"       // a node runs another revision of the region map
 	Release       EventKind = "release"        // the data release or the catalogue changed
 	ConfigRefused EventKind = "config refused" // region files are invalid; the previous ones stay in use
+	Stalled       EventKind = "stalled"        // this node did not run for a while; To has the duration
 	UpstreamState EventKind = "upstream"       // a mirrored server changed its state
 )
 
@@ -173,6 +174,8 @@ type Region struct {
 	EntranceFaults []EntranceFault `json:"entrance_faults,omitempty"`
 	// HostnameFaults lists the network's hostnames that the region cannot serve. It is empty without a name server.
 	HostnameFaults []HostnameFault `json:"hostname_faults,omitempty"`
+	// HeldUntil is when the other regions will send clients again to a region that has come back; see [Held].
+	HeldUntil time.Time `json:"held_until,omitzero"`
 }
 
 // Location is a point in degrees, and its country.
@@ -201,6 +204,8 @@ type Node struct {
 	Absent bool `json:"absent,omitempty"`
 	// Instead is set while another program answers the reporting node's probes of this node.
 	Instead *Foreign `json:"instead,omitempty"`
+	// HeldUntil is like Region.HeldUntil.
+	HeldUntil time.Time `json:"held_until,omitzero"`
 }
 
 // Origin is the state of one origin. Order is its rank in the order of preference.
@@ -321,6 +326,8 @@ type Visit struct {
 	Uncatalogued bool
 	Canonical    bool        // the request used a canonical name
 	Chosen       region.Name // the visitor's choice, if any; it may not be in the region map
+	Entry        region.Name // the region whose hostname the visitor opened, or that passed the request on; may be ""
+	Silent       region.Name // the region whose open page asks for this one, because it gets no response there
 	Prefix       string      // "/datasets/NAME" if the request's path began with it
 	Asked        *Asked      // the routing test in the network page's query, if any
 }

@@ -67,11 +67,7 @@ Without a name, the command lists the active drains.`,
 		}
 
 		warnIfAlone(c, r.Report)
-		warnings := drainWarnings(r.Report, k, name)
-		if text := originWarning(r.Report, k, name); text != "" {
-			warnings = append(warnings, text)
-		}
-		for _, text := range warnings {
+		for _, text := range r.DrainWarnings(string(k), name) {
 			fmt.Fprintln(c.ErrOrStderr(), "edge:", text)
 		}
 		return cl.print(c.OutOrStdout(), made, func(t *tabwriter.Writer) {

@@ -90,7 +90,7 @@ func memberState(r adminapi.Status, n status.Node) string {
 	if n.State == "serving" && slices.ContainsFunc(r.Regions, isDrainingRegion) {
 		return "draining"
 	}
-	return n.State
+	return n.Condition()
 }
 
 func forgetCommand() *cobra.Command {

@@ -78,7 +78,7 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 				why = "drained " + d + "; " + why
 			}
 		}
-		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t%s\n", g.Name, g.State, g.Nodes, g.URL, from, why)
+		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t%s\n", g.Name, g.Condition(), g.Nodes, g.URL, from, why)
 	}
 
 	foreign := append(originfault.ForeignOrigins(r.Report), originfault.ForeignNodes(r.Report)...)

@@ -123,7 +123,7 @@ func TestWhatFollowsFromAProbeOfANode(t *testing.T) {
 		if err := json.Unmarshal(s.Statements(HealthTopic)[0].Value, &said); err != nil {
 			t.Fatal(err)
 		}
-		return fmt.Sprintf("up %v, votes %v", up, said)
+		return fmt.Sprintf("up %v, votes {%v %v %v %v}", up, said.Isolated, said.Seen, said.Not, said.Without)
 	}, []variation{
 		{"it serves", nil, "up true, votes {false [europe-1] map[] map[]}"},
 		{"it lacks a class", probing(lacksVEP, europe), "up true, votes {false [europe-1] map[] map[europe-1:[vep]]}"},

@@ -1,22 +1,29 @@
-package ctl
+package status
 
 import (
 	"fmt"
 	"slices"
 
-	"mirrornet/pkg/drain"
 	"mirrornet/pkg/region"
-	"mirrornet/pkg/status"
 )
 
-// drainWarnings tells the operator which clients cannot leave a drained region or node. r dates from before the drain.
-func drainWarnings(r status.Report, kind drain.Kind, name string) []string {
+// DrainWarnings tells the operator what a drain would break. kind is "region" or "node".
+func (r Report) DrainWarnings(kind, name string) []string {
+	warnings := clientWarnings(r, kind, name)
+	if text := originWarning(r, kind, name); text != "" {
+		warnings = append(warnings, text)
+	}
+	return warnings
+}
+
+// clientWarnings tells the operator which clients cannot leave a drained region or node. r dates from before the drain.
+func clientWarnings(r Report, kind, name string) []string {
 	drained, isEmptied := regionEmptiedBy(r, kind, name)
 	if !isEmptied {
 		return nil
 	}
 
-	var others []status.Region
+	var others []Region
 	for _, g := range r.Regions {
 		if g.Name != drained && g.State == "serving" {
 			others = append(others, g)
@@ -35,25 +42,25 @@ func drainWarnings(r status.Report, kind drain.Kind, name string) []string {
 }
 
 // regionEmptiedBy returns the region that a drain leaves without a node for clients, if there is one.
-func regionEmptiedBy(r status.Report, kind drain.Kind, name string) (_ region.Name, found bool) {
-	if kind == drain.Region {
+func regionEmptiedBy(r Report, kind, name string) (_ region.Name, found bool) {
+	if kind == "region" {
 		return region.Name(name), true
 	}
 
-	i := slices.IndexFunc(r.Nodes, func(n status.Node) bool { return n.Name == name })
+	i := slices.IndexFunc(r.Nodes, func(n Node) bool { return n.Name == name })
 	if i < 0 {
 		return "", false
 	}
 	home := r.Nodes[i].Region
 
-	hasServingSibling := slices.ContainsFunc(r.Nodes, func(n status.Node) bool {
+	hasServingSibling := slices.ContainsFunc(r.Nodes, func(n Node) bool {
 		return n.Region == home && n.Name != name && n.State == "serving"
 	})
 	return home, !hasServingSibling
 }
 
 // hostnamesLackedByAll returns the drained region's hostname and the shared ones, if none of the others can serve them.
-func hostnamesLackedByAll(others []status.Region, drained region.Name) (hostnames []string) {
+func hostnamesLackedByAll(others []Region, drained region.Name) (hostnames []string) {
 	lackedBy := map[string]int{}
 
 	for _, g := range others {
@@ -74,12 +81,12 @@ func hostnamesLackedByAll(others []status.Region, drained region.Name) (hostname
 
 // originWarning tells the operator if the other nodes get their data only through the drained ones. It returns ""
 // otherwise. r dates from before the drain.
-func originWarning(r status.Report, kind drain.Kind, name string) string {
+func originWarning(r Report, kind, name string) string {
 	var hasOrigin, othersServe bool
 
 	for _, n := range r.Nodes {
 		isDrained := n.Name == name
-		if kind == drain.Region {
+		if kind == "region" {
 			isDrained = string(n.Region) == name
 		}
 
