@@ -130,7 +130,8 @@ func TestEveryEndpoint(t *testing.T) {
 			contains = append(contains, x.Target)
 		}
 		for _, s := range contains {
-			if !strings.Contains(words, s) {
+			isRefused := (e.Method == "POST" && s == "text/x-seqxml+xml") || (e.ID == "overlap_translation" && s == apispec.GFF3)
+			if !strings.Contains(words, s) && !isRefused {
 				t.Errorf("%s does not contain %q", e.ID, s)
 			}
 		}
@@ -231,20 +232,42 @@ func TestOpeningRequest(t *testing.T) {
 	}
 }
 
-// On a *.localhost name, the page gives the loopback address for programs.
-func TestLocalhostHint(t *testing.T) {
+// Many programs cannot resolve a name below localhost, so their code has the loopback address.
+func TestCodeOnLocalhost(t *testing.T) {
 	v, p := full(), pages(t)
 	v.Catalogue = catalogue(t)
-	const hint = "Browsers and curl resolve *.localhost names."
-	body, _ := renderExplorer(t, p, v, "endpoint=info_ping")
-	if strings.Contains(body, hint) {
-		t.Error("the hint is shown for example.org")
+
+	for base, want := range map[string]string{
+		"http://r.localhost:8081":             "http://127.0.0.1:8081",
+		"http://r.localhost/datasets/old":     "http://127.0.0.1/datasets/old",
+		"https://r.localhost:8443":            "https://r.localhost:8443",
+		"http://r.localhost.example.org:8081": "http://r.localhost.example.org:8081",
+	} {
+		for i := range v.Report.Regions {
+			v.Report.Regions[i].URL = base
+		}
+
+		body, _ := renderExplorer(t, p, v, "endpoint=info_ping")
+		expect(t, base, textOf(only(t, parsed(t, body).Node, "div", "id", "code-python")), want+"/info/ping")
 	}
-	for i := range v.Report.Regions {
-		v.Report.Regions[i].URL = "http://r.localhost:8081"
+}
+
+func TestRefusedFormatsAreNotOffered(t *testing.T) {
+	v, p := full(), pages(t)
+	v.Catalogue = catalogue(t)
+
+	for _, c := range []struct {
+		endpoint, format string
+		want             bool
+	}{
+		{"sequence_id", "SeqXML", true}, {"sequence_id_post", "SeqXML", false}, {"sequence_region_post", "SeqXML", false},
+		{"overlap_id", "GFF3", true}, {"overlap_translation", "GFF3", false},
+	} {
+		body, _ := renderExplorer(t, p, v, "endpoint="+c.endpoint)
+		if got := strings.Contains(body, "Accept "+c.format); got != c.want {
+			t.Errorf("%s offers %s: %t", c.endpoint, c.format, got)
+		}
 	}
-	body, _ = renderExplorer(t, p, v, "endpoint=info_ping")
-	read(t, body).contains(t, hint, "If your program cannot resolve r.localhost:8081, use 127.0.0.1:8081.")
 }
 
 // An invalid field shows its error message.

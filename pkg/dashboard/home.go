@@ -2,7 +2,6 @@ package dashboard
 
 import (
 	"net/http"
-	"regexp"
 
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/dashboard/internal/research"
@@ -26,16 +25,13 @@ type homeView struct {
 // speciesRows counts the four species that home.js lists, and its row "and N more".
 const speciesRows = 5
 
-// belowLocalhost matches a hostname such as the demo's, which Python cannot resolve on many systems.
-var belowLocalhost = regexp.MustCompile(`//[^/]+\.localhost:`)
-
 // serveHome serves the home page of Ensembl's API.
 func (p *Pages) serveHome(w http.ResponseWriter, r *http.Request, v *status.Visit, l layout) {
 	upstream, localData := display.Mirrored(v)
 	view := homeView{
 		View:        l.Research,
 		Data:        offer.Data(v.Catalogue, upstream, localData),
-		Address:     belowLocalhost.ReplaceAllString(display.CanonicalURL(v), "//localhost:"),
+		Address:     display.ForPrograms(display.CanonicalURL(v)),
 		ExamplePath: offer.ExamplePath(v.Catalogue),
 		Endpoints:   offer.Count(v.Catalogue),
 	}
@@ -61,6 +57,6 @@ func (p *Pages) serveHome(w http.ResponseWriter, r *http.Request, v *status.Visi
 	l.Canonical = canonicalURL(v, "/", "")
 
 	l.addSearchBox()
-	l.addMenus(r, v, "/", "")
+	l.addMenus(v, "/", "")
 	p.serve(w, r, p.research["home"], l)
 }

@@ -69,7 +69,7 @@ func TestAddressOfLines(t *testing.T) {
 	}{
 		{"https://rest.example.org/?redirect=no", "", "https://rest.example.org"},
 		{"https://rest.example.org/?redirect=no", "e110", "https://rest.example.org/datasets/e110"},
-		{"http://rest.localhost:8081/?redirect=no", "e110", "http://localhost:8081/datasets/e110"},
+		{"http://rest.localhost:8081/?redirect=no", "e110", "http://127.0.0.1:8081/datasets/e110"},
 		{"", "", ""},
 	} {
 		v := full()

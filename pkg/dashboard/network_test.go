@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -228,7 +229,7 @@ func TestLivePart(t *testing.T) {
 	}
 	ids := 0
 	for n := range whole.Descendants() {
-		if n.Type != html.ElementNode || len(every(n.Parent, n.Data, "data-live", "")) == 0 || attr(n, "id") == "" {
+		if !slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "data-live" }) {
 			continue
 		}
 		ids++

@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/dashboard/internal/explorer"
 	"mirrornet/pkg/dashboard/internal/network"
 	"mirrornet/pkg/dashboard/internal/research"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
 
@@ -73,7 +74,7 @@ func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit
 		selector = explorer.ListQuery
 	}
 
-	l.addMenus(r, v, "/", selector)
+	l.addMenus(v, "/", selector)
 	p.serve(w, r, p.explorer, l)
 }
 
@@ -89,7 +90,7 @@ func (p *Pages) serveResearch(w http.ResponseWriter, r *http.Request, v *status.
 	l.Canonical = canonicalURL(v, "/", researchQuery(l.Research))
 
 	l.addSearchBox()
-	l.addMenus(r, v, "/", "")
+	l.addMenus(v, "/", "")
 	p.serve(w, r, p.research[name], l)
 }
 
@@ -109,8 +110,8 @@ func (l *layout) addSearchBox() {
 }
 
 // addMenus adds the menus of regions and datasets, and the data for the search box. See newPicker for path and query.
-func (l *layout) addMenus(r *http.Request, v *status.Visit, path, query string) {
-	l.Picker = newPicker(r, v, l.Base+path, query)
+func (l *layout) addMenus(v *status.Visit, path, query string) {
+	l.Picker = newPicker(v, l.Base+path, query)
 	l.Datasets = newDatasetMenu(&v.Report, l.Base+path, query)
 
 	if l.Research != nil {
@@ -120,8 +121,15 @@ func (l *layout) addMenus(r *http.Request, v *status.Visit, path, query string) 
 }
 
 // Network serves the page at /network. The query parameter region selects the region shown in detail. With part=live
-// the page omits its static parts; the page's script uses this to refresh.
+// the page omits its static parts; the page's script uses this to refresh. If the page's own region does not respond,
+// the script asks another one, and names its own in the parameter silent.
 func (p *Pages) Network(w http.ResponseWriter, r *http.Request, v status.Visit) {
+	if query := r.URL.Query(); query.Get("part") == "live" {
+		v.Silent = display.FindRegion(v.Report.Regions, region.Name(query.Get("silent"))).Name
+
+		// Websites can read the same facts in /-/status.json and /-/route.
+		w.Header().Set("Access-Control-Allow-Origin", "*")
+	}
 	p.serveNetwork(w, r, v, nil)
 }
 
@@ -147,7 +155,7 @@ func (p *Pages) serveNetwork(w http.ResponseWriter, r *http.Request, v status.Vi
 
 	if o == nil {
 		l.Canonical = canonicalURL(&v, "/network", "")
-		l.addMenus(r, &v, "/network", "")
+		l.addMenus(&v, "/network", "")
 	}
 	if view.Live {
 		l.ScriptData = nil

@@ -2,7 +2,6 @@ package dashboard
 
 import (
 	"cmp"
-	"net/http"
 	"strings"
 
 	"mirrornet/pkg/dashboard/internal/display"
@@ -23,6 +22,7 @@ type picker struct {
 }
 
 type choice struct {
+	Region            region.Name
 	Name, Title, Link string
 	Colour            int
 	State, Sign       string // set only if the region is unavailable
@@ -32,22 +32,15 @@ type choice struct {
 // way is a link to the same page at another address, and what the visitor gains there.
 type way struct{ URL, Text, Gain string }
 
-// choseEarlier reports whether this region's host has seen a choice, which may or may not still hold. The edge then
-// leaves this value in its routing cookie.
-func choseEarlier(r *http.Request) bool {
-	c, err := r.Cookie("redirect_mirror")
-	return err == nil && c.Value == "earlier"
-}
-
 // newPicker returns the picker of the page with a path and an encoded query, or nil if there is nothing to choose.
-func newPicker(req *http.Request, v *status.Visit, path, query string) *picker {
+func newPicker(v *status.Visit, path, query string) *picker {
 	regions := v.Report.Regions
 	here := v.Report.Region
 	nearest := v.Decision.Nearest
 
 	current := v.Chosen
 	openedByName := nearest != "" && nearest != here
-	if current == "" && (openedByName || choseEarlier(req)) {
+	if current == "" && openedByName {
 		current = here
 	}
 	if current == "" && !display.HasRegions(v) {
@@ -57,7 +50,7 @@ func newPicker(req *http.Request, v *status.Visit, path, query string) *picker {
 	labels := display.RegionLabels(regions)
 	p := &picker{
 		Here: display.RegionLabel(regions, here).Name, Reason: display.YourRegion(v).Short,
-		IsAutomatic: current == "", Automatic: labels[nearest].Name,
+		IsAutomatic: current == "" && v.Silent == "", Automatic: labels[nearest].Name,
 		Undo: pageURL(v.Prefix, path, query, "mirror-region="), Ways: waysOf(v, path, query),
 	}
 
@@ -67,10 +60,10 @@ func newPicker(req *http.Request, v *status.Visit, path, query string) *picker {
 		}
 
 		label := labels[r.Name]
-		c := choice{Name: label.Name, Title: label.Place, Colour: label.Colour, Link: p.Undo + string(r.Name),
-			Current: r.Name == current}
+		c := choice{Region: r.Name, Name: label.Name, Title: label.Place, Colour: label.Colour,
+			Link: p.Undo + string(r.Name), Current: r.Name == current}
 		if !display.Working(r) {
-			c.State, c.Sign = display.StateWord(r.State), display.StateClass(r.State)
+			c.State, c.Sign = display.StateWord(r.Condition()), display.StateClass(r.Condition())
 		}
 		p.Regions = append(p.Regions, c)
 	}
@@ -81,7 +74,8 @@ func newPicker(req *http.Request, v *status.Visit, path, query string) *picker {
 func waysOf(v *status.Visit, path, query string) (ways []way) {
 	preferred := cmp.Or(v.Chosen, v.Decision.Nearest)
 
-	if r := display.FindRegion(v.Report.Regions, preferred); r.Name != v.Report.Region && display.Working(r) {
+	r := display.FindRegion(v.Report.Regions, preferred)
+	if r.Name != v.Report.Region && r.Name != v.Silent && display.Working(r) {
 		name := display.RegionLabel(v.Report.Regions, r.Name).Name
 		ways = append(ways, way{pageURL(r.URL, path, query, ""), "Go to " + name, "for this visit."})
 	}
@@ -93,7 +87,8 @@ func waysOf(v *status.Visit, path, query string) (ways []way) {
 	case base == "" || v.Chosen != "": // Automatic undoes a choice
 	case !v.Canonical:
 		ways = append(ways, way{pageURL(base, path, query, "redirect=no"), "Stay on " + host,
-			"to keep the main address in your browser, for bookmarks and links. Pages may load more slowly."})
+			"to keep the main address in your browser, for bookmarks and links. " +
+				"This ends any choice of a region, and pages may load more slowly."})
 	case preferred != v.Report.Region:
 		ways = append(ways, way{pageURL(base, path, query, "redirect=force"), "Let " + host + " choose",
 			"your region from now on."})

@@ -1,7 +1,6 @@
 package dashboard
 
 import (
-	"net/http"
 	"slices"
 	"testing"
 
@@ -30,9 +29,17 @@ func TestPicker(t *testing.T) {
 		"stayed": {func(v *status.Visit) { v.Canonical = true }, "Europe Hinxton", "", []string{toAsia, choose}},
 		"chosen": {func(v *status.Visit) { v.Chosen = "europe" }, "Europe Hinxton", "You chose this region.", nil},
 		"chosen, elsewhere": {func(v *status.Visit) { v.Chosen = "asia" }, "Asia Pacific Singapore",
-			"You chose Asia Pacific, but", []string{toAsia}},
+			"You chose Asia Pacific, which works", []string{toAsia}},
 		"down": {func(v *status.Visit) { v.Chosen = "useast" }, "US East Down",
 			"You chose US East, which is down. Your choice applies again when it is back.", nil},
+		"in place of another": {func(v *status.Visit) { v.Entry, v.Decision.Nearest = "useast", "europe" },
+			"Automatic now Europe", "US East is down, so this region takes its place.", []string{stay}},
+		"held back": {func(v *status.Visit) { v.Report.Regions[1].HeldUntil, v.Decision.Nearest = noon, "europe" },
+			"Automatic now Europe", "The others send no visitors to this region yet", []string{stay}},
+		"passed on": {func(v *status.Visit) { v.Entry = "asia" }, "Europe Hinxton",
+			"Asia Pacific has passed your request on", []string{toAsia, stay}},
+		"for a page whose region is silent": {func(v *status.Visit) { v.Silent = "asia" }, "Europe Hinxton",
+			"Asia Pacific does not respond", []string{stay}},
 		"gone": {func(v *status.Visit) { v.Chosen = "west" }, "",
 			"You chose west, which is not a region of this network. Your choice is kept in case it returns.", nil},
 	} {
@@ -65,7 +72,7 @@ func TestPickerOfOne(t *testing.T) {
 	v.Decision.Nearest = "europe"
 	v.Report.Regions = slices.DeleteFunc(v.Report.Regions, func(r status.Region) bool { return r.Name == "useast" })
 	v.Report.Regions[0].State = string(region.Retired)
-	if p := newPicker(request(http.MethodGet), &v, "/", ""); p != nil {
+	if p := newPicker(&v, "/", ""); p != nil {
 		t.Errorf("%+v", p)
 	}
 }

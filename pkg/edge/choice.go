@@ -13,15 +13,14 @@ import (
 // This file lets a user choose a region on a page. The choice is kept in a cookie of the canonical host, which is the
 // hostname of the whole network. A region's host cannot read or write that cookie, so redirects carry the choice:
 //
-//	request                               sets the cookie to   and redirects to
-//	a region's host, ?mirror-region=asia  "earlier", 1 day     the canonical host, ?mirror-region=asia
-//	canonical host, ?mirror-region=asia   "to-asia", 30 days   asia's host, ?mirror-chosen=asia
-//	asia's host, ?mirror-chosen=asia      "to-asia", 1 minute  the same page without the parameter
-//	asia's host, with the cookie to-asia  "earlier", 1 day     nowhere; the page shows the choice
+//	request                               sets the cookie to  and redirects to
+//	a region's host, ?mirror-region=asia  nothing             the canonical host, ?mirror-region=asia
+//	canonical host, ?mirror-region=asia   "to-asia"           asia's host, ?mirror-chosen=asia
+//	asia's host, ?mirror-chosen=asia      "to-asia"           the same page without the parameter
 //
 // The region's name has three roles on this way. It is a wish until the canonical host stores it. There it is the
-// choice. What a region's host gets from there is a copy, for one page. The literal value "earlier" says only that the
-// user has made some choice; choice_cookie.go lists all values.
+// choice. What a region's host gets from there is a copy, by which its pages tell why the user is there. A wish deletes
+// the copy of the host that it starts from. The copies of other hosts stay, so they tell only what the user once chose.
 //
 // A choice ends after 30 days, or at the next wish. An empty name asks for automatic routing: it takes the same way,
 // and deletes the cookies. A navigation to the canonical host can end the choice too: redirect=force deletes the
@@ -50,16 +49,10 @@ func parseChoice(query string) choiceQuery {
 		rest: rest}
 }
 
-// isValid reports whether the names in the query are acceptable.
-func (q choiceQuery) isValid(m *region.Map) bool {
-	// The copied name only has to be safe in a cookie. A stored choice outlives the removal of its region, and its user
-	// must still get pages.
-	if !isSafeRegionName(string(q.copied)) {
-		return false
-	}
-
-	_, exists := m.Region(q.wish)
-	return exists || q.wish == ""
+// isValid reports whether the names in the query are safe in a cookie. They need not be those of regions: a stored
+// choice and an open page's menu outlive the removal of a region, and the next page tells the user about that.
+func (q choiceQuery) isValid() bool {
+	return isSafeRegionName(string(q.wish)) && isSafeRegionName(string(q.copied))
 }
 
 // nextPage is where a browser goes after a step of a choice. The path stays the same.
@@ -87,7 +80,7 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, ex *exchang
 	h["Cache-Control"] = dp.responder.fixed.private
 	h["Vary"] = dp.responder.fixed.varyRedirect
 
-	if !q.isValid(ex.snapshot.Map) {
+	if !q.isValid() {
 		// An ordinary URL has only one of the two names. The message shows whichever is there, but always names the
 		// parameter that users write.
 		names := q.wish + q.copied
@@ -125,7 +118,7 @@ func (dp *dispatcher) chooseOnCanonicalHost(h http.Header, ex *exchange, q choic
 	if !q.hasWish {
 		return sameHost
 	}
-	setChoiceCookie(h, q.wish, choiceMaxAge)
+	setChoiceCookie(h, q.wish)
 
 	// Nearest is the chosen region if that can serve, and otherwise the best one that can. There may be none.
 	nearest, exists := ex.snapshot.Map.Region(ex.decision.Nearest)
@@ -151,7 +144,7 @@ func chooseOnRegionalHost(h http.Header, ex *exchange, q choiceQuery) nextPage {
 	// The canonical host has sent a copy of the choice. A cookie takes it to the page, so that the URL which the user
 	// sees and shares does not contain it.
 	if !q.hasWish {
-		setChoiceCookie(h, q.copied, copyMaxAge)
+		setChoiceCookie(h, q.copied)
 		return sameHost
 	}
 
@@ -161,12 +154,8 @@ func chooseOnRegionalHost(h http.Header, ex *exchange, q choiceQuery) nextPage {
 		return sameHost
 	}
 
-	// Only the canonical host can store the choice. This host notes just whether there is one.
-	if q.wish == "" {
-		deleteRoutingCookie(h)
-	} else {
-		setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
-	}
+	// Only the canonical host can store the choice, and this host's copy is out of date.
+	deleteRoutingCookie(h)
 	return nextPage{base: canonical, query: withParam(q.rest, wishParam, string(q.wish))}
 }
 
@@ -181,29 +170,6 @@ func (p nextPage) location(r *http.Request, ex *exchange) string {
 		to += "?" + p.query
 	}
 	return to
-}
-
-// useUpChoiceCopy replaces the copy in the cookie of a region's host by "earlier", when a page shows that copy. The
-// user may change the choice on another host, and later pages would then show a wrong one.
-func (dp *dispatcher) useUpChoiceCopy(r *http.Request, ex *exchange, h http.Header) {
-	if ex.chosen == "" {
-		return
-	}
-
-	// A forwarded request has lost the client's hostname, so only the first edge can tell whose cookie it is.
-	if ex.hops > 0 {
-		return
-	}
-
-	// The canonical host's cookie is the stored choice itself.
-	if ex.decision.HostKind == region.Canonical {
-		return
-	}
-
-	// Another request, such as a tab that refreshes itself, must not use up the choice before the page has shown it.
-	if dp.opensPage(r, ex) {
-		setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
-	}
 }
 
 // redirectQuery returns the query for an ordinary redirect to a region. It adds a copy of the user's choice, if any.

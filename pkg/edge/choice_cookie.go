@@ -19,8 +19,7 @@ const (
 	//
 	//	value    host       lasts    means
 	//	to-asia  canonical  30 days  the user has chosen the region asia
-	//	to-asia  regional   1 min    the same, as a copy for the next page
-	//	earlier  regional   a day    the user has chosen a region, but may have changed that since
+	//	to-asia  regional   30 days  the same, as a copy for that host's pages
 	//	no       both       a day    do not redirect; redirect=no sets it, in place of any other value
 	routingCookie = "redirect_mirror"
 	// noteCookie is set by the pages of older versions, so browsers may still send it.
@@ -29,17 +28,11 @@ const (
 
 // Values of routingCookie.
 const (
-	noRedirects  = "no"
-	toRegion     = "to-"     // a region's name follows
-	choseEarlier = "earlier" // the menu of regions then shows neither a choice nor automatic routing; see pkg/dashboard
+	noRedirects = "no"
+	toRegion    = "to-" // a region's name follows
 )
 
-// Lifetimes of routingCookie.
-const (
-	choiceMaxAge       = 30 * 24 * time.Hour
-	copyMaxAge         = time.Minute
-	choseEarlierMaxAge = 24 * time.Hour
-)
+const choiceMaxAge = 30 * 24 * time.Hour
 
 // ownCookie reports whether a Cookie header may contain one of the network's cookies.
 func ownCookie(line string) bool {
@@ -82,12 +75,12 @@ func setRoutingCookie(h http.Header, value string, lifetime time.Duration) {
 func deleteRoutingCookie(h http.Header) { setRoutingCookie(h, "", 0) }
 
 // setChoiceCookie stores a choice in the routing cookie. An empty name means automatic routing, which needs no cookie.
-func setChoiceCookie(h http.Header, chosen region.Name, lifetime time.Duration) {
+func setChoiceCookie(h http.Header, chosen region.Name) {
 	if chosen == "" {
 		deleteRoutingCookie(h)
 		return
 	}
-	setRoutingCookie(h, toRegion+string(chosen), lifetime)
+	setRoutingCookie(h, toRegion+string(chosen), choiceMaxAge)
 }
 
 // clearRoutingCookie deletes the routing cookie if the user opens a URL with redirect=force. The cookie would otherwise

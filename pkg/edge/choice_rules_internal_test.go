@@ -19,7 +19,7 @@ func exchangeWithMap(m *region.Map) *exchange {
 }
 
 func TestOnlyAChoiceIsReadAsARegion(t *testing.T) {
-	for value, want := range map[string]region.Name{"to-asia": "asia", "asia": "", choseEarlier: "", "to-a/b": ""} {
+	for value, want := range map[string]region.Name{"to-asia": "asia", "asia": "", "earlier": "", "to-a/b": ""} {
 		r := &http.Request{Header: http.Header{"Cookie": {routingCookie + "=" + value}}}
 		if stay, chosen := readRoutingCookie(r); stay || chosen != want {
 			t.Errorf("%s: got %t and %q, want the choice %q", value, stay, chosen, want)
@@ -58,17 +58,6 @@ func TestChoiceStaysOnItsHostIfThereIsNoOther(t *testing.T) {
 	}
 }
 
-func TestOnlyTheFirstEdgeForgetsAPassedChoice(t *testing.T) {
-	for hops, want := range []bool{true, false} {
-		ex, h := &exchange{chosen: "asia", navigation: true, hops: hops}, http.Header{}
-
-		dispatcherOfEurope(Auto).useUpChoiceCopy(httptest.NewRequest(http.MethodGet, "/", nil), ex, h)
-		if (len(h["Set-Cookie"]) > 0) != want {
-			t.Errorf("after %d hops: got %v", hops, h)
-		}
-	}
-}
-
 func TestWhichPathsAreAlwaysPages(t *testing.T) {
 	for _, c := range []struct {
 		mode Mode
@@ -78,14 +67,5 @@ func TestWhichPathsAreAlwaysPages(t *testing.T) {
 		if c.mode.hasPage(c.path) != c.want {
 			t.Errorf("%+v: got %t", c, !c.want)
 		}
-	}
-}
-
-func TestPageWithoutAChoiceSetsNoCookie(t *testing.T) {
-	ex, h := &exchange{navigation: true}, http.Header{}
-
-	dispatcherOfEurope(Auto).useUpChoiceCopy(httptest.NewRequest(http.MethodGet, "/", nil), ex, h)
-	if len(h) > 0 {
-		t.Errorf("got %v", h)
 	}
 }

@@ -43,7 +43,6 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 		if !ex.decided {
 			dp.route(r, ex)
 		}
-		dp.useUpChoiceCopy(r, ex, w.Header())
 
 		forwards := ex.decision.Action != route.Redirect && ex.decision.Action != route.Refuse
 		if forwards && r.ContentLength != 0 {

@@ -229,6 +229,7 @@ async function run(r) {
   inFlight = stop;
   lastSent = r;
   $('outdated').hidden = true;
+  $('comparison').hidden = true;
   setBusy(true, 'Sending…');
   try {
     const got = await send(data.prefix, data.here, r, stop.signal, (n) => {
@@ -266,7 +267,8 @@ addEventListener('keydown', (event) => {
     submit();
   }
 });
-$('stop').addEventListener('click', () => inFlight?.abort());
+// Stop takes the place of Send, so it gets the second click of a double click.
+$('stop').addEventListener('click', (event) => event.detail > 1 || inFlight?.abort());
 
 // A download ends like the last word of its media type, with these exceptions.
 const endings = {values: 'tsv', fasta: 'fa', plain: 'txt'};

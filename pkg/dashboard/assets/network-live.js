@@ -1,7 +1,7 @@
 // Keeps the network page up to date from this node's event stream. If the stream fails, the page polls this node's
-// status. If that fails too, it polls the other regions.
-import {$, el, setText} from './base.js';
-import {say} from './network-page.js';
+// status. If that fails too, it shows the page of the visitor's next region.
+import {$, setText} from './base.js';
+import {own, readFrom, regionRows, say} from './network-page.js';
 
 const every = 2000; // polling interval; all times are in milliseconds
 const quiet = 10000; // silence after which the connection is checked
@@ -9,8 +9,8 @@ const figures = 5000; // minimum refresh interval if only figures changed
 const soon = 500; // minimum refresh interval if a state changed
 
 const words = {unreachable: 'Down', draining: 'Paused', retired: 'Retired'};
-const wordOf = (state) => words[state] ?? 'Working';
-const titleOf = (name) => document.querySelector(`#regions [data-region="${CSS.escape(name)}"]`)?.dataset.title ?? name;
+const wordOf = (region) => (region.held_until ? 'Held back' : (words[region.state] ?? 'Working'));
+const titleOf = (name) => regionRows().find((row) => row.region === name)?.title ?? name;
 
 let source; // the event stream; open only while the page is visible
 let refresh; // brings the page up to date
@@ -23,6 +23,7 @@ let live = false;
 let heard = 0;
 let gone = false; // this node was unreachable and is not live again yet
 let polling = false;
+let standIn; // name of the region that last responded in this node's place
 
 /** follow starts the updates. It calls bring whenever the page is out of date. */
 export function follow(bring) {
@@ -95,40 +96,60 @@ async function poll() {
   polling = false;
 }
 
-async function status(base, timeout) {
-  const response = await fetch(`${base}/-/status.json`, {cache: 'no-store', signal: AbortSignal.timeout(timeout)});
+async function get(url, timeout) {
+  const response = await fetch(url, {cache: 'no-store', signal: AbortSignal.timeout(timeout)});
   if (!response.ok) throw new Error(response.status);
   return response.json();
 }
 
+const status = (base, timeout) => get(`${base}/-/status.json`, timeout);
+
 async function pollOtherRegions() {
-  const rows = [...document.querySelectorAll('#regions [data-url]')];
-  const bases = rows
-    .map((row) => row.dataset.url.replace(/\/+$/, ''))
-    .filter((url) => /^https?:/.test(url) && new URL(url).origin !== location.origin);
-  const here = document.querySelector('#seen').dataset.region || 'This server';
-  try {
-    const found = await Promise.any(bases.map((base) => status(base, 3000)));
-    if (live) return;
-    gone = true;
-    connection('other', `${here} is not responding. Showing the status from ${titleOf(found.region)}`, found.time);
-    outline(found);
-  } catch {
-    if (live) return;
-    gone = true;
-    const cause = bases.length ? 'No region responds' : 'This server does not respond';
+  const others = regionRows().filter(({region, url}) => region !== own && /^https?:/.test(url));
+  const bases = new Map(others.map(({region, url}) => [region, url.replace(/\/+$/, '')]));
+  const other = await askStandIn(bases);
+  if (live) return;
+
+  gone = true;
+  standIn = other?.name;
+  if (other) {
+    const text = `${titleOf(own) || 'This server'} is not responding. Showing the status from ${titleOf(standIn)}`;
+    onReport('other', text, other.found, bases.get(standIn));
+  } else {
+    const cause = bases.size ? 'No region responds' : 'This server does not respond';
     connection('lost', `${cause}. Showing the last known status`);
   }
 }
 
-function onReport(kind, text, found) {
+// askStandIn returns the name and the status of the visitor's best region that responds. It stays with one while that
+// works, because each region tells its own history.
+async function askStandIn(bases) {
+  const ask = async (name) => bases.has(name) && {name, found: await status(bases.get(name), 3000)};
+  const works = (region) => wordOf(region) === 'Working';
+
+  const last = await ask(standIn).catch(() => null);
+  if (last?.found?.regions.some((r) => r.name === standIn && works(r))) return last;
+
+  const lists = [...bases.values()].map((base) => get(`${base}/.well-known/mirrors.json`, 3000));
+  const {regions} = await Promise.any(lists).catch(() => ({regions: []}));
+  for (const {name} of regions.sort((a, b) => works(b) - works(a))) {
+    const answer = await ask(name).catch(() => null);
+    if (answer) return answer;
+  }
+  return null;
+}
+
+// base is the URL of the other region that has sent the report, if any.
+function onReport(kind, text, found, base = '') {
   const was = $('connection').dataset.connection;
-  if (kind !== was) connection(kind, gone && kind === 'live' ? 'Live again' : text, found.time);
+  if (kind !== was || base) connection(kind, gone && kind === 'live' ? 'Live again' : text, found.time);
   else connection(kind, $('connection-text').textContent, found.time);
+  if (kind !== was || base) readFrom(base);
   if (kind === 'live') gone = false;
   changes(report, found);
   report = found;
   const now = JSON.stringify([
+    base,
     found.state,
     found.isolated,
     found.revision,
@@ -149,7 +170,7 @@ function onReport(kind, text, found) {
     found.datasets?.map((d) => [d.name, d.release, d.regions, d.origins?.map((o) => o.state)]),
   ]);
   if (refreshing) return; // the next report picks up this change
-  scheduleRefresh(now !== seen || was === 'other' || was === 'lost');
+  scheduleRefresh(now !== seen || was === 'lost');
   seen = now;
 }
 
@@ -185,48 +206,12 @@ function connection(kind, text, time) {
 // changes announces changed states of regions and mirrored servers to screen readers.
 function changes(before, after) {
   if (!before) return;
-  const was = new Map(before.regions.map((r) => [r.name, r.state]));
+  const was = new Map(before.regions.map((r) => [r.name, wordOf(r)]));
   const now = after.regions
-    .filter((r) => was.has(r.name) && was.get(r.name) !== r.state)
-    .map((r) => `${titleOf(r.name)} is now ${wordOf(r.state).toLowerCase()}.`);
+    .filter((r) => was.has(r.name) && was.get(r.name) !== wordOf(r))
+    .map((r) => `${titleOf(r.name)} is now ${wordOf(r).toLowerCase()}.`);
   const latest = after.events?.[0];
   const isNews = latest?.kind === 'upstream' && after.node === before.node && latest.seq !== before.events?.[0]?.seq;
   if (isNews) now.push(`${latest.text}.`);
   if (now.length) say(now.join(' '));
-}
-
-// outline displays the states from another region's report. Other data stays and is styled as outdated.
-function outline(found) {
-  changes(report, found);
-  report = found;
-  const put = (selector, state, text = state) => {
-    for (const span of document.querySelectorAll(selector)) {
-      span.textContent = text;
-      span.className = `state ${state}`;
-    }
-  };
-
-  for (const {name, state, why} of found.regions) {
-    const of = `[data-region="${CSS.escape(name)}"]`;
-    for (const part of document.querySelectorAll(`main ${of}[data-state]`)) part.dataset.state = state;
-    put(`#cards ${of} .state`, state, wordOf(state));
-    put(`#regions ${of} .state, #region-detail${of} h3 .state`, state);
-
-    const reason = document.querySelector(`#regions ${of} .why`);
-    if (reason) reason.textContent = state === 'serving' ? '' : why;
-  }
-  for (const node of found.nodes) {
-    const name = CSS.escape(node.name);
-    const state = ['dead', 'left'].includes(node.membership) ? node.membership : node.state;
-    put(`#nodes [data-node="${name}"] .state, [data-state-of="${name}"]`, state);
-  }
-
-  const all = found.regions.filter((r) => r.state !== 'retired');
-  const out = all.filter((r) => r.state in words);
-  const causes = out.map((r) => `${titleOf(r.name)} is ${wordOf(r.state).toLowerCase()}.`).join(' ');
-  const heading = `Working, with ${all.length - out.length} of ${all.length} regions`;
-  put('#summary h1', 'draining', out.length ? heading : 'This region does not respond');
-
-  const line = el('p', {class: 'lead'}, el('strong', {}, causes), ` This is the status from ${titleOf(found.region)}.`);
-  $('summary').replaceChildren(document.querySelector('#summary h1'), line);
 }

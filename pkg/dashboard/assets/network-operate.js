@@ -17,6 +17,9 @@ document.addEventListener('click', (event) => {
   $('drain-text').textContent = resume
     ? 'All nodes will route clients to it again immediately.'
     : 'It gets no new clients until the drain expires or you resume it. Requests that reach it are still served.';
+  $('drain-warning').textContent = button.dataset.warning ?? '';
+  $('drain-warning').hidden = !button.dataset.warning;
+  dialog.querySelector('form').reset();
   $('drain-fields').hidden = resume;
   $('drain-do').textContent = resume ? 'Resume' : 'Drain';
   $('drain-error').textContent = '';

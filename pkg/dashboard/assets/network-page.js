@@ -5,6 +5,33 @@ const sorted = new Map(); // table's id → {column, down}
 let shown = location.href; // URL of the displayed content
 let turn = 0; // request counter; responses to older requests are dropped
 
+/** regionRows returns the name, title and url of each region on the page. */
+export const regionRows = () => [...document.querySelectorAll('#regions [data-url]')].map((row) => ({...row.dataset}));
+
+const seenBy = $('seen').dataset.name;
+
+/** own names the region that the visitor opened. Another one has rendered the page if that region is drained. */
+export const own =
+  regionRows().find(({url}) => url.startsWith(location.origin + '/') || url === location.origin)?.region ?? seenBy;
+
+let standIn = ''; // base URL of the region that supplies the page while this host does not respond
+
+/** readFrom makes the page come from another region's base URL, or with '' from its own host again. */
+export function readFrom(base) {
+  standIn = base;
+  pointLinks();
+}
+
+// pointLinks makes the links to this host's pages lead to the region that supplies the page.
+function pointLinks() {
+  for (const link of document.querySelectorAll('a[href^="/"], a[data-path]')) {
+    if (link.matches('[data-select], [data-show]')) continue; // they leave the visitor on this page
+
+    const path = (link.dataset.path ??= link.getAttribute('href'));
+    link.setAttribute('href', standIn ? standIn + path.replace(/^\/datasets\/[^/]+/, '') : path);
+  }
+}
+
 /** refresh brings the page up to date. It resolves to whether that worked. */
 export function refresh() {
   return load(shown);
@@ -49,9 +76,12 @@ function visible(e) {
 
 async function load(url) {
   const mine = ++turn;
-  const part = new URL(url);
+  const {pathname, search} = new URL(url);
+  const part = new URL((standIn ? `${standIn}/-/network` : pathname) + search, url);
   part.searchParams.set('part', 'live');
-  part.hash = '';
+
+  // On the network's shared hostname, a script's request could go to another region than the page did.
+  part.searchParams.set(standIn ? 'silent' : 'mirror-prefer', standIn ? own : seenBy);
   try {
     const response = await fetch(part, {
       headers: {Accept: 'text/html'},
@@ -69,7 +99,8 @@ async function load(url) {
 
 function merge(page) {
   // The page of a single region has other parts.
-  if (!page.getElementById('map') !== !$('map')) return location.reload();
+  const isOther = ['map', 'region-menu'].some((id) => !page.getElementById(id) !== !$(id));
+  if (isOther && !standIn) return location.reload();
 
   for (const to of page.querySelectorAll('[data-live]')) {
     const from = $(to.id);
@@ -78,6 +109,7 @@ function merge(page) {
     if (order && to.localName === 'tbody') sort(to, order);
     morph(from, to);
   }
+  pointLinks();
   dispatchEvent(new Event('refreshed'));
 }
 

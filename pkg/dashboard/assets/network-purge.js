@@ -9,6 +9,7 @@ const signs = {confirmed: 'serving', unconfirmed: 'unreachable'}; // classes of 
 part('open').disabled = false;
 part('open').addEventListener('click', () => {
   showKind();
+  part('receipt').hidden = true;
   dialog.showModal();
 });
 part('close').addEventListener('click', () => dialog.close());

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -56,13 +55,10 @@ func (d *demo) serveTiers(w http.ResponseWriter, r *http.Request) {
 }
 
 func (d *demo) showTiers(ctx context.Context, report *tiersReport) error {
-	regions := d.builtinRegions()
-	running := slices.IndexFunc(regions, func(p place) bool { return checkFree(p.http()) != nil })
-	p := regions[max(running, 0)]
+	p, err := d.cachingRegion(ctx)
 	report.Root = p.url()
-
-	if running < 0 {
-		return errors.New("no region runs; start one with " + d.edgeCommand(p.region))
+	if err != nil {
+		return err
 	}
 
 	target, err := d.firstRequest(ctx)
@@ -102,6 +98,32 @@ func (d *demo) showTiers(ctx context.Context, report *tiersReport) error {
 		}
 		return err
 	})
+}
+
+// cachingRegion returns a region that serves requests itself. A drained one passes them on, so its caches stay empty.
+func (d *demo) cachingRegion(ctx context.Context) (place, error) {
+	regions := d.builtinRegions()
+	failure := errors.New("no region runs; start one with " + d.edgeCommand(regions[0].region))
+	drained := regions[0]
+
+	for _, p := range regions {
+		// A frozen edge accepts the connection, and never responds.
+		brief, cancel := context.WithTimeout(ctx, 3*time.Second)
+		page, err := d.ask(brief, p, "/-/network?part=live")
+		cancel()
+		if err != nil {
+			continue
+		}
+
+		// Pages are routed like API requests, and need no origin.
+		if page.Header.Get("Mirror-Region") == p.region {
+			return p, nil
+		}
+		drained = p
+		failure = errors.New("the running regions pass their requests on; end a drain with " +
+			shellLine(typed(d.Edge), "resume", p.region, "--config", d.settingsFile(p.region)))
+	}
+	return drained, failure
 }
 
 // withoutMemory calls f while an edge's memory tier is too small for any response.

@@ -160,7 +160,8 @@ func (l *links) forward(w http.ResponseWriter, r *http.Request, v visitor, to si
 
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
 			isPageLoad := r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html")
-			if to.regional && isPageLoad {
+			isScript := r.Header.Get("Sec-Fetch-Mode") == "cors" // the network page fetches itself
+			if to.regional && isPageLoad && !isScript {
 				l.sendBack(w, r, v)
 				return
 			}

@@ -90,7 +90,7 @@ func testChoice(t *testing.T, c *chromium, v view) {
 	p.waitForURL(c.url(asia, "/network"))
 }
 
-// testOldHosts checks that a bookmark of a region's host states no choice, which may have changed on another host.
+// testOldHosts checks that a bookmark of a region's host states no choice that the visitor has ended there.
 func testOldHosts(p *page, c *chromium) {
 	openBookmark := func(port int) {
 		p.visit(c.url(port, "/network"))
@@ -114,13 +114,14 @@ func testOldHosts(p *page, c *chromium) {
 	p.waitForURL(c.url(europe, "/network"))
 	p.menuSays(markedChoice, "Europe")
 
-	// The choice changes elsewhere, to the nearest region. Its picker must not call that automatic.
-	p.visit(c.canonical(europe, "/network?mirror-region=asia"))
+	// The choice changes to the nearest region. Its picker must not call that automatic.
+	p.pick("asia")
 	p.servedBy("asia", "You chose this region.")
 	openBookmark(europe)
-	openBookmark(asia)
 
 	// The choice is cleared.
+	p.visit(c.url(asia, "/network"))
+	p.menuSays(markedChoice, "Asia Pacific Singapore")
 	p.pick("")
 	p.menuSays(markedChoice, "Automatic now Asia Pacific")
 	openBookmark(europe)

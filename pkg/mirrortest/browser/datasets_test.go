@@ -48,7 +48,7 @@ func TestDatasetPages(t *testing.T) {
 				t.Errorf("the response is %s, want release 110", body)
 			}
 
-			p.shows("#code", c.url(europe, prefix+"/info/data"))
+			p.shows("#code", c.inCode(europe, prefix+"/info/data"))
 			p.until("the address stays", `location.href.startsWith(`+quote(base+"/?endpoint=info_data")+`)`)
 
 			p.visit(base + "/documentation")

@@ -139,8 +139,8 @@ func testCopied(t *testing.T, c *chromium, v view) {
 		if shown := eval[string](p, `document.querySelector('#code [data-language="curl"] pre').textContent`); line != shown {
 			t.Errorf("on the clipboard is %q, the page shows %q", line, shown)
 		}
-		if !strings.Contains(line, c.url(asia, "/")) {
-			t.Errorf("not against the regional name: %s", line)
+		if !strings.Contains(line, c.inCode(asia, "/")) {
+			t.Errorf("not against this region: %s", line)
 		}
 		cmd := exec.Command("sh", "-c", line)
 		cmd.Env = append(cmd.Environ(), "no_proxy=*", "NO_PROXY=*")

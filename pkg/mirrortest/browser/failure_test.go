@@ -67,7 +67,7 @@ func testKilled(t *testing.T, c *chromium, v view) {
 	own.until("its own page reports the outage", `document.querySelector('#connection').dataset.connection === 'other'`)
 	own.until("its own page shows another region's status", state+` === 'unreachable'`)
 	own.shows("#connection", title+" is not responding")
-	own.shows("#summary", title+" is down.")
+	own.shows("#summary", title+" has been down since")
 	if v == desk { // a restart is slow, so it is tested once
 		c.n.Edge(region)
 		p.until("the map shows it again", state+` === 'serving'`)

@@ -142,7 +142,7 @@ func testFindResults(p *page) {
 	p.shows("#matches .source", "GRCh38, release 111")
 
 	p.click("#matches .api-call summary")
-	p.shows("#matches .program.shown", p.c.url(europe, "/search/homo_sapiens?limit=50&q=mapk"))
+	p.shows("#matches .program.shown", p.c.inCode(europe, "/search/homo_sapiens?limit=50&q=mapk"))
 	p.review("find")
 
 	p.visit(p.c.url(europe, "/?find=YFL039C&species=human"))

@@ -315,6 +315,11 @@ func (c *chromium) url(port int, target string) string {
 	return fmt.Sprintf("http://%s.localhost:%d%s", regionAt(port), c.n.Port(port), target)
 }
 
+// inCode returns a region's URL as code examples write it.
+func (c *chromium) inCode(port int, target string) string {
+	return fmt.Sprintf("http://127.0.0.1:%d%s", c.n.Port(port), target)
+}
+
 // canonical returns a URL on the canonical name that reaches the edge at port.
 func (c *chromium) canonical(port int, target string) string {
 	return fmt.Sprintf("http://rest.localhost:%d%s", c.n.Port(port), target)

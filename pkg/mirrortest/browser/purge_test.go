@@ -59,4 +59,8 @@ func testPurge(t *testing.T, c *chromium, v view) {
 	p.until("the page updates", seen+" !== "+quote(eval[string](p, seen)))
 	p.until("the dialog is unchanged", `document.querySelector('#purge-nodes').checkVisibility() &&
 		document.querySelector('#purge-items').value === `+quote(target))
+
+	p.click("#purge-close")
+	p.click("#purge-open")
+	p.until("the dialog opens without the receipt", `document.querySelector('#purge[open] #purge-receipt').hidden`)
 }

@@ -4,6 +4,7 @@ package display
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -84,9 +85,17 @@ func RequestURLs(v *status.Visit) (base, again string) {
 	}
 
 	if base == "" {
-		return again, ""
+		return ForPrograms(again), ""
 	}
-	return base, again
+	return ForPrograms(base), ForPrograms(again)
+}
+
+var belowLocalhost = regexp.MustCompile(`^http://[^/:]+\.localhost(:|/|$)`)
+
+// ForPrograms replaces a hostname such as the demo's with the loopback address. Browsers and curl resolve names below
+// localhost, but on many systems other programs do not. An https URL keeps its name, which the certificate needs.
+func ForPrograms(url string) string {
+	return belowLocalhost.ReplaceAllString(url, "http://127.0.0.1$1")
 }
 
 // BasePath returns the path of the pages below a base URL: "", or "/-" if / and /network belong to the API.
@@ -111,6 +120,8 @@ func StateClass(state string) string {
 	switch state {
 	case "serving", "draining", "unreachable", "canary", "overloaded", "dead", "suspect", "alive":
 		return state
+	case status.Held:
+		return "draining"
 	}
 	return "unknown"
 }

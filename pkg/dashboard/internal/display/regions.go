@@ -38,6 +38,8 @@ func StateWord(state string) string {
 		return "Working"
 	case "draining":
 		return "Paused"
+	case status.Held:
+		return "Held back"
 	case "overloaded":
 		return "Busy"
 	case "canary":
@@ -50,8 +52,8 @@ func StateWord(state string) string {
 
 // Working reports whether a visitor who chooses r is sent there.
 func Working(r status.Region) bool {
-	switch r.State {
-	case "unreachable", string(region.Draining), string(region.Retired), "":
+	switch r.Condition() {
+	case "unreachable", status.Held, string(region.Draining), string(region.Retired), "":
 		return false
 	}
 	return true
@@ -88,8 +90,14 @@ func YourRegion(v *status.Visit) Reason {
 	text := ""
 
 	switch {
+	case v.Silent != "":
+		text = RegionLabel(v.Report.Regions, v.Silent).Name + " does not respond, so this region takes its place."
 	case v.Chosen != "":
 		text = explainChoice(v)
+	case v.Entry != "" && v.Entry != v.Report.Region:
+		text = explainEntry(v)
+	case FindRegion(v.Report.Regions, v.Report.Region).Condition() == status.Held:
+		text = "The others send no visitors to this region yet, but it serves those who reach it."
 	case d.Nearest == "":
 		text = "No other region is available."
 	case d.Nearest != v.Report.Region && v.Canonical:
@@ -112,10 +120,20 @@ func explainChoice(v *status.Visit) string {
 	case chosen.Name == "" || chosen.State == string(region.Retired):
 		return begin + ", which is not a region of this network. Your choice is kept in case it returns."
 	case !Working(chosen):
-		return begin + ", which is " + strings.ToLower(StateWord(chosen.State)) +
+		return begin + ", which is " + strings.ToLower(StateWord(chosen.Condition())) +
 			". Your choice applies again when it is back."
 	}
-	return begin + ", but opened another region's address."
+	return begin + ", which works, but this page comes from another region."
+}
+
+// explainEntry says why the visitor's address has led to another region than the one that serves the page.
+func explainEntry(v *status.Visit) string {
+	entry, name := FindRegion(v.Report.Regions, v.Entry), RegionLabel(v.Report.Regions, v.Entry).Name
+
+	if Working(entry) {
+		return name + " has passed your request on to this region."
+	}
+	return name + " is " + strings.ToLower(StateWord(entry.Condition())) + ", so this region takes its place."
 }
 
 // explainOther says why routing prefers another region.

@@ -39,7 +39,6 @@ type endpointView struct {
 	Page     string   // the permalink
 	Anywhere string   // canonical base URL, which sends each reader of the permalink to the nearest region
 	Programs []program
-	Local    [2]string // see localhostAlias
 	Data     scriptData
 
 	NamesVariant bool // see postForms
@@ -67,7 +66,7 @@ var formatNames = map[string]string{apispec.JSON: "JSON", apispec.JSONP: "JSONP"
 	apispec.YAML: "YAML", apispec.HTML: "HTML", apispec.FASTA: "FASTA",
 	apispec.GFF3: "GFF3", apispec.BED: "BED", apispec.Plain: "Text", apispec.NDJSON: "JSON lines",
 	apispec.VCF: "VCF", apispec.TSV: "TSV", apispec.CSV: "CSV",
-	"text/x-seqxml+xml": "SeqXML", "text/x-orthoxml+xml": "OrthoXML", "text/x-phyloxml+xml": "PhyloXML",
+	seqXML: "SeqXML", "text/x-orthoxml+xml": "OrthoXML", "text/x-phyloxml+xml": "PhyloXML",
 	"text/x-nh": "Newick", "text/x-nhx": "NHX", "image/png": "PNG", "image/svg+xml": "SVG"}
 
 func formatName(mediaType string) string {
@@ -160,9 +159,20 @@ func isUsable(e *apispec.Endpoint, alias string) bool {
 	})
 }
 
+// refusedFormats holds, by endpoint, a format that the Perl server lists and then refuses, as the origin does too.
+var refusedFormats = map[string]string{
+	"sequence_id_post": seqXML, "sequence_region_post": seqXML, "overlap_translation": apispec.GFF3,
+}
+
+const seqXML = "text/x-seqxml+xml"
+
 // chooseFormat sets the format lists and returns the selected media type.
 func (view *endpointView) chooseFormat(wanted string) string {
 	for _, t := range view.E.Formats {
+		if t == refusedFormats[view.E.ID] {
+			continue
+		}
+
 		view.Formats = append(view.Formats, format{MediaType: t, Name: formatName(t)})
 		if t != apispec.JSONP || len(view.E.Formats) == 1 { // JSONP is of no use on the page
 			view.Offered = append(view.Offered, format{MediaType: t, Name: formatName(t)})
@@ -187,7 +197,6 @@ func (view *endpointView) addRequest(v *status.Visit, given values) {
 	at, complete := target(e, given)
 	view.Page = permalink(e, given, view.Format)
 	base, canonical := display.RequestURLs(v)
-	view.Local = localhostAlias(base)
 	if complete && e.Method != "POST" && !strings.HasPrefix(at, "//") {
 		view.Link = responseLink(at, view.Format)
 	}

@@ -283,17 +283,3 @@ func fieldValue(e *apispec.Endpoint, key, s string) string {
 	}
 	return display.Clean(s)
 }
-
-// localhostAlias returns the host of a *.localhost URL and the equivalent loopback address. Many languages cannot
-// resolve such names. For other URLs it returns empty strings.
-func localhostAlias(base string) (host [2]string) {
-	u, err := url.Parse(base)
-	if err != nil || !strings.HasSuffix(u.Hostname(), ".localhost") {
-		return host
-	}
-	host = [2]string{u.Host, "127.0.0.1"}
-	if port := u.Port(); port != "" {
-		host[1] += ":" + port
-	}
-	return host
-}

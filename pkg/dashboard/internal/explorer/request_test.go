@@ -53,15 +53,3 @@ func TestPermalinkKeepsOptionsInQuery(t *testing.T) {
 		}
 	}
 }
-
-func TestLocalhostAlias(t *testing.T) {
-	for base, want := range map[string][2]string{
-		"http://asia.localhost:8082": {"asia.localhost:8082", "127.0.0.1:8082"},
-		"http://asia.localhost":      {"asia.localhost", "127.0.0.1"},
-		"https://asia.example.org":   {}, "http://localhost:8082": {}, "": {}, "http://[": {},
-	} {
-		if got := localhostAlias(base); got != want {
-			t.Errorf("%s: %q", base, got)
-		}
-	}
-}

@@ -151,6 +151,9 @@ func TestScriptsAgreeWithGo(t *testing.T) {
 				}
 			}
 			format := e.Formats[r.IntN(len(e.Formats))]
+			if format == refusedFormats[e.ID] {
+				format = e.Formats[0]
+			}
 			if format == apispec.JSONP {
 				format = apispec.JSON
 			}

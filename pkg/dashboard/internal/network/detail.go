@@ -45,7 +45,6 @@ type cell struct {
 	State   bool
 	Differs bool
 	Time    time.Time // if set, Text is the age of this time
-	Node    string    // the node whose state the cell shows
 }
 
 func known(ok bool, text string) cell {
@@ -60,7 +59,7 @@ func newDetail(r *status.Report, name region.Name, o *operators) *detail {
 	if g.Name == "" {
 		return nil
 	}
-	d := &detail{Region: g, Sign: display.StateClass(g.State)}
+	d := &detail{Region: g, Sign: display.StateClass(g.Condition())}
 	var sum totals
 	for _, n := range r.Nodes {
 		if n.Region == name && isMember(&n) {
@@ -131,9 +130,9 @@ func release(n status.Node) string {
 
 func (d *detail) addNodeRows(r *status.Report) {
 	d.begin("Node")
-	d.row("State", cell{Text: d.State, Sign: d.Sign, State: true}, func(n status.Node) cell {
+	d.row("State", cell{Text: d.Condition(), Sign: d.Sign, State: true}, func(n status.Node) cell {
 		s := nodeState(n)
-		return cell{Text: s, Sign: display.StateClass(s), State: true, Node: n.Name}
+		return cell{Text: s, Sign: display.StateClass(s), State: true}
 	})
 	if len(r.Nodes) > 1 {
 		d.addPeerRows(r)

@@ -18,7 +18,11 @@ const (
 	working = "working"
 	paused  = "paused"
 	down    = "down"
+	held    = "held back"
 )
+
+// outStates are the states in which a region gets no visitors.
+var outStates = []string{down, paused, held}
 
 func stateWord(state string) string { return strings.ToLower(display.StateWord(state)) }
 
@@ -31,10 +35,10 @@ type story struct {
 	state      string
 	back       string // the subject's name, if it works again
 	byOperator bool
-	outSince   time.Time // when the subject last worked, if it is down or paused
+	outSince   time.Time // when the subject last worked, if it is out
 }
 
-func (s *story) isOut() bool { return s.state == down || s.state == paused }
+func (s *story) isOut() bool { return slices.Contains(outStates, s.state) }
 
 // isUnaskedPause reports whether s is what other nodes see of a node that starts or shuts down.
 func (s *story) isUnaskedPause() bool { return s.state == paused && !s.byOperator }
@@ -104,6 +108,9 @@ func (v *View) readEvents() {
 
 	for _, e := range slices.Backward(r.Events) {
 		switch {
+		case e.Kind == status.Stalled:
+			text := "This server in " + v.Label(e.Region).Name + " stood still for " + e.To + "."
+			c.stories = append(c.stories, &story{Time: e.Time, Text: text})
 		case e.Kind == status.UpstreamState:
 			c.tell(v.upstreamStory(e))
 		case e.Kind == status.Release && strings.Contains(e.Text, " serves release "):
@@ -130,7 +137,7 @@ func (v *View) readEvents() {
 
 	v.since = map[region.Name]time.Time{}
 	for _, g := range r.Regions {
-		if s := c.latest[subject{status.State, string(g.Name)}]; s != nil && s.Lasts && s.state == stateWord(g.State) {
+		if s := c.latest[subject{status.State, string(g.Name)}]; s != nil && s.Lasts && s.state == stateWord(g.Condition()) {
 			v.since[g.Name], s.More = s.Time, v.consequences(g)
 		}
 	}
@@ -150,6 +157,8 @@ func (v *View) regionStory(e status.Event) story {
 		s.Text, s.state = name+" joined the network.", working
 	case s.state == down:
 		s.Text, s.Lasts = name+" went down.", true
+	case s.state == held:
+		s.Text, s.Lasts = name+" answered again, and was held back.", true
 	case s.byOperator:
 		s.Text = "An operator paused " + name + "."
 		s.Lasts = true
@@ -225,7 +234,7 @@ type outage struct {
 
 func (v *View) outages() (list []outage) {
 	for _, s := range v.stories {
-		if s.Lasts && s.isOut() {
+		if s.Lasts && s.isOut() && s.state != held { // the graph has no gap for a region that answers
 			list = append(list, outage{s.Time, strings.TrimSuffix(s.Text, ".")})
 		}
 	}

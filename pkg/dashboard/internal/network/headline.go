@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
+	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/display"
@@ -48,6 +50,13 @@ func (v *View) Headline() (h headline) {
 		}
 	}
 	v.warnOfRegions(&h)
+
+	// The others need a few seconds to notice, and the fault may lie in the visitor's own link.
+	if silent := v.Silent(); display.Working(display.FindRegion(r.Regions, silent)) {
+		name := v.Label(silent).Name
+		h.warn(name+" does not respond", "Your browser cannot reach "+name+".", "The other regions have noticed no fault.")
+	}
+
 	for _, p := range v.problems {
 		if p.heading != "" && !p.isBad() {
 			h.warn(p.heading, p.Text, "")
@@ -64,10 +73,10 @@ func (v *View) warnOfRegions(h *headline) {
 	working, all := display.RegionCounts(v.visit.Report.Regions)
 	heading := "Working, with " + strconv.Itoa(working) + " of " + counted(all, "region", "regions")
 	if working == 0 {
-		heading = "Working, but closed to new visitors"
+		heading = "Working, although no region is in service"
 	}
 
-	for _, state := range []string{down, paused} {
+	for _, state := range outStates {
 		names := v.regionsThatAre(state)
 		if len(names) == 0 {
 			continue
@@ -78,14 +87,36 @@ func (v *View) warnOfRegions(h *headline) {
 			cause = v.titles(names) + " has been " + state + " since " + display.Moment(v.Now, since)
 		}
 
-		heirs, countries := v.heirs(names...)
 		effect := ""
-		if countries > 0 {
-			effect = v.titles(heirs) + noun(len(heirs), " serves ", " serve ") +
+		if state == held {
+			cause = v.titles(names) + noun(len(names), " is ", " are ") + "held back until " + v.endOfHolds(names)
+			effect = noun(len(names), "It answers", "They answer") + " again, and the wait guards against another failure. "
+		}
+
+		// A region that is held back still keeps its countries on its own map, so it cannot tell where they have gone.
+		heirs, countries := v.heirs(names...)
+		isHeldHere := state == held && slices.Contains(names, v.Here())
+		if countries > 0 && !isHeldHere {
+			effect += v.titles(heirs) + noun(len(heirs), " serves ", " serve ") +
 				noun(len(names), "its ", "their ") + counted(countries, "country", "countries") + "."
 		}
-		h.warn(heading, cause+".", effect)
+		h.warn(heading, cause+".", strings.TrimSpace(effect))
 	}
+
+	if working == 0 && all > 0 {
+		h.Lines = append(h.Lines, statement{Effect: "Visitors have nowhere else to go, so they are still served."})
+	}
+}
+
+// endOfHolds returns when the last of the regions gets visitors again.
+func (v *View) endOfHolds(names []region.Name) string {
+	var last time.Time
+	for _, name := range names {
+		if until := display.FindRegion(v.visit.Report.Regions, name).HeldUntil; until.After(last) {
+			last = until
+		}
+	}
+	return v.Clock(last) + " UTC"
 }
 
 // heirs returns the regions that serve the countries of others, and the number of those countries.

@@ -68,6 +68,9 @@ func TestHeadline(t *testing.T) {
 			loseAsia(r)
 			r.Regions[2].State, r.Nearest["JP"], r.Nearest["US"], r.Moved["US"] = "unreachable", "europe", "europe", "useast"
 		}, "Working, with 1 of 3 regions", "Asia Pacific and US East are down. Europe serves their 4 countries."},
+		{func(r *status.Report) { loseAsia(r); r.Regions[0].HeldUntil = noon.Add(95 * time.Second) },
+			"Working, with 2 of 3 regions", "Asia Pacific is held back until 12:01:35 UTC. It answers again, and the wait " +
+				"guards against another failure. Europe and US East serve its 3 countries."},
 		{func(r *status.Report) { r.Nodes[0].Figures.Failures = failing }, "Partly working",
 			"Most of the latest requests to asia-1 have failed."},
 		{func(r *status.Report) {

@@ -135,9 +135,9 @@ func (v *View) drawRegions(m *mapView, labels map[region.Name]display.Label) {
 			continue
 		}
 
-		k := &mark{Region: g.Name, Colour: label.Colour, State: display.StateClass(g.State), URL: v.link(g.Name)}
+		k := &mark{Region: g.Name, Colour: label.Colour, State: display.StateClass(g.Condition()), URL: v.link(g.Name)}
 		k.Selected = g.Name == v.Selected
-		k.Title = label.Name + " is " + strings.ToLower(display.StateWord(g.State))
+		k.Title = label.Name + " is " + strings.ToLower(display.StateWord(g.Condition()))
 		k.x, k.y = worldmap.Project(at)
 		k.name = label.Name
 		k.important = k.Selected || g.Name == v.Here()
@@ -145,7 +145,7 @@ func (v *View) drawRegions(m *mapView, labels map[region.Name]display.Label) {
 		if display.Working(g) {
 			k.swatch = true
 		} else {
-			k.trouble = display.StateWord(g.State)
+			k.trouble = display.StateWord(g.Condition())
 			k.important = k.important || troubled < maxTroubled
 			troubled++
 		}

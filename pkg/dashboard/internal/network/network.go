@@ -5,8 +5,8 @@
 //
 // Only the template defines how a report looks. After a change, the script fetches the page with part=live and
 // patches the differences, which preserves focus, sorting and selection. It refreshes states immediately,
-// figures every 5 seconds and hidden tabs never. If the page's node is down, the script writes in the states
-// from another region's report.
+// figures every 5 seconds and hidden tabs never. If the page's node is down, the script fetches the page
+// from the visitor's next region instead, and points the links there.
 //
 // The server places the map's labels for three widths, so the map needs no JavaScript.
 // Placement is deterministic, so a refresh does not move unchanged labels.
@@ -181,6 +181,9 @@ func nodesByRegion(r *status.Report) map[region.Name][]*status.Node {
 // Here returns the region of the node that renders the page.
 func (v *View) Here() region.Name { return v.visit.Report.Region }
 
+// Silent returns the region whose open page this one replaces, if any.
+func (v *View) Silent() region.Name { return v.visit.Silent }
+
 // link returns the URL of this page with the named region selected.
 func (v *View) link(name region.Name) string {
 	q := url.Values{"region": {string(name)}}
@@ -193,7 +196,7 @@ func nodeState(n status.Node) string {
 	if n.Membership == "dead" || n.Membership == "left" {
 		return n.Membership
 	}
-	return n.State
+	return n.Condition()
 }
 
 // Ago formats the age of t at the time of the report.

@@ -2,6 +2,7 @@ package network
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/region"
@@ -12,6 +13,8 @@ import (
 type operators struct {
 	status.Operators
 	Rows []drainRow // drains of regions and nodes that are in no table
+
+	report *status.Report
 }
 
 // drainRow is the drain state of one region or node.
@@ -20,6 +23,7 @@ type drainRow struct {
 	InForce    bool
 	By, Why    string
 	Until      time.Time
+	Warning    string // what a drain would break
 }
 
 // outcomes maps region.Use values to text for the page.
@@ -31,7 +35,7 @@ var outcomes = map[string]string{
 }
 
 func newOperators(o *status.Operators, v *status.Visit) *operators {
-	ops := &operators{Operators: *o}
+	ops := &operators{Operators: *o, report: &v.Report}
 	ops.Announcements = slices.Clone(o.Announcements)
 	for i := range ops.Announcements {
 		a := &ops.Announcements[i]
@@ -59,7 +63,12 @@ func (o *operators) drain(kind, name string) *drainRow {
 	if o == nil {
 		return nil
 	}
+
 	row := &drainRow{Kind: kind, Name: name}
+	for _, text := range o.report.DrainWarnings(kind, name) {
+		row.Warning = strings.TrimSpace(row.Warning + " " + sentence(text))
+	}
+
 	for _, d := range o.Drains {
 		if d.Kind == kind && d.Name == name {
 			row.InForce = true

@@ -77,11 +77,13 @@ func (v *View) figures(row *regionRow, sum totals) (tiles []tile) {
 		add(display.Thousands(row.Countries), noun(row.Countries, "country", "countries")+v.gain(row.Name))
 	}
 
-	if since := v.since[row.Name]; !since.IsZero() {
+	if !row.HeldUntil.IsZero() {
+		add(v.Clock(row.HeldUntil), "end of hold (UTC)")
+	} else if since := v.since[row.Name]; !since.IsZero() {
 		duration := strings.Replace(display.Ago(v.Now, since), "just now", "1 s", 1)
 		add(duration, map[string]string{down: "without an answer", paused: paused}[stateWord(row.State)])
 	}
-	if stateWord(row.State) != down {
+	if stateWord(row.Condition()) != down {
 		add(row.Requests.cell().Text, "requests/s")
 	}
 	if row.Works {

@@ -40,7 +40,7 @@ func (p *problems) add(of topic, weight int, format string, args ...any) *proble
 // addStates adds one problem for all that are in a state.
 func (p *problems) addStates(of topic, state string, count int, names string) {
 	if count > 0 {
-		p.add(of, map[string]int{down: 5, paused: 3}[state], "%s %s %s.", names, noun(count, "is", "are"), state)
+		p.add(of, map[string]int{down: 5, paused: 3, held: 3}[state], "%s %s %s.", names, noun(count, "is", "are"), state)
 	}
 }
 
@@ -48,7 +48,7 @@ func (p *problems) addStates(of topic, state string, count int, names string) {
 func (v *View) findProblems() (list problems) {
 	r := &v.visit.Report
 
-	for _, state := range []string{down, paused} {
+	for _, state := range outStates {
 		names := v.regionsThatAre(state)
 		list.addStates(ofRegions, state, len(names), v.titles(names))
 	}
@@ -81,7 +81,7 @@ func (v *View) findProblems() (list problems) {
 
 func (v *View) regionsThatAre(state string) (names []region.Name) {
 	for _, g := range v.visit.Report.Regions {
-		if stateWord(g.State) == state {
+		if stateWord(g.Condition()) == state {
 			names = append(names, g.Name)
 		}
 	}
@@ -167,6 +167,8 @@ func (p *problems) checkNodes(r *status.Report) {
 			silent = append(silent, n.Name)
 		case state == "draining":
 			draining = append(draining, n.Name)
+		case state == status.Held:
+			p.add(ofNodes, 2, "%s is held back until %s.", n.Name, n.HeldUntil.Format("15:04:05 UTC"))
 		case state == "serving":
 			healthy++
 		default:

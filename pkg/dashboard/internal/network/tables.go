@@ -26,7 +26,7 @@ func (r regionRow) Reason() string {
 	switch {
 	case r.Drained != "":
 		return "drained " + r.Drained
-	case r.State == "serving":
+	case r.Condition() == "serving":
 		return ""
 	}
 	return r.Why
@@ -64,8 +64,9 @@ func (v *View) rows() {
 	v.rowOf = map[region.Name]*regionRow{}
 
 	for _, g := range r.Regions {
-		row := &regionRow{Region: g, Label: v.Label(g.Name), Link: v.link(g.Name), Sign: display.StateClass(g.State),
-			Word: display.StateWord(g.State), Works: display.Working(g), Selected: g.Name == v.Selected,
+		row := &regionRow{Region: g, Label: v.Label(g.Name), Link: v.link(g.Name),
+			Sign: display.StateClass(g.Condition()), Word: display.StateWord(g.Condition()),
+			Works: display.Working(g), Selected: g.Name == v.Selected,
 			Of: len(v.nodes[g.Name]), Countries: v.coverage.Serves[g.Name], Drain: v.Ops.drain("region", string(g.Name))}
 
 		var sum totals

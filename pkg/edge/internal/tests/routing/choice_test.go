@@ -63,17 +63,17 @@ func TestChoice(t *testing.T) {
 		v := &visitor{Edge: e, address: rig.Japan.String(), cookies: map[string]string{}}
 		for _, step := range []struct{ host, target, want, rest, asia, europe string }{
 			{"rest.test", "/network", "asia.test/network", "", "", ""},
-			{"asia.test", "/?endpoint=x&mirror-region=europe", "europe.test/?endpoint=x", "to-europe", "earlier", "earlier"},
-			{"rest.test", "/thing/x", "rest.test/thing/x", "to-europe", "earlier", "earlier"}, // served by europe's edge
-			{"rest.test", "/network?mirror-region=asia", "asia.test/network", "to-asia", "earlier", "earlier"},
-			{"rest.test", "/thing/x?a=1", "asia.test/thing/x?a=1", "to-asia", "earlier", "earlier"},
+			{"asia.test", "/?endpoint=x&mirror-region=europe", "europe.test/?endpoint=x", "to-europe", "", "to-europe"},
+			{"rest.test", "/thing/x", "rest.test/thing/x", "to-europe", "", "to-europe"}, // served by europe's edge
+			{"rest.test", "/network?mirror-region=asia", "asia.test/network", "to-asia", "to-asia", "to-europe"},
+			{"rest.test", "/thing/x?a=1", "asia.test/thing/x?a=1", "to-asia", "to-asia", "to-europe"},
 			{"europe.test", "/network?mirror-region=", "asia.test/network", "", "", ""},
 			{"rest.test", "/?redirect=no", "rest.test/?redirect=no", "no", "", ""},
 			{"rest.test", "/", "rest.test/", "no", "", ""},
 			{"rest.test", "/?redirect=force", "asia.test/", "", "", ""},
 			{"rest.test", "/", "asia.test/", "", "", ""}, // the old cookie is gone
-			{"rest.test", "/?mirror-region=europe", "europe.test/", "to-europe", "", "earlier"},
-			{"rest.test", "/?redirect=force", "asia.test/", "", "", "earlier"},
+			{"rest.test", "/?mirror-region=europe", "europe.test/", "to-europe", "", "to-europe"},
+			{"rest.test", "/?redirect=force", "asia.test/", "", "", "to-europe"},
 		} {
 			way := v.open(t, step.host, step.target)
 			if end := way[len(way)-1]; end != step.want || v.cookies["rest.test"] != step.rest ||
@@ -84,8 +84,8 @@ func TestChoice(t *testing.T) {
 	})
 }
 
-// A region's host states a choice on the page that ends a redirect, and on no later one.
-func TestRegionStatesAChoiceOnce(t *testing.T) {
+// A region's host states a choice until the user makes another one there.
+func TestRegionStatesAChoice(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Peer("asia-1", nil)
 		e := n.Edge("europe-1")
@@ -95,11 +95,13 @@ func TestRegionStatesAChoiceOnce(t *testing.T) {
 
 		for _, step := range []struct{ host, target, want string }{
 			{"europe.test", "/network?mirror-region=europe", "europe"},
-			{"europe.test", "/network", ""},
+			{"europe.test", "/network", "europe"},
 			{"rest.test", "/network", "europe"},
 			{"rest.test", "/network?mirror-region=europe", "europe"},
+			{"europe.test", "/network?mirror-region=removed", ""}, // ends on asia's stub
 			{"europe.test", "/network", ""},
 		} {
+			shown = status.Visit{}
 			if way := v.open(t, step.host, step.target); string(shown.Chosen) != step.want {
 				t.Errorf("%q states the choice %q, want %q", way, shown.Chosen, step.want)
 			}
@@ -143,7 +145,7 @@ func TestChoiceOfUnavailableRegion(t *testing.T) {
 		}
 		v.cookies["rest.test"], v.address = "to-west", rig.Japan.String()
 		if way := v.open(t, "rest.test", "/network"); way[len(way)-1] != "asia.test/network" ||
-			v.cookies["rest.test"] != "to-west" || v.cookies["asia.test"] != "earlier" {
+			v.cookies["rest.test"] != "to-west" || v.cookies["asia.test"] != "to-west" {
 			t.Errorf("%q, cookies %q", way, v.cookies)
 		}
 	})
@@ -170,7 +172,7 @@ func TestInvalidChoice(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Peer("asia-1", nil)
 		e := n.Edge("europe-1")
-		for _, query := range []string{"mirror-region=mars", "mirror-region=%0d%0aX:1", "mirror-chosen=%3Cscript%3E",
+		for _, query := range []string{"mirror-region=%0d%0aX:1", "mirror-chosen=%3Cscript%3E",
 			"mirror-chosen=" + strings.Repeat("x", 4000)} {
 			w := e.Get("/network?"+query, "Host", "rest.test")
 			if w.Status != http.StatusBadRequest || !strings.Contains(w.Body, "write one of asia, europe") ||
@@ -225,6 +227,23 @@ func TestForwardedPagesKnowTheChoice(t *testing.T) {
 		for path, want := range map[string]string{"/network": "a=b; redirect_mirror=to-asia", "/other": "a=b"} {
 			if got := e.Get(path, "Cookie", "a=b; redirect_mirror=to-asia").Body; got != want {
 				t.Errorf("%s: %q, want %q", path, got, want)
+			}
+		}
+	})
+}
+
+// DNS leads the hostname of a region that is down to another one, whose page must know that.
+func TestPageKnowsTheRegionThatWasOpened(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Peer("asia-1", nil)
+		e := n.Edge("europe-1")
+		var shown status.Visit
+		e.Config.Network = func(_ http.ResponseWriter, _ *http.Request, v status.Visit) { shown = v }
+		e.See("asia-1", health.Unreachable)
+
+		for host, want := range map[string]string{"asia.test:80": "asia", "europe.test": "europe", "rest.test": ""} {
+			if e.Get("/network", "Host", host); string(shown.Entry) != want {
+				t.Errorf("%s: the entry is %q, want %q", host, shown.Entry, want)
 			}
 		}
 	})

@@ -19,7 +19,7 @@ import (
 
 func TestRoutingCookiesAndLocations(t *testing.T) {
 	const attributes = "; Path=/; Max-Age=%d; SameSite=Lax"
-	minute, day, month := fmt.Sprintf(attributes, 60), fmt.Sprintf(attributes, 86400), fmt.Sprintf(attributes, 30*86400)
+	deleted, day, month := fmt.Sprintf(attributes, 0), fmt.Sprintf(attributes, 86400), fmt.Sprintf(attributes, 30*86400)
 	longest := "az-09" + strings.Repeat("x", 27)
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Peer("asia-1", nil)
@@ -32,11 +32,10 @@ func TestRoutingCookiesAndLocations(t *testing.T) {
 		}{
 			{"rest.test/?a=1&mirror-region=asia", "", "navigate", 303, "http://asia.test/?a=1&mirror-chosen=asia",
 				"to-asia" + month},
-			{"europe.test/?mirror-region=asia", "", "navigate", 303, "http://rest.test/?mirror-region=asia", "earlier" + day},
-			{"europe.test/?mirror-chosen=" + longest, "", "navigate", 303, "/", "to-" + longest + minute},
-			{"europe.test/", "to-europe", "navigate", 200, "", "earlier" + day},
+			{"europe.test/?mirror-region=asia", "", "navigate", 303, "http://rest.test/?mirror-region=asia", deleted},
+			{"europe.test/?mirror-chosen=" + longest, "", "navigate", 303, "/", "to-" + longest + month},
+			{"europe.test/", "to-europe", "navigate", 200, "", ""},
 			{"europe.test/network", "to-europe", "cors", 200, "", ""}, // another tab refreshes itself
-			{"europe.test/", "earlier", "navigate", 200, "", ""},
 			{"rest.test/", "to-europe", "navigate", 200, "", ""},
 			{"europe.test/?mirror-chosen=" + longest + "x", "", "navigate", 400, "", ""},
 			{"europe.test/?mirror-chosen=a{", "", "navigate", 400, "", ""},
@@ -46,7 +45,7 @@ func TestRoutingCookiesAndLocations(t *testing.T) {
 			{"rest.test/", "to-Asia", "navigate", 307, "http://asia.test/", ""},
 			{"rest.test/?redirect=no", "", "navigate", 200, "", "no" + day},
 			{"rest.test/?redirect=no", "", "cors", 200, "", ""},
-			{"rest.test/?redirect=force", "no", "navigate", 307, "http://asia.test/", fmt.Sprintf(attributes, 0)},
+			{"rest.test/?redirect=force", "no", "navigate", 307, "http://asia.test/", deleted},
 			{"rest.test/?redirect=force", "no", "cors", 200, "", ""},
 			{"rest.test/thing/a%2Fb?mirror-avoid=,useast&x=1", "", "navigate", 307, "http://asia.test/thing/a%2Fb?x=1", ""},
 		} {
