@@ -96,7 +96,10 @@ func testAdmin(t *testing.T, c *chromium, v view) {
 	p.shows("#nodes", fmt.Sprintf("127.0.0.1:%d", c.n.Port(europe)))
 	public := c.open(t, v, "")
 	public.visit(c.url(asia, "/network"))
-	if text := eval[string](public, `document.body.textContent`); strings.Contains(text, "127.0.0.1") ||
+
+	// In the demo, the URLs for code examples have the loopback address too.
+	const publicText = `document.body.textContent.replace(/"(base|canonical)":"[^"]*"/g, '')`
+	if text := eval[string](public, publicText); strings.Contains(text, "127.0.0.1") ||
 		eval[int](public, `document.querySelectorAll('[data-drain]').length`) > 0 {
 		t.Errorf("the public page shows operator-only data: %s", text)
 	}
