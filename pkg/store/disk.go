@@ -43,6 +43,9 @@ type DiskConfig struct {
 	ReadOnly bool
 	// KeepOlder leaves a key's record in place if a newer one cannot be written. By default it is removed as outdated.
 	KeepOlder bool
+	// KeepWhenFull suits a tier that may hold the only copy of its records. It evicts only at its own limit: Bytes, or
+	// nine tenths of its file system's space or inodes. If others have filled the file system, it rejects new records.
+	KeepWhenFull bool
 	// NoEviction rejects a record for which others would have to go.
 	NoEviction bool
 	// BeforeWrite lets the owner keep its own files in Dir up to date. It gets the keys of the records that are about

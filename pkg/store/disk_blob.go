@@ -61,7 +61,7 @@ func (d *Disk) SaveBlob(ctx context.Context, name string, data []byte) error {
 	save := func() error { return d.replaceBlob(name, record) }
 
 	err := d.blobCalls.do(ctx, save)
-	if isFull(err) && d.freeSpace(ctx, int64(len(record))) {
+	if isFull(err) && !d.config.KeepWhenFull && d.freeSpace(ctx, int64(len(record))) {
 		err = d.blobCalls.do(ctx, save)
 	}
 

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"sync/atomic"
+	"syscall"
 
 	"golang.org/x/sys/unix"
 )
@@ -123,6 +124,9 @@ func (w *diskWriter) growBody(b *BodyWriter, needed int64) error {
 
 	if err := w.makeRoomForBody(body, bodyGrowth{bytes: growth, withinStated: stated}, long); err != nil {
 		return err
+	}
+	if w.isCrowdedOut(growth) {
+		return syscall.ENOSPC
 	}
 	if err := w.resizeBody(b, size); err != nil {
 		return err

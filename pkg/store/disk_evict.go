@@ -40,10 +40,10 @@ func (w *diskWriter) hardLimit() int64 { return w.ledger.limit - w.ledger.limit/
 // trimTarget is the size down to which trim evicts.
 func (w *diskWriter) trimTarget() int64 { return w.hardLimit() - w.ledger.limit/50 }
 
-// makeRoom evicts records until size more bytes fit. A tier that is above its limit only stops growing, because
-// shrinking it takes long and is left to trim.
+// makeRoom evicts records until size more bytes fit. A tier that is above its limit shrinks only by a block,
+// which makes up for a new directory. More takes long, and is left to trim.
 func (w *diskWriter) makeRoom(size, limit int64) bool {
-	return w.evictDownTo(max(limit, w.ledger.bytes()) - size)
+	return w.evictDownTo(max(limit, w.ledger.bytes()-diskBlock) - size)
 }
 
 func (w *diskWriter) evictDownTo(bytes int64) bool {

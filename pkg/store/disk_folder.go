@@ -301,19 +301,3 @@ func (f diskFolder) overhead() int64 {
 	}
 	return bytes
 }
-
-// spare returns the space by which the tier may grow. It leaves some blocks and inodes for logs and the node's state.
-func (f diskFolder) spare() (bytes int64, known bool) {
-	var info unix.Statfs_t
-	if unix.Statfs(f.root, &info) != nil || info.Blocks == 0 {
-		return 0, false
-	}
-
-	free := int64(info.Bavail) * int64(info.Bsize)
-	if info.Files > 0 && uint64(info.Ffree) < uint64(free/diskBlock) {
-		free = int64(info.Ffree) * diskBlock
-	}
-
-	margin := min(int64(info.Blocks)*int64(info.Bsize)/50, 256<<20)
-	return max(0, free-margin), true
-}

@@ -57,6 +57,17 @@ func (l *ledger) entries() (sum int64) {
 	return sum
 }
 
+// inodes counts the records and their directories.
+func (l *ledger) inodes() int64 {
+	sum := l.entries()
+	for i := range l.shards {
+		if l.shards[i].changed != 0 {
+			sum++
+		}
+	}
+	return sum
+}
+
 // leastRecent returns the shard that may hold the least recently used record.
 func (l *ledger) leastRecent() (shard int, ok bool) {
 	for i := range l.shards {

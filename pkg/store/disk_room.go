@@ -34,7 +34,7 @@ func (w *diskWriter) publishRoom() {
 	// The greatest need counts, because an eviction frees space although the file system stays too small. Even a tier
 	// that has needed little is short of room if it cannot write a block.
 	needed := max(min(w.needed, limit), w.ledger.bytes()+diskBlock)
-	room := w.limitOnDisk(max(limit, needed))
+	room := w.roomOnDisk(max(limit, needed))
 
 	isFull := room < needed
 	wasFull := w.full.Swap(isFull)

@@ -35,6 +35,7 @@ type diskWriter struct {
 	victims    [diskShards][]victim
 	written    int64     // bytes since the uses were last forgotten
 	needed     int64     // the greatest size that the tier has had or wanted
+	diskSize   int64     // the greatest size that the file system has had
 	evictAgain time.Time // until then, a full file system causes no evictions
 	needSurvey bool
 	needSweep  bool
@@ -293,15 +294,6 @@ func (w *diskWriter) storeAll(writes []*diskWrite, prepareErr error) {
 	}
 }
 
-// limitOnDisk lowers a limit of the tier to what the file system has room for.
-func (w *diskWriter) limitOnDisk(limit int64) int64 {
-	spare, known := w.folder.spare()
-	if !known {
-		return limit
-	}
-	return min(limit, max(0, w.ledger.bytes()+spare-w.config.Headroom))
-}
-
 // store writes one record, and keeps the tier within limit.
 func (w *diskWriter) store(write *diskWrite, limit int64) error {
 	size := wholeBlocks(int64(len(write.record)))
@@ -317,13 +309,16 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 	if size > limit/2 || !w.makeRoom(size, limit) {
 		return syscall.ENOSPC
 	}
+	if w.isCrowdedOut(size) {
+		return syscall.ENOSPC
+	}
 
 	path := w.folder.recordPath(write.name)
 	old := usageAt(path)
 	err := w.folder.write(write.name, write.record)
 
 	// Another program may take the freed space, so evictions pause if they do not help.
-	if isFull(err) && time.Now().After(w.evictAgain) {
+	if isFull(err) && !w.config.KeepWhenFull && time.Now().After(w.evictAgain) {
 		w.evictDownTo(w.ledger.bytes() - size - 2*diskBlock)
 		old = usageAt(path)
 		err = w.folder.write(write.name, write.record)
