@@ -20,9 +20,7 @@ const (
 	recentPart = "purges-recent" // the purges after the base
 	// unsavedPart exists in the folder while purges are saved nowhere. It is empty, so it fits on a full disk.
 	unsavedPart = "purges-unsaved"
-	// probePart is written and removed at the start, to test whether unsavedPart could be written.
-	probePart = "purges-probe"
-	maxRecent = 64 << 10
+	maxRecent   = 64 << 10
 	// baseEvery is the number of refreshes between reads of the base, which memcached may have evicted.
 	baseEvery = 30
 	// openAttempts allows for memcached's short timeout on a busy machine.
@@ -49,10 +47,8 @@ type ArchiveConfig struct {
 	// Restored, if not nil, is called once the log in Cache has been read. Until then, its responses are not safe to use.
 	Restored func()
 	// Disk is a disk tier, or nil. Its reads are suspended until its own copy of the log has been read.
-	Disk Blobs
-	// Inherited means that Log has the purges of the previous process, whether or not that could save them.
-	Inherited bool
-	Logger    *slog.Logger
+	Disk   Blobs
+	Logger *slog.Logger
 }
 
 // Archive keeps a [Log] across restarts. It is safe for concurrent use.
@@ -123,31 +119,17 @@ func OpenArchive(ctx context.Context, c ArchiveConfig) *Archive {
 // keepsResponses reports whether any response outlives the process.
 func (c ArchiveConfig) keepsResponses() bool { return c.Cache != nil || c.Disk != nil }
 
-// checkMark drops the stored responses if the previous process may have had purges that it saved nowhere. In a folder
-// that cannot be written, the absence of the mark proves nothing.
+// checkMark drops the stored responses if the previous process had purges that it saved nowhere. If the folder refused
+// even the mark, the receipt of such a purge has said that a restart may undo it.
 func (a *Archive) checkMark(ctx context.Context) {
-	c := a.config
+	mark, err := a.config.Folder.Load(ctx, unsavedPart)
 
-	mark, err := c.Folder.Load(ctx, unsavedPart)
-	if err == nil && mark != nil {
+	switch {
+	case err != nil && a.config.keepsResponses(): // the mark may be there
 		a.dropResponses("state")
-		a.unsaved = c.Log.Position()
-		return
-	}
-
-	if !c.keepsResponses() || c.Inherited {
-		return
-	}
-
-	if err == nil {
-		err = c.Folder.Save(ctx, probePart, []byte{})
-	}
-	if err == nil {
-		err = c.Folder.Save(ctx, probePart, nil)
-	}
-	if err != nil {
-		c.Logger.Warn("the state folder is not writable, so it may lack purges", "error", err)
+	case err == nil && mark != nil:
 		a.dropResponses("state")
+		a.unsaved = a.config.Log.Position()
 	}
 }
 

@@ -123,14 +123,14 @@ func TestReadOnlyFolder(t *testing.T) {
 	folder := &failing{Folder: purge.Folder(filepath.Join(t.TempDir(), "not yet made"))}
 	cache := &failing{Folder: purge.Folder(t.TempDir())}
 
-	start := func(inherited bool) *purge.Network {
+	start := func() *purge.Network {
 		log := purge.NewLog(purge.LogConfig{Node: "a"})
 		return purge.New(purge.Config{Log: log, Archive: purge.OpenArchive(t.Context(), purge.ArchiveConfig{
-			Log: log, Folder: folder, Cache: cache, Inherited: inherited, Logger: slog.New(slog.DiscardHandler),
+			Log: log, Folder: folder, Cache: cache, Logger: slog.New(slog.DiscardHandler),
 		})})
 	}
 
-	n := start(false)
+	n := start()
 	expect(t, n, "", "other", purge.Valid)
 
 	folder.readOnly = true
@@ -144,8 +144,9 @@ func TestReadOnlyFolder(t *testing.T) {
 	}
 
 	cache.unreachable = false
-	expect(t, start(true), "", "other", purge.Valid)
-	expect(t, start(false), "", "a", purge.Hard)
+	restarted := start()
+	expect(t, restarted, "", "other", purge.Valid)
+	expect(t, restarted, "", "saved in the cache", purge.Hard)
 }
 
 // fixed is a Storage whose parts all have the same content.
