@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"errors"
 	"os"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -20,10 +21,17 @@ const (
 	Patience = 50 * time.Millisecond
 	// ShortBody is the length up to which a client may keep a body in memory. A file would save nothing.
 	ShortBody = 32 << 10
+
+	// diskPatience limits the wait for a change of a file. Linux pauses a writer for 200 ms at most while a disk is busy.
+	diskPatience = 2 * time.Second
 )
 
-// ErrFull means that the files have no room for more bytes.
-var ErrFull = errors.New("spill: no room on disk")
+var (
+	// ErrFull means that the files have no room for more bytes.
+	ErrFull = errors.New("spill: no room on disk")
+	// errHangs has the effect of ErrFull: the bytes wait in memory.
+	errHangs = errors.New("spill: the disk does not respond")
+)
 
 // Disk is the space for all files. It is safe for concurrent use. The files never take more than half of the space
 // that the file system would have free without them.
@@ -35,10 +43,47 @@ type Disk struct {
 
 	used    atomic.Int64
 	senders atomic.Int64 // running Writers
+	overdue atomic.Int64 // calls that have outlasted diskPatience, and have not returned
 }
 
 // Used returns the total size of the files.
 func (d *Disk) Used() int64 { return d.used.Load() }
+
+// await returns the result of a call that uses the file system, or errHangs if that takes too long. The call then goes
+// on, and undo gets its result. Until then, other calls fail at once, so a disk that hangs blocks few threads.
+func await[T any](d *Disk, call func() (T, error), undo func(T)) (T, error) {
+	var none T
+	if d.overdue.Load() > 0 {
+		return none, errHangs
+	}
+
+	var result T
+	ended := make(chan error, 1)
+	go func() {
+		var err error
+		result, err = call()
+		ended <- err
+	}()
+
+	timer := time.NewTimer(diskPatience)
+	defer timer.Stop()
+
+	select {
+	case err := <-ended:
+		return result, err
+	case <-timer.C:
+	}
+
+	d.overdue.Add(1)
+	go func() {
+		err := <-ended
+		d.overdue.Add(-1)
+		if err == nil && undo != nil {
+			undo(result)
+		}
+	}()
+	return none, errHangs
+}
 
 // create returns a file without a name, which disappears even if the process is killed.
 func (d *Disk) create() (*os.File, error) {
@@ -61,11 +106,14 @@ func (d *Disk) create() (*os.File, error) {
 
 // reserve takes n bytes for file.
 func (d *Disk) reserve(file *os.File, n int64) error {
-	var system syscall.Statfs_t
-	if err := syscall.Fstatfs(int(file.Fd()), &system); err != nil {
+	free, err := await(d, func() (int64, error) {
+		var system syscall.Statfs_t
+		err := syscall.Fstatfs(int(file.Fd()), &system)
+		return int64(system.Bavail) * int64(system.Bsize), err
+	}, nil)
+	if err != nil {
 		return err
 	}
-	free := int64(system.Bavail) * int64(system.Bsize)
 
 	if d.used.Add(n) > min(cmp.Or(d.Limit, DefaultLimit), free) {
 		d.used.Add(-n)
@@ -73,3 +121,19 @@ func (d *Disk) reserve(file *os.File, n int64) error {
 	}
 	return nil
 }
+
+var blockCopies = sync.Pool{New: func() any { return new([blockSize]byte) }}
+
+// writeAt writes at most a block. It writes a copy, because the call may outlast the caller's use of p.
+func (d *Disk) writeAt(file *os.File, p []byte, offset int64) (int, error) {
+	block := blockCopies.Get().(*[blockSize]byte)
+	length := copy(block[:], p)
+
+	return await(d, func() (int, error) {
+		defer blockCopies.Put(block)
+		return file.WriteAt(block[:length], offset)
+	}, nil)
+}
+
+// discard closes a file, which deletes it. That too waits for a disk that hangs.
+func discard(file *os.File) { go file.Close() }

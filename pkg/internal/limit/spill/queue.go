@@ -13,6 +13,8 @@ type Queue struct {
 	disk *Disk
 	file *os.File // nil until the first write
 	size int64    // of the file, as reserved
+	// stuck is set once a write has hung. It may still take effect, and would overwrite a later one.
+	stuck bool
 
 	blocks []int64 // offsets of the blocks with unread bytes, oldest first
 	free   []int64 // offsets of the other blocks
@@ -42,6 +44,10 @@ func (q *Queue) Write(p []byte) (n int, err error) {
 
 // writeBlock appends as much of p as fits in one block.
 func (q *Queue) writeBlock(p []byte) (int, error) {
+	if q.stuck {
+		return 0, errHangs
+	}
+
 	end := q.start + q.length
 	if end == int64(len(q.blocks))*blockSize {
 		if err := q.addBlock(); err != nil {
@@ -52,7 +58,8 @@ func (q *Queue) writeBlock(p []byte) (int, error) {
 	filled := end % blockSize
 	p = p[:min(int64(len(p)), blockSize-filled)]
 
-	n, err := q.file.WriteAt(p, q.blocks[end/blockSize]+filled)
+	n, err := q.disk.writeAt(q.file, p, q.blocks[end/blockSize]+filled)
+	q.stuck = err == errHangs
 	q.length += int64(n)
 	return n, err
 }
@@ -67,7 +74,7 @@ func (q *Queue) addBlock() error {
 	}
 
 	if q.file == nil {
-		file, err := q.disk.create()
+		file, err := await(q.disk, q.disk.create, discard)
 		if err != nil {
 			return err
 		}
@@ -109,7 +116,7 @@ func (q *Queue) Read(p []byte) (int, error) {
 // Close deletes the file and empties the queue.
 func (q *Queue) Close() {
 	if q.file != nil {
-		q.file.Close()
+		discard(q.file)
 	}
 	q.disk.used.Add(-q.size)
 	*q = Queue{disk: q.disk}

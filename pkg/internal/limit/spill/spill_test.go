@@ -138,3 +138,28 @@ func TestFastClientNeedsNoFile(t *testing.T) {
 		}
 	})
 }
+
+func TestHungDiskIsLeftAloneUntilItResponds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		disk := &Disk{Folder: t.TempDir()}
+		q := disk.NewQueue()
+		defer q.Close()
+
+		thawed, undone := make(chan struct{}), ""
+		_, err := await(disk, func() (string, error) {
+			<-thawed
+			return "a file", nil
+		}, func(late string) { undone = late })
+
+		began := time.Now()
+		if _, next := q.Write([]byte("a")); err != errHangs || next != errHangs || time.Since(began) > 0 {
+			t.Errorf("got %v, and then %v after %s", err, next, time.Since(began))
+		}
+
+		close(thawed)
+		synctest.Wait()
+		if _, err := q.Write([]byte("a")); err != nil || undone != "a file" {
+			t.Errorf("afterwards a write gives %v, and %q was undone", err, undone)
+		}
+	})
+}
