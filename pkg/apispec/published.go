@@ -1,6 +1,9 @@
 package apispec
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Published describes the signed data folder that an origin serves. The origin is its publisher or a replica.
 //
@@ -27,6 +30,11 @@ type Holding struct {
 
 // Complete reports whether the origin holds every database.
 func (p *Published) Complete() bool { return p.Lacking == 0 }
+
+// HoldsSpecies reports whether the origin holds a database of the species with this production name.
+func (p *Published) HoldsSpecies(name string) bool {
+	return p.Complete() || slices.ContainsFunc(p.Owners, func(h Holding) bool { return h.Name == name })
+}
 
 // PullField is the response header that holds a [Pull]. It comes with the catalogue, also with a 304. The catalogue's
 // ETag does not change with it.

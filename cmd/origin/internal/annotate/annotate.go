@@ -334,11 +334,12 @@ func (cfg *config) notWrittenNote() string {
 
 // chooseSpecies returns the species with a name, or the only one if name is empty.
 func chooseSpecies(genome *genomedb.Registry, name string) (*genomedb.Species, error) {
-	loaded := genome.Species()
+	// A partial replica lists the species of its source too.
+	loaded := slices.DeleteFunc(genome.Species(), func(s *genomedb.Species) bool { return !s.Core().Held() })
 	if name == "" && len(loaded) == 1 {
 		return loaded[0], nil
 	}
-	if species, ok := genome.Resolve(name); ok {
+	if species, ok := genome.Resolve(name); ok && species.Core().Held() {
 		return species, nil
 	}
 

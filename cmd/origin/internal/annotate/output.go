@@ -15,6 +15,7 @@ import (
 	"mirrornet/cmd/origin/internal/bgzf"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cli"
+	"mirrornet/pkg/writefile"
 )
 
 // outputFormat is what the name of an output asks for.
@@ -147,7 +148,7 @@ func (o *output) commit() error {
 		err = o.file.Close()
 	}
 	if o.target != "" && err == nil {
-		err = os.Rename(o.file.Name(), o.target)
+		err = renameDurably(o.file.Name(), o.target)
 	}
 
 	if err != nil {
@@ -155,6 +156,20 @@ func (o *output) commit() error {
 	}
 	o.committed = true
 	return nil
+}
+
+// renameDurably gives a file a name that survives a power cut.
+func renameDurably(from, to string) error {
+	if err := os.Rename(from, to); err != nil {
+		return err
+	}
+
+	// A folder in which users may only drop files cannot be opened to flush it.
+	err := writefile.SyncFolder(filepath.Dir(to))
+	if errors.Is(err, fs.ErrPermission) {
+		return nil
+	}
+	return err
 }
 
 // discard removes an incomplete file. A stream gets what was written, without the mark of a complete file.

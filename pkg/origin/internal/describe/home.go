@@ -44,6 +44,11 @@ func (s Server) HomePage() (page []byte, policy string) {
 	p := homePage{Page: s.frame(""), catalogue: c, local: slices.Concat(c.Species, c.LocalSpecies)}
 	p.Site, policy = s.addSite(&p.Page)
 
+	// A partial replica lists the species of its source too.
+	if c.Published != nil {
+		p.local = slices.DeleteFunc(p.local, func(s apispec.Species) bool { return !c.Published.HoldsSpecies(s.Name) })
+	}
+
 	switch {
 	case c.Upstream != nil:
 		p.upstream = c.Upstream.Host
