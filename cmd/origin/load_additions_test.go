@@ -50,7 +50,12 @@ func TestDumpsTakeVariantsAndXrefs(t *testing.T) {
 		sh.must(publishAndPull)
 		checkLabData(sh, "copy/")
 
-		says(loadHuman+"core,variation", "from --xrefs lab.tsv", "from --variants ensembl.vcf, lab.vcf")
+		says("! "+loadHuman+"core,variation", "ensembl.vcf, lab.vcf")
+		says(loadHuman+"core --xrefs lab.tsv", "from --xrefs lab.tsv", "kept the variants")
+		checkLabData(sh, db)
+
+		says(loadHuman+"core --variants lab.vcf", "removed the variants", "from --variants ensembl.vcf, lab.vcf")
+		says(loadHuman+"core,variation --replace", "from --variants lab.vcf")
 		says("! origin load --variants lab.vcf", "either from a dump")
 	}
 }

@@ -205,7 +205,7 @@ func (d Data) reloadWith(what string, flags ...any) Lack {
 	load = slices.Concat(load, flags, command{"--db", placeholder(dataFolder)})
 
 	lead := "Its operator can repeat the genome's load with " + what + " and any other flags that it had" + atSource +
-		", which replaces the genome and drops the variants and cross-references that the command does not name"
+		", which replaces the genome and drops the cross-references that the command does not name"
 	return Lack{Kind: "core", Need: Need{Species: []string{d.Species}, Replaces: true}, Remedy: recommend(lead, load)}
 }
 

@@ -10,7 +10,7 @@ import (
 const martKinds = "core,ontology,homologies"
 
 // dropsAdded is part of the advice to load a genome over the present one.
-const dropsAdded = ", which drops any added variants and cross-references"
+const dropsAdded = ", which drops any added cross-references"
 
 // NoExternalIDs tells how to give the species IDs of other databases, and GO accessions. The names of GO terms come
 // from AddDumps("multi", "ontology").

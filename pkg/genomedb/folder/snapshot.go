@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"mirrornet/pkg/genomedb/internal/linked"
+	"mirrornet/pkg/genomedb/internal/nodelock"
 	"mirrornet/pkg/words"
 )
 
@@ -151,6 +152,8 @@ func openShared(path string) (*os.File, error) {
 		f.Close()
 		return nil, err
 	}
+
+	nodelock.Share(f)
 	return f, nil
 }
 

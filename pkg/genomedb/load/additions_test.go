@@ -55,8 +55,8 @@ func TestVariantsAndChainsOfAGenome(t *testing.T) {
 	c.Variants, c.Chains = "", []load.ChainFile{chain("OLD", "c")}
 	mustLoadGenome(t, c)
 
-	if got := databaseNames(tidyManifest(t, dir)); got != "my_species_chain my_species_core" {
-		t.Fatalf("without its variants, the folder has %s", got)
+	if got := databaseNames(tidyManifest(t, dir)); got != "my_species_chain my_species_variation my_species_core" {
+		t.Fatalf("with new genes, the folder has %s", got)
 	}
 
 	registry, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: dir})

@@ -28,7 +28,7 @@ func entryOf(d folder.Database) genomedb.Entry {
 
 // putDatabases adds databases to a manifest, and drops those that they replace or outdate. It applies the rules that
 // adopt applies to a single file.
-func putDatabases(m *folder.Manifest, added []folder.Database, note func(string, ...any)) error {
+func (c *change) putDatabases(m *folder.Manifest, added []folder.Database, note func(string, ...any)) error {
 	isAdded := map[string]bool{}
 	byOwner := map[string][]genomedb.Entry{}
 	for _, d := range added {
@@ -48,8 +48,8 @@ func putDatabases(m *folder.Manifest, added []folder.Database, note func(string,
 		switch {
 		case successor >= 0:
 			note(replacesNote, siblings[successor].Name, old.Name)
-		case newCore && old.VCF != "":
-			note(outdatedVariantsNote, old.Owner, vcfNames(old))
+		case newCore && old.VCF != "" && c.dropsVariants:
+			note(outdatedVariantsNote, old.Owner, strings.Join(vcfNames(old), ", "))
 		default:
 			return false
 		}
@@ -62,12 +62,11 @@ func putDatabases(m *folder.Manifest, added []folder.Database, note func(string,
 	return checkUnmixed(m)
 }
 
-func vcfNames(d folder.Database) string {
-	var names []string
+func vcfNames(d folder.Database) (names []string) {
 	for _, file := range d.VariantFiles() {
 		names = append(names, file.Name)
 	}
-	return strings.Join(names, ", ")
+	return names
 }
 
 func checkUnmixed(m *folder.Manifest) error {
@@ -95,5 +94,5 @@ func (c *change) checkPlan(planned []plannedDump) error {
 	}
 
 	trial := &folder.Manifest{Databases: slices.Clone(c.next.Databases)}
-	return putDatabases(trial, added, func(string, ...any) {})
+	return c.putDatabases(trial, added, func(string, ...any) {})
 }

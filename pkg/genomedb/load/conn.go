@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	_ "modernc.org/sqlite" // the driver "sqlite"
+	driver "modernc.org/sqlite"
 )
 
 // sqlite is a single connection to an SQLite file.
@@ -78,6 +78,14 @@ func (s *sqlite) texts(ctx context.Context, query string, args ...any) (all []st
 }
 
 func (s *sqlite) close() error { return errors.Join(s.conn.Close(), s.db.Close()) }
+
+// isCorrupt reports whether SQLite has found a file damaged.
+func isCorrupt(err error) bool {
+	const corrupt, primaryCode = 11, 0xff
+
+	failure, ok := errors.AsType[*driver.Error](err)
+	return ok && failure.Code()&primaryCode == corrupt
+}
 
 func clip(s string) string {
 	if len(s) > 300 {

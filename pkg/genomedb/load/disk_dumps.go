@@ -48,6 +48,9 @@ func estimate(ctx context.Context, c Config) (Disk, error) {
 	if err := l.plan(ctx, sources); err != nil {
 		return Disk{}, err
 	}
+	if err := l.checkAddedFiles(ctx, c, true); err != nil {
+		return Disk{}, err
+	}
 	l.reportPlan(c)
 
 	if err := l.checkListedSizes(ctx); err != nil {
@@ -75,10 +78,18 @@ func (l *loader) estimate(c Config) (disk Disk) {
 		}
 	}
 
-	var names []string
+	var names, newGenes []string
 	for _, s := range append(first, later...) {
 		l.estimateDatabase(&disk, s)
 		names = append(names, s.entry.Name)
+
+		if s.entry.Kind == "core" {
+			newGenes = append(newGenes, s.entry.Owner)
+		}
+	}
+
+	if !c.Replace && !c.DropsVariants {
+		disk.add(0, float64(keptVariantBytes(c.DB, newGenes...)))
 	}
 
 	if len(l.homologySources) > 0 {

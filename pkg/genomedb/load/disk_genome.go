@@ -34,6 +34,10 @@ func EstimateGenome(c GenomeConfig, toFetch map[string]int64) (Disk, error) {
 		e.addXrefs(path)
 	}
 
+	if id, keeps := c.keeperOfVariants(); keeps {
+		e.disk.add(0, float64(keptVariantBytes(c.DB, id.Name)))
+	}
+
 	e.disk.addTarget(c.DB, c.Replace, nil)
 	return e.disk, nil
 }

@@ -33,6 +33,9 @@ func (p *partial) finish(ctx context.Context, loaded []Loaded, note func(format 
 		return err
 	}
 	if !p.onlyAdds {
+		if err := p.keepVariants(ctx, loaded, note); err != nil {
+			return err
+		}
 		p.noteReplacement(ctx, loaded, note)
 	}
 
@@ -117,11 +120,6 @@ func (s *sqlite) register(ctx context.Context, p *partial, loaded []Loaded,
 	}
 	for _, d := range loaded {
 		if err := s.recordLoad(ctx, d.Name, p.sourcesOf(d.Name)); err != nil {
-			return err
-		}
-	}
-	if !p.onlyAdds {
-		if err := s.dropOutdatedVariants(ctx, loaded, note); err != nil {
 			return err
 		}
 	}

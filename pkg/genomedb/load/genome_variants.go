@@ -231,34 +231,3 @@ func (v *variantGenome) Bases(on *assembly.Sequence, start, end int64) (_ []byte
 	v.bases, err = v.dna.AppendBases(v.bases[:0], int(on.ID), int(start), int(end))
 	return v.bases, err
 }
-
-// dropOutdatedVariants drops the variants from a VCF file of each species that gets a new core database and no new
-// variants. They refer to the sequences of the old core database.
-func (s *sqlite) dropOutdatedVariants(ctx context.Context, loaded []Loaded, note func(string, ...any)) error {
-	entries, err := genomedb.Catalogue(ctx, s.conn)
-	if err != nil {
-		return err
-	}
-	fromVCF, err := s.texts(ctx, `SELECT name FROM sqlite_schema WHERE name GLOB '*.vcf_file'`)
-	if err != nil {
-		return err
-	}
-
-	for _, e := range entries {
-		newCore := slices.ContainsFunc(loaded, func(d Loaded) bool { return d.Kind == "core" && d.Owner == e.Owner })
-		if !newCore || !slices.Contains(fromVCF, e.Name+".vcf_file") {
-			continue
-		}
-
-		files, err := s.texts(ctx, "SELECT name FROM "+genomedb.Physical(e.Name, "vcf_file"))
-		if err != nil {
-			return err
-		}
-
-		note(outdatedVariantsNote, e.Owner, strings.Join(files, ", "))
-		if err := s.drop(ctx, e.Name); err != nil {
-			return err
-		}
-	}
-	return nil
-}

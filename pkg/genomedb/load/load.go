@@ -29,6 +29,9 @@ type Config struct {
 	DB string
 	// Replace drops all databases that DB already has.
 	Replace bool
+	// DropsVariants lets a core dump drop its species' variants from VCF files, for a caller that adds others.
+	// Otherwise they stay, and the load fails if their sequences have changed.
+	DropsVariants bool
 	// Species selects species by production name or one of a few common names. "multi" selects the shared databases.
 	// The default is all.
 	Species []string
@@ -136,7 +139,12 @@ func run(ctx context.Context, c Config) (report Report, err error) {
 	if err := l.plan(ctx, sources); err != nil {
 		return report, err
 	}
-	if err := l.checkPlannedDumps(ctx, c); err != nil {
+	if c.CheckDatabases != nil {
+		if err := c.CheckDatabases(l.plannedEntries()); err != nil {
+			return report, err
+		}
+	}
+	if err := l.checkAddedFiles(ctx, c, false); err != nil {
 		return report, err
 	}
 	l.reportPlan(c)
@@ -146,8 +154,10 @@ func run(ctx context.Context, c Config) (report Report, err error) {
 	}
 
 	if l.compact {
+		l.change.dropsVariants = c.DropsVariants
 		report.Databases, err = l.intoFolder(ctx, loadDir, want)
 	} else {
+		l.partial.dropsVariants = c.DropsVariants
 		report.Databases, err = l.intoFile(ctx, c.Replace, want)
 	}
 	if err != nil {

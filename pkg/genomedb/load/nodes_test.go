@@ -1,6 +1,7 @@
 package load_test
 
 import (
+	"context"
 	"os"
 	"slices"
 	"strings"
@@ -131,5 +132,29 @@ func TestLoadRemovesTheScratchOfKilledLoads(t *testing.T) {
 	dir := tree(t, map[string]string{".partial/scratch/KILLED/ids.index": "x", ".partial/scratch/empty.sqlite": "x"})
 
 	mustLoad(t, load.Config{DB: dir + "/", From: tinyDumps(t, tinyGenes, "cat_core_115_1")})
+	tidyManifest(t, dir)
+}
+
+func TestDamagedWorkIsNotResumed(t *testing.T) {
+	dir := newFolder(t)
+	c := load.Config{DB: dir, From: tinyDumps(t, tinyGenes, "ape_core_115_1")}
+
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	interrupted := c
+	interrupted.Progress = func(p load.Progress) {
+		if p.Table == "gene" {
+			interrupt()
+		}
+	}
+	_, err := load.Run(ctx, interrupted)
+	wantError(t, err, "canceled")
+
+	path := dir + ".partial/load/ape_core_115_1/genome.sqlite"
+	info, err := os.Stat(path)
+	must(t, err)
+	must(t, os.WriteFile(path, make([]byte, info.Size()), 0o644))
+
+	wantNotes(t, mustLoad(t, c).Notes, "its unfinished file is damaged")
 	tidyManifest(t, dir)
 }

@@ -42,6 +42,14 @@ func (l *loader) intoFolder(ctx context.Context, dir string, want selection) ([]
 					all[i], err = l.stage(ctx, l.change.path(dir, d.entry.Name), d, want, owners)
 				}
 			}
+
+			// Where no lock reaches other nodes, two loads may have written one file. Resuming that would fail for good.
+			if isCorrupt(err) {
+				l.note("%s is loaded anew, because its unfinished file is damaged", d.entry.Name)
+				if err = os.RemoveAll(l.change.path(dir, d.entry.Name)); err == nil {
+					all[i], err = l.stage(ctx, l.change.path(dir, d.entry.Name), d, want, owners)
+				}
+			}
 			if err != nil {
 				return nil, err
 			}

@@ -4,22 +4,28 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load/internal/vcfscan"
 )
 
 const dumpOrFiles = "a species has its variants either from a dump or from VCF files"
 
-// howToDropVariants ends a message. A single file loses its VCF files only with their core database.
-func (l *loader) howToDropVariants(species string) string {
-	if !l.compact {
-		return "load the species' genes again, which removes all its VCF files"
+// howToDropVariants ends a message. Only a folder can lose one database.
+func howToDropVariants(target, species string) string {
+	if !folder.Is(target) {
+		return "load the species' genes with --replace, which also removes the file's other species"
 	}
-	return advice.RemoveVariants(species, l.target)
+	return advice.RemoveVariants(species, target)
+}
+
+// dumpOverFilesError refuses a variation dump for a species that has its variants from VCF files.
+func dumpOverFilesError(target, species, dump string, files []string) error {
+	return fmt.Errorf("%s has variants from %s, and %s. To load %s, first %s", species, firstOf(files), dumpOrFiles,
+		dump, howToDropVariants(target, species))
 }
 
 // checkNoVariationDump refuses VCF files for a species that has its variants from a dump.
@@ -36,23 +42,16 @@ func (a *addition) checkNoVariationDump() error {
 	return fmt.Errorf("the dump %s is loaded, and %s. To use --variants, first %s", variation.Name, dumpOrFiles, remedy)
 }
 
-// checkPlannedDumps refuses a variation dump for a species whose VCF files the load would otherwise keep. It warns
-// of added files that the load will remove, and asks c.CheckDatabases.
-func (l *loader) checkPlannedDumps(ctx context.Context, c Config) error {
-	var entries []genomedb.Entry
-	getsCore := map[string]bool{}
+func (l *loader) plannedEntries() (entries []genomedb.Entry) {
 	for _, d := range l.planned {
 		entries = append(entries, d.entry)
-		getsCore[d.entry.Owner] = getsCore[d.entry.Owner] || d.entry.Kind == "core"
 	}
+	return entries
+}
 
-	if c.CheckDatabases != nil {
-		if err := c.CheckDatabases(slices.Clone(entries)); err != nil {
-			return err
-		}
-	}
-
-	dumps := slices.DeleteFunc(entries, func(e genomedb.Entry) bool { return e.Kind != "variation" || getsCore[e.Owner] })
+// checkAddedFiles tells what the planned dumps mean for the files that --variants and --xrefs have added to the target.
+// It refuses those that would discard variants, as far as that shows before their tables are read.
+func (l *loader) checkAddedFiles(ctx context.Context, c Config, isDryRun bool) error {
 	if c.Replace {
 		return nil
 	}
@@ -63,22 +62,37 @@ func (l *loader) checkPlannedDumps(ctx context.Context, c Config) error {
 	}
 	defer earlier.Close()
 
-	for _, s := range earlier.Species() {
-		isReplacedDump := getsCore[s.Name] && !s.Core().FromAnnotation()
-
-		if isReplacedDump && (len(loadedVCFs(earlier, s.Name)) > 0 || s.Core().HasAddedXrefs()) {
-			l.note("warning: this load replaces the genes of %s, and so removes the files that --variants and --xrefs "+
-				"have added to them", s.Name)
-		}
+	dumps := l.plannedEntries()
+	getsCore := map[string]bool{}
+	for _, e := range dumps {
+		getsCore[e.Owner] = getsCore[e.Owner] || e.Kind == "core"
 	}
 
 	for _, e := range dumps {
 		species, found := earlier.Resolve(e.Owner)
+		if !found {
+			continue
+		}
 		files := loadedVCFs(earlier, e.Owner)
+		keepsVariants := len(files) > 0 && !c.DropsVariants
 
-		if found && len(files) > 0 && !species.Core().FromAnnotation() { // no dump fits an annotation
-			return fmt.Errorf("%s has variants from %s, and %s. To load %s, first %s", e.Owner, firstOf(files),
-				dumpOrFiles, e.Name, l.howToDropVariants(e.Owner))
+		// No dump fits an annotation, and removing the variants would not change that.
+		staysAnnotated := species.Core().FromAnnotation() && !getsCore[e.Owner]
+		if e.Kind == "variation" && keepsVariants && !staysAnnotated {
+			return dumpOverFilesError(l.target, e.Owner, e.Name, files)
+		}
+		if e.Kind != "core" {
+			continue
+		}
+
+		if keepsVariants && isDryRun {
+			if err := checkAssemblyOfDump(l.target, species, e.Name); err != nil {
+				return err
+			}
+		}
+		if !species.Core().FromAnnotation() && species.Core().HasAddedXrefs() {
+			l.note("warning: this load replaces the genes of %s, and so removes the files that --xrefs has added to them",
+				species.Name)
 		}
 	}
 	return nil
@@ -119,13 +133,13 @@ func (g *genomeLoader) warnOfVersions(species string, files []vcfscan.File) {
 	for _, f := range files {
 		if f.Kept == nil && keptNames[f.Name()] {
 			g.note("warning: %s is served beside a loaded %s from another folder. %s", f.Path, filepath.Base(f.Path),
-				remedy+g.howToDropVariants(species))
+				remedy+howToDropVariants(g.target, species))
 		}
 	}
 
 	// Only the dates tell which file counts for a shared variant.
 	if len(clinVar) > 1 && lacksDate {
 		g.note("warning: not all files of ClinVar (%s) have a known ##fileDate, so a reclassified variant may also keep "+
-			"its old significance. %s", strings.Join(clinVar, ", "), remedy+g.howToDropVariants(species))
+			"its old significance. %s", strings.Join(clinVar, ", "), remedy+howToDropVariants(g.target, species))
 	}
 }

@@ -221,7 +221,7 @@ func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
 	switch {
 	case err != nil || len(lacking) == 0: // the lock's holder may have gone on to other data
 		return err
-	case errors.Is(lockErr, syscall.EWOULDBLOCK):
+	case errors.Is(lockErr, syscall.EWOULDBLOCK), errors.Is(lockErr, syscall.EACCES): // the latter on SMB
 		return folder.ErrBusy
 	case lockErr != nil:
 		return &fs.PathError{Op: "lock", Path: turn.Name(), Err: lockErr}

@@ -134,6 +134,18 @@ func (g *genomeFlags) plan(c *cobra.Command, config load.GenomeConfig) (*siteGen
 	return remote, disk, err
 }
 
+// checkKeepsVariants ends a dry run whose load would fail to keep the species' variants.
+func (g *genomeFlags) checkKeepsVariants(c *cobra.Command, config load.GenomeConfig, remote *siteGenome) error {
+	if g.site.withVariants {
+		return nil
+	}
+
+	if remote != nil {
+		nameGenome(&config, remote.request.Genome)
+	}
+	return load.CheckKeepsVariants(c.Context(), config)
+}
+
 // load loads the genome, and prints its progress and its report.
 func (g *genomeFlags) load(c *cobra.Command, shared load.Config, disk diskFlags, output string) error {
 	config, err := g.complete(shared)
@@ -148,6 +160,9 @@ func (g *genomeFlags) load(c *cobra.Command, shared load.Config, disk diskFlags,
 	display.Notes(c.ErrOrStderr(), []string{leftOutOfAnnotations})
 
 	if disk.dryRun {
+		if err := g.checkKeepsVariants(c, config, remote); err != nil {
+			return err
+		}
 		return printEstimate(c.OutOrStdout(), output, estimate)
 	}
 	if err := disk.check(c.ErrOrStderr(), config.DB, estimate); err != nil {

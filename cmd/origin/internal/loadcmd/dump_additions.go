@@ -26,6 +26,8 @@ func (g *genomeFlags) loadDumpsAndAdd(c *cobra.Command, cfg load.Config, disk di
 		return err
 	}
 
+	cfg.DropsVariants = len(files.Variants) > 0
+
 	var shown int
 	cfg.Planned = func(notes []string) {
 		served := cfg

@@ -50,8 +50,8 @@ On their own, they add to a loaded species and change nothing else. --chain
 takes a UCSC or Ensembl chain file, for liftover. --homologies takes Ensembl's
 TSV files, for BioMart; a pair of species needs the files of both.
 
-Loading a genome again replaces it. Its chains and homologies stay, and the
-report names all that is dropped or changed.
+Loading a genome again replaces it. Its chains, homologies and VCF files stay,
+and the report names all that is dropped or changed.
 
 --db is a data folder if it is a directory or ends in /. Any other name is a
 single genome file, which is larger and is rewritten by each load. The data in

@@ -96,7 +96,8 @@ func (s *Site) lock(ctx context.Context, dir string) (release func(), err error)
 
 	for attempt := 0; ; attempt++ {
 		err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-		if !errors.Is(err, syscall.EWOULDBLOCK) { // some cluster file systems have no locks
+		isHeld := errors.Is(err, syscall.EWOULDBLOCK) || errors.Is(err, syscall.EACCES) // the latter on SMB
+		if !isHeld {                                                                    // some cluster file systems have no locks
 			return func() { f.Close() }, nil
 		}
 		if attempt == 0 {

@@ -64,3 +64,11 @@ func TestOnlyAHolderRefuses(t *testing.T) {
 	}
 	release()
 }
+
+func TestErrorsOfAHeldLock(t *testing.T) {
+	for err, want := range map[error]bool{syscall.EAGAIN: true, syscall.EACCES: true, syscall.ENOLCK: false, nil: false} {
+		if IsHeld(err) != want {
+			t.Errorf("IsHeld(%v) is %t", err, !want)
+		}
+	}
+}

@@ -18,6 +18,20 @@ var (
 	prokaryoteSource   = regexp.MustCompile(`(?i)^(prokka|bakta|prodigal|pyrodigal|dfast|genemarks|protein homology)`)
 )
 
+// HeaderOf returns what the comments at the start of an annotation say about the genome.
+func HeaderOf(start []byte) Header {
+	r := &reader{result: &Annotation{}, scopes: map[string]*scope{}}
+
+	for line := range bytes.Lines(bytes.TrimPrefix(start, []byte("\uFEFF"))) {
+		line = bytes.TrimSpace(line)
+		if len(line) > 0 && line[0] != '#' {
+			break
+		}
+		_ = r.readComment(line) // Read reports a file of another format
+	}
+	return r.result.Header
+}
+
 // readComment reads what a directive or comment says about the genome.
 func (r *reader) readComment(line []byte) error {
 	words := strings.Fields(withoutControls(string(bytes.Trim(line, "#!\" \t"))))
