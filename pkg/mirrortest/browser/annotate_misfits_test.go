@@ -144,6 +144,9 @@ func (r countingRig) testAllelesBesideIDs(t *testing.T) {
 		p.review("annotate-id-alleles")
 		p.click("#annotate-rows")
 		p.shows("h1", "impact")
+		if sent := p.bodies(); strings.Contains(sent, "TTGTG") {
+			t.Errorf("the page sent %q, want no alleles", sent)
+		}
 
 		// The page keeps the spelling that an allele has beside the others of its ID.
 		p.saveAllRows()

@@ -189,8 +189,10 @@ func (e exampleTable) marked(chosen map[int]string) []byte {
 	for i := len(lines) - len(e.answers); i < len(lines); i++ {
 		separator := regexp.MustCompile("[\t, ]").FindString(lines[i])
 		cells := strings.Split(lines[i], separator)
-		for column := range cells {
-			if chosen[column] == "" {
+		for column, cell := range cells {
+			// The page reads the alleles beside an ID. TestCounting checks that it does not send them.
+			isAlleleOfID := strings.HasPrefix(e.answers[0], "rs") && strings.Trim(cell, "ACGT") == ""
+			if chosen[column] == "" && !isAlleleOfID {
 				cells[column] = marker + strings.Trim(cells[column], `"`)
 			}
 		}
