@@ -33,7 +33,8 @@ const (
 // lineReader reads the elements of a batch of lines.
 type lineReader struct {
 	in       *bufio.Reader
-	pooled   *bufio.Reader              // in, or the reader below its decoders
+	encoded  *bufio.Reader              // the text before it is decoded
+	pooled   *bufio.Reader              // encoded, or the reader below its gzip
 	isObject bool                       // the body is a JSON batch instead of lines
 	object   map[string]json.RawMessage // that batch, once it is read
 	given    []string                   // the elements, if in is nil
@@ -64,14 +65,15 @@ type lineReader struct {
 // bodyBuffers holds input buffers for all batches.
 var bodyBuffers = sync.Pool{New: func() any { return bufio.NewReaderSize(nil, groupBytes) }}
 
-// release returns the buffer of a reader from readLines to the pool.
+// release returns the buffers of a reader from readLines to the pool.
 func (l *lineReader) release() {
-	l.pooled.Reset(nil)
-	bodyBuffers.Put(l.pooled)
+	for _, buffer := range []*bufio.Reader{l.in, l.pooled} {
+		buffer.Reset(nil)
+		bodyBuffers.Put(buffer)
+	}
 }
 
-// readLines returns a reader for body. It detects compression, the character encoding, and whether the body is an
-// ordinary JSON batch.
+// readLines returns a reader for body. It detects compression, and whether the body is an ordinary JSON batch.
 func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineReader, error) {
 	if t, _, _ := mime.ParseMediaType(header.Get("Content-Type")); strings.HasPrefix(t, "multipart/") {
 		return nil, ensembl.BadRequest("The body is a form. Send the file itself, as curl does with --data-binary @FILE")
@@ -110,43 +112,37 @@ func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineRe
 			"text with tabs, or unpack the archive. The page Annotate of an edge reads .xlsx workbooks as they are"}
 	}
 
-	if mark, other := markOf(begin); other {
-		in = bufio.NewReaderSize(textfile.NewReader(io.MultiReader(strings.NewReader(mark), in)), groupBytes)
-		_, _ = in.Peek(1)
+	l := &lineReader{in: bodyBuffers.Get().(*bufio.Reader), encoded: in, pooled: pooled}
+	l.in.Reset(textfile.UnixLines(textfile.NewReader(in)))
+	_, _ = l.in.Peek(1) // the next read gets the error again
+
+	begin, _ = l.in.Peek(min(l.in.Buffered(), 512))
+	if err := checkIsText(begin); err != nil {
+		return nil, err
 	}
 
-	begin, _ = in.Peek(min(in.Buffered(), 512))
-	if bytes.HasPrefix(begin, []byte("BCF\x02")) {
-		return nil, bodyError{fault: "is not text: its byte 4 is 0x02. It is BCF; convert it with bcftools view"}
-	}
-	if i := bytes.IndexFunc(begin, func(c rune) bool { return c < ' ' && c != '\t' && c != '\n' && c != '\r' }); i >= 0 {
-		return nil, bodyError{fmt.Sprintf("is not text: its byte %d is %#02x", i+1, begin[i]),
-			"Send lines of text, plain or compressed with gzip"}
-	}
-
-	l := &lineReader{in: in, pooled: pooled}
-	if e.Body != nil && bytes.HasPrefix(bytes.TrimLeft(begin, " \t\r\n"), []byte("{")) {
+	if e.Body != nil && bytes.HasPrefix(bytes.TrimLeft(begin, " \t\n"), []byte("{")) {
 		l.isObject = l.startsObject(e.Body.ListOf)
 	}
 	return l, nil
 }
 
-// markOf reports whether a text that starts with begin has a byte-order mark or is UTF-16. If the mark is missing,
-// markOf returns it.
-func markOf(begin []byte) (mark string, other bool) {
-	if len(begin) < 2 {
-		return "", false
-	}
+// checkIsText refuses a decoded body that begins with binary data.
+func checkIsText(begin []byte) error {
+	i := bytes.IndexFunc(begin, func(c rune) bool { return c < ' ' && c != '\t' && c != '\n' })
 
 	switch {
-	case begin[0] >= 0xef: // a mark, or a character that starts no valid line
-		return "", true
-	case begin[0] != 0 && begin[1] == 0:
-		return "\xff\xfe", true
-	case begin[0] == 0 && begin[1] != 0:
-		return "\xfe\xff", true
+	case i < 0:
+		return nil
+	case bytes.HasPrefix(begin, []byte("BCF\x02")):
+		return bodyError{fault: "is not text: its byte 4 is 0x02. It is BCF; convert it with bcftools view"}
+	case begin[i] == 0:
+		line := 1 + bytes.Count(begin[:i], []byte("\n"))
+		return bodyError{fault: fmt.Sprintf("is not text in a known encoding: in line %d, %s; %s", line, textfile.HasNUL,
+			textfile.Advice)}
 	}
-	return "", false
+	return bodyError{fmt.Sprintf("is not text: its byte %d is %#02x", i+1, begin[i]),
+		"Send lines of text, plain or compressed with gzip"}
 }
 
 // startsObject reports whether the body is a JSON batch: an object that has the key list or spans several lines.
@@ -186,7 +182,7 @@ func (l *lineReader) readObject() error {
 func (l *lineReader) first() []byte {
 	for {
 		b, _ := l.in.Peek(l.in.Buffered())
-		line, _, whole := bytes.Cut(bytes.TrimLeft(b, " \t\r\n"), []byte("\n"))
+		line, _, whole := bytes.Cut(bytes.TrimLeft(b, " \t\n"), []byte("\n"))
 		if !whole && len(b) < groupBytes {
 			if _, err := l.in.Peek(len(b) + 1); err == nil {
 				continue
@@ -288,6 +284,7 @@ func (l *lineReader) element() (line ensembl.Line, ok bool) {
 	switch {
 	case strings.TrimSpace(text) == "":
 		return line, false
+	case line.Row != "": // it keeps its place in the user's table, also as a comment
 	case isComment && !l.some:
 		l.err = l.keepComment(text)
 		return line, false
@@ -312,7 +309,7 @@ func (l *lineReader) rawLine() (ensembl.Line, error) {
 	}
 	l.lines++
 
-	text = bytes.TrimRight(text, "\r\n")
+	text = bytes.TrimSuffix(text, []byte("\n"))
 	if len(text) > ensembl.MaxLine && fieldsIn(text) > l.limit/fieldBytes {
 		return ensembl.Line{}, l.tooLarge(fmt.Sprintf("a line of more than %d fields", l.limit/fieldBytes), l.lines)
 	}
@@ -365,7 +362,12 @@ func (l *lineReader) waiting() bool {
 		return true
 	}
 
-	b, _ := l.in.Peek(l.in.Buffered())
+	// The decoder passes on only a few kilobytes at a time.
+	return hasLineEnd(l.in) || hasLineEnd(l.encoded)
+}
+
+func hasLineEnd(r *bufio.Reader) bool {
+	b, _ := r.Peek(r.Buffered())
 	return bytes.IndexByte(b, '\n') >= 0
 }
 
@@ -405,8 +407,6 @@ func (l *lineReader) end(err error) error {
 	switch {
 	case err != io.EOF:
 		return readError(err)
-	case !l.some && l.lines == 1 && len(l.comments) > 0 && strings.Contains(l.comments[0], "\r"):
-		return bodyError{fault: "has only carriage returns between its lines; save it with Unix or Windows line ends"}
 	case !l.some && l.lines == 1 && l.commentBytes == 0:
 		return bodyError{"has only one line, without a variant",
 			"If you sent a file with curl -d, its line breaks were removed. Use --data-binary @FILE"}

@@ -176,9 +176,12 @@ func TestLines(t *testing.T) {
 			"a byte-order mark":     {"\ufeffa\nü b", nil, 200, two},
 			"UTF-16":                {"\xff\xfe" + wide("a\r\nü b\r\n"), nil, 200, two},
 			"UTF-16, big end first": {"\xfe\xff" + swapped(wide("a\nü b\n")), nil, 200, two},
-			"UTF-16 without a mark": {wide("a\nü b\n"), nil, 200, two},
-			"gzip":                  {zipped("a\nü b\n"), []string{"Content-Encoding", "gzip"}, 200, two},
-			"no coding":             {"a\nü b\n", []string{"Content-Encoding", "Identity"}, 200, two},
+			"UTF-16 without a mark": {wide("a\nü b\n"), nil, 400, "in line 1, the text has a NUL byte, as UTF-16"},
+			"carriage returns":      {"##x\na\rü b\r", nil, 200, two},
+			"Windows-1252": {"a\nwrong \xe9", nil, 200, `{"input":"a"}` + "\n" + `{"input":"wrong \ufffd","error":` +
+				`"It is wrong. The encoding of line 2 is not UTF-8, which may be the cause; save the file as UTF-8"}` + "\n"},
+			"gzip":      {zipped("a\nü b\n"), []string{"Content-Encoding", "gzip"}, 200, two},
+			"no coding": {"a\nü b\n", []string{"Content-Encoding", "Identity"}, 200, two},
 			"zstd": {string(zstd.EncodeTo(nil, []byte("a\nü b\n"))),
 				[]string{"Content-Encoding", "zstd"}, 200, two},
 			"gzip file":                  {zipped("a\nü b\n"), nil, 200, two},
@@ -286,7 +289,7 @@ func TestLinesAreStreamed(t *testing.T) {
 			r, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://origin/echo", in)
 			r.Header.Set("Accept", apispec.NDJSON)
 			r.Header.Set("Accept-Encoding", coding)
-			go io.WriteString(out, "0\n")
+			go io.WriteString(out, "v0\n")
 			resp, err := n.Host("client").Client().Do(r)
 			if err != nil {
 				t.Fatal(err)
@@ -299,10 +302,10 @@ func TestLinesAreStreamed(t *testing.T) {
 			}
 			lines := bufio.NewReader(from)
 			for i := range 5 {
-				if got, err := lines.ReadString('\n'); got != fmt.Sprintf(`{"input":"%d"}`+"\n", i) || err != nil {
+				if got, err := lines.ReadString('\n'); got != fmt.Sprintf(`{"input":"v%d"}`+"\n", i) || err != nil {
 					t.Fatalf("%s: line %d is %q, %v", coding, i, got, err)
 				}
-				fmt.Fprintln(out, i+1)
+				fmt.Fprintf(out, "v%d\n", i+1)
 			}
 			out.Close()
 			if _, err := io.Copy(io.Discard, lines); err != nil {

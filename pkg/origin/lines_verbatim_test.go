@@ -100,7 +100,7 @@ func TestVerbatimLines(t *testing.T) {
 			{"a line beyond the limit", "#a\nb\n" + tooWide, 200, "b\naborted: The body has a line of more than 16 MiB, " +
 				"at line 3. Remove samples or header lines, or use the command origin annotate\n", true},
 			{"BCF", zipped("BCF\x02\x02"), 400, `bcftools view"}`, false},
-			{"old line ends", "#a\rb\rc\r", 400, `Windows line ends"}`, false},
+			{"old line ends", "#a\rb\rc\r", 200, "#a\nb\nc\n", false},
 			{"too many short comments", strings.Repeat("#\n", maxVerbatim/minCommentBytes+1), 400, `origin annotate"}`, false},
 			{"too many fields", strings.Repeat("x\t", maxVerbatim/fieldBytes) + "x\n", 400, `origin annotate"}`, false},
 			{"a header beyond the limit", strings.Repeat("#"+wide, 9), 400, `origin annotate"}`, false},

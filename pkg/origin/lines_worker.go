@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/redact"
+	"mirrornet/pkg/textfile"
 )
 
 // lineBuffers holds output buffers for all batches.
@@ -216,6 +217,12 @@ func (w *worker) appendError(chunk []byte, line ensembl.Line, err error) ([]byte
 	case isRefusal:
 		result.Error = strings.TrimSpace(refused.Message)
 		result.Message = render.BodyOf(refused).Message
+
+		// Missing data is a cause of its own, and its message must end with the command.
+		doubt := textfile.Doubt(line.Text, line.Number)
+		if doubt != "" && result.Message == "" {
+			result.Error = strings.TrimSuffix(result.Error, ".") + ". " + doubt
+		}
 	default:
 		return nil, err
 	}

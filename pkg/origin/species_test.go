@@ -339,10 +339,10 @@ func testLocalBatch(t *testing.T, genome *genomedb.Registry) {
 	for _, c := range [][3]string{ // the input, the output and the error
 		{"h1\nq\n", `{"id":"h1"}` + "\n" + `{"input":"q","error":"no gene"}` + "\n", "<nil>"},
 		{`{"ids":["h1","m1"]}`, `{"id":"h1"}` + "\n" + `{"id":"m1"}` + "\n", "<nil>"},
-		{swapped(wide("h1\n")), `{"id":"h1"}` + "\n", "<nil>"},
+		{"\xfe\xff" + swapped(wide("h1\n")), `{"id":"h1"}` + "\n", "<nil>"},
 		{strings.Repeat(comment, 17) + "h1", `{"id":"h1"}` + "\n", "<nil>"},
 		{"", "", "the input is empty"},
-		{"#a\rh1\rh2", "", "the input has only carriage returns between its lines; save it with Unix or Windows line ends"},
+		{"#a\rh1\rh2", `{"id":"h1"}` + "\n" + `{"id":"h2"}` + "\n", "<nil>"},
 		{cut[:len(cut)-4], `{"id":"h1"}` + "\n" + `{"id":"h2"}` + "\n" + `{"error":"the input is incomplete"}` + "\n",
 			"the input is incomplete"},
 	} {

@@ -1,5 +1,10 @@
-// Package textfile reads text as editors, Windows and spreadsheets save it: UTF-8
-// with or without a byte-order mark, and UTF-16.
+// Package textfile reads text as editors, Windows and spreadsheets save it.
+//
+// # Decisions
+//
+// Only a byte-order mark tells an encoding, and text without one is UTF-8. No other encoding is guessed, because
+// Windows-1252 would garble Cyrillic and Japanese in silence. Bytes that are not UTF-8 pass unchanged, so a reader that
+// only passes them on keeps them. A reader that needs them names the line, and the encoding as the cause.
 package textfile
 
 import (
@@ -11,7 +16,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -30,44 +34,65 @@ func (e *EncodingError) Error() string {
 // Advice is the suggested fix for an EncodingError.
 const Advice = "save the file as UTF-8"
 
-// Decode converts UTF-8 or UTF-16 text to UTF-8 without a byte-order mark. Other encodings cannot be identified
-// reliably and cause an EncodingError.
+// These are the two faults of an encoding.
+const (
+	NotUTF8 = "the text is not UTF-8"
+	HasNUL  = "the text has a NUL byte, as UTF-16 without a byte-order mark and UTF-32 do"
+)
+
+func newDecoder() transform.Transformer { return unicode.BOMOverride(transform.Nop) }
+
+// NewReader returns a reader that decodes r according to its byte-order mark. Text without a mark passes unchanged.
+func NewReader(r io.Reader) io.Reader { return transform.NewReader(r, newDecoder()) }
+
+// ByMark is [NewReader] for a text in memory.
+func ByMark(data []byte) []byte {
+	// No mark begins with ASCII, so the usual body of a request needs no copy.
+	if len(data) == 0 || data[0] < utf8.RuneSelf {
+		return data
+	}
+
+	text, _, _ := transform.Bytes(newDecoder(), data) // the decoders accept all bytes
+	return text
+}
+
+// Decode is [ByMark] for a text of which every character is needed. Its error is that of [Check].
 func Decode(data []byte) ([]byte, error) {
-	if bytes.HasPrefix(data, []byte{0xFF, 0xFE, 0, 0}) || bytes.HasPrefix(data, []byte{0, 0, 0xFE, 0xFF}) {
-		return nil, &EncodingError{1, 1, "the text is UTF-32, not UTF-8"}
-	}
-
-	var decoder transform.Transformer = unicode.BOMOverride(encoding.Nop.NewDecoder())
-	if len(data) >= 2 && (data[0] == 0) != (data[1] == 0) { // UTF-16 without a mark, assuming an ASCII first character
-		order := unicode.LittleEndian
-		if data[0] == 0 {
-			order = unicode.BigEndian
-		}
-		decoder = unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder()
-	}
-
-	text, _, err := transform.Bytes(decoder, data)
-	if err != nil {
+	text := ByMark(data)
+	if err := Check(text); err != nil {
 		return nil, err
 	}
-	if utf8.Valid(text) {
-		return text, nil
-	}
+	return text, nil
+}
 
+// Check returns an [*EncodingError] for the first byte of a decoded text that is NUL or not UTF-8.
+func Check(text []byte) error {
 	line, column := 1, 1
-	for rest := text; ; {
-		r, size := utf8.DecodeRune(rest)
-		if r == utf8.RuneError && size == 1 {
-			as := charmap.Windows1252.DecodeByte(rest[0])
-			return nil, &EncodingError{line, column,
-				fmt.Sprintf("the text is not UTF-8: byte 0x%X, which is %q in Windows-1252 and Latin-1", rest[0], as)}
+	for len(text) > 0 {
+		r, size := utf8.DecodeRune(text)
+		switch {
+		case r == 0:
+			return &EncodingError{line, column, HasNUL}
+		case r == utf8.RuneError && size == 1:
+			return &EncodingError{line, column, fmt.Sprintf("%s: byte 0x%X, which is %q in Windows-1252 and Latin-1",
+				NotUTF8, text[0], charmap.Windows1252.DecodeByte(text[0]))}
+		case r == '\n':
+			line, column = line+1, 0
 		}
+
 		column++
-		if r == '\n' {
-			line, column = line+1, 1
-		}
-		rest = rest[size:]
+		text = text[size:]
 	}
+	return nil
+}
+
+// Doubt returns a sentence for the error about a line, if the line's encoding may be the cause. Otherwise it returns "".
+func Doubt(text string, line int) string {
+	// This also finds the bytes that an earlier step has replaced.
+	if !strings.ContainsRune(text, utf8.RuneError) {
+		return ""
+	}
+	return fmt.Sprintf("The encoding of line %d is not UTF-8, which may be the cause; %s", line, Advice)
 }
 
 // Read reads and decodes a file. Errors include the path.
@@ -81,11 +106,6 @@ func Read(path string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", path, wrong)
 	}
 	return text, err
-}
-
-// NewReader returns a reader that decodes r according to its byte-order mark. Text without a mark passes unchanged.
-func NewReader(r io.Reader) io.Reader {
-	return transform.NewReader(r, unicode.BOMOverride(encoding.Nop.NewDecoder()))
 }
 
 // hardSpaces are the Unicode spaces that web pages, word processors and phones insert. YAML does not treat them as

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/textfile"
 )
 
 // call is one request to the API. An empty Key bypasses the cache.
@@ -151,7 +152,7 @@ func (c *call) readBody() error {
 	}
 	r.Body.Close()
 
-	text := apispec.UTF8(body)
+	text := textfile.ByMark(body)
 	if r.Method == http.MethodPost && len(text) != len(body) && strings.Contains(r.Header.Get("Content-Type"), "json") {
 		body = text
 		c.request.Header.Set("Content-Type", apispec.JSON) // drop the old charset

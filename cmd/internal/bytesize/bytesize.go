@@ -1,4 +1,4 @@
-// Package bytesize writes sizes for people.
+// Package bytesize reads and writes sizes for people.
 package bytesize
 
 import "fmt"

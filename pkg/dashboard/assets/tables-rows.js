@@ -53,20 +53,24 @@ function isRemark(line) {
   return /^#$|^##|[ \t,;]/.test(line.trim());
 }
 
-/** textRows yields the rows of a text, and counts its comments in counts.comments. */
+/** textRows yields the rows of a text, and counts its comments. A # line is a row if a row above has as many cells. */
 export function* textRows(text, separator, counts = {comments: 0}, mostColumns = MOST_COLUMNS) {
+  const lengths = new Set();
+
   for (let line = 1, rest = text; rest !== ''; line++) {
     const end = rest.indexOf('\n');
     const firstLine = end < 0 ? rest : rest.slice(0, end);
     const isBlank = /^[\s\p{Cc}\p{Cf},;"]*$/u.test(firstLine);
+    const row = cutRow(rest, separator, line, mostColumns);
+    const isLeftOut = isRemark(firstLine) && !lengths.has(row.cells.length);
 
-    if (isRemark(firstLine)) counts.comments++;
-    if (isBlank || isRemark(firstLine) || separatorNote.test(firstLine)) {
+    if (isLeftOut) counts.comments++;
+    if (isBlank || isLeftOut || separatorNote.test(firstLine)) {
       rest = rest.slice(firstLine.length + 1);
       continue;
     }
 
-    const row = cutRow(rest, separator, line, mostColumns);
+    if (row.cells.length > 1) lengths.add(row.cells.length);
     rest = rest.slice(row.text.length + 1);
     line += row.text.split('\n').length - 1;
     yield row;

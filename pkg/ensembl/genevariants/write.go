@@ -98,10 +98,10 @@ func frequencyCell(r *row) string {
 	return strconv.FormatFloat(*r.Frequency, 'g', -1, 64)
 }
 
-// asText keeps a cell on one line, and keeps a spreadsheet from taking it for a formula or a date.
+// asText keeps a cell on one line, and keeps a spreadsheet from taking it for a formula.
 func asText(cell string) string {
 	cell = strings.Map(func(c rune) rune { return max(c, ' ') }, cell)
-	if spreadsheet.Misreads([]byte(cell)) {
+	if spreadsheet.IsFormula([]byte(cell)) {
 		return "'" + cell
 	}
 	return cell

@@ -44,7 +44,7 @@ with urllib.request.urlopen(os.environ["TABLE"]) as response:
 
 func TestRAndPythonReadTheURL(t *testing.T) {
 	const want = `ALPHA|-1|"Quoted" start and a line
-'SEPT2|1|5'-nucleotidase #2, 3" long; <b>bold</b>
+SEPT2|1|5'-nucleotidase #2, 3" long; <b>bold</b>
 |1|
 '=1+1|1|'-2+3, "x"
 ALPHA|1|ALPHA on a patch

@@ -43,6 +43,7 @@ func TestLists(t *testing.T) {
 	t.Run("each name that a table has finds its gene", func(t *testing.T) { checkRoundTrip(t, h) })
 	t.Run("items are split if they name nothing", func(t *testing.T) { checkSplitting(t, h) })
 	t.Run("the response names the column", func(t *testing.T) { checkColumnOfTable(t, h) })
+	t.Run("rows that begin with # keep their place", func(t *testing.T) { checkMarkedRows(t, h) })
 	t.Run("a missing format is refused", func(t *testing.T) { checkFormats(t, h) })
 }
 
@@ -184,6 +185,17 @@ func checkColumnOfTable(t *testing.T, h http.Handler) {
 		got, note := outcomes(t, w), w.Header().Get(apispec.InputField)
 		if got != c.want || note != c.note {
 			t.Errorf("%q gives %s (%s), want %s (%s)", c.query, got, note, c.want, c.note)
+		}
+	}
+}
+
+func checkMarkedRows(t *testing.T, h http.Handler) {
+	for table, want := range map[string]string{
+		"symbol,lfc\nFLC,1.5\n# FT,2.5\n# see FT\nSEPT2,0.5\n": "G3 not_found(# FT) G8",
+		"n,symbol,lfc\n#1,FLC,1.5\n#2b,FT,2.5\n":               "G3 G4",
+	} {
+		if got := outcomes(t, postText(h, "&input_column=symbol", table)); got != want {
+			t.Errorf("%q gives %s, want %s", table, got, want)
 		}
 	}
 }

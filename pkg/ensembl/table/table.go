@@ -101,7 +101,7 @@ var (
 	limitParam = apispec.Param{Name: "limit", In: apispec.InQuery, Type: apispec.Integer,
 		Description: "Stop after this many rows", Examples: []string{"20"}}
 	rawParam = spec.Flag("raw",
-		"In TSV and CSV, put no apostrophe before cells that a spreadsheet would take for a formula or a date")
+		"In TSV and CSV, put no apostrophe before cells that a spreadsheet would run as a formula")
 	inputDBParam = spec.Query("input_db", "Read the IDs only as those of this external database", "EntrezGene")
 
 	inputColumnParam = spec.Query(idlist.ColumnParam, "If the body is a table as text: the title or number of the "+

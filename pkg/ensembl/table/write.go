@@ -180,12 +180,12 @@ func (d delimited) appendText(b []byte, text string) []byte {
 // blankControl keeps a row on one line, for tools such as cut and awk.
 func blankControl(r rune) rune { return max(r, ' ') }
 
-// appendGuarded appends text, after an apostrophe if a spreadsheet would misread it.
+// appendGuarded appends text, after an apostrophe if a spreadsheet would run it as a formula.
 func (d delimited) appendGuarded(b []byte, text string) []byte {
 	start := len(b)
 	b = append(b, text...)
 
-	if d.raw || !spreadsheet.Misreads(b[start:]) {
+	if d.raw || !spreadsheet.IsFormula(b[start:]) {
 		return b
 	}
 	return slices.Insert(b, start, '\'')

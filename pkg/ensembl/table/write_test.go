@@ -14,7 +14,7 @@ import (
 	"mirrornet/pkg/internal/genomics/iditem"
 )
 
-// Any text stays one cell of one line, and is no formula or date.
+// Any text stays one cell of one line, and is no formula.
 func FuzzCell(f *testing.F) {
 	for _, text := range []string{"", "plain", "=1+1", "\t@x", `"a", b`, `-1`, `-1,"`, "SEPT2", "a\r\nb", "\xff", "5' é"} {
 		f.Add(text)
@@ -33,7 +33,7 @@ func FuzzCell(f *testing.F) {
 			if err != nil || len(cells) != 2 || bytes.Count(line, []byte("\n")) != 1 || !utf8.Valid(line) {
 				t.Fatalf("%q is read as %q, %v", line, cells, err)
 			}
-			if !slices.Contains([]string{want, "'" + want}, cells[1]) || spreadsheet.Misreads([]byte(cells[1])) {
+			if !slices.Contains([]string{want, "'" + want}, cells[1]) || spreadsheet.IsFormula([]byte(cells[1])) {
 				t.Errorf("%q became %q", text, cells[1])
 			}
 		}
@@ -46,11 +46,11 @@ func FuzzCell(f *testing.F) {
 	})
 }
 
-func TestCellsThatSpreadsheetsMisread(t *testing.T) {
+func TestOnlyFormulasAreGuarded(t *testing.T) {
 	for cells, want := range map[string]bool{
-		"=A1 +A1 @A1 -A1 -Inf 1-2 10/12 MARCH-10":                                   true,
-		"JAN1 FEB1 MAR1 MARCH1 APR1 MAY1 JUN1 JUL1 AUG1 SEP1 Sept11 OCT4 NOV1 DEC1": true,
-		"- -1 -2.5 A=1 12 100-2 1-200 SEPT SEPTIN2 OCT123 XDEC1":                    false,
+		"=A1 +A1 @A1 -A1 -1+1 -SUM(1) =1/1":       true,
+		"SEPT2 OCT1 MARCH-10 1-2 10/12 1/1 00017": false,
+		"- + -1 -2.5 +1.5 -Inf -/TG +/- -/L* A=1": false,
 	} {
 		for cell := range strings.FieldsSeq(cells) {
 			got := string(delimited{separator: '\t'}.appendText(nil, cell))

@@ -18,7 +18,7 @@ type FileOptions struct {
 	NoEscape      bool     // = is not written as %3D
 	GenePhenotype bool     // add the field GENE_PHENO
 	HGVSg         bool     // add the field HGVSg
-	Raw           bool     // no cell of TSV is changed for spreadsheets
+	Raw           bool     // a formula in TSV gets no apostrophe
 	InfoKey       string   // if set, it replaces the name CSQ
 
 	// Appended makes TSV the input's own table, with the first result after each row. It needs Remark and OfferColumns.
@@ -56,7 +56,7 @@ type FileOptions struct {
 	EmptyField func(name string)
 	// CommonLines, if set, counts the lines that FilterCommon leaves out.
 	CommonLines *atomic.Int64
-	// GuardedCells, if set, counts the cells of TSV that get an apostrophe for spreadsheets.
+	// GuardedCells, if set, counts the cells of TSV that get an apostrophe as formulas.
 	GuardedCells *atomic.Int64
 	// Tables, if set, is told what the score tables give.
 	Tables *TableReport

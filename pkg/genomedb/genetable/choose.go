@@ -223,7 +223,7 @@ func searchBy(ctx context.Context, db *genomedb.Database, by By, source string) 
 
 	case BySynonym:
 		if db.HasTable("external_synonym") && hasXrefs(db) {
-			s.queries = []string{genesBySynonymOfName, xrefQueries(db, xrefsOfSynonyms, "y.synonym", "")[0]}
+			s.queries = []string{genesBySynonymOfName, xrefQueries(db, xrefsOfSynonyms, "y.synonym", "x.version", "")[0]}
 		}
 		return s, nil
 
@@ -263,7 +263,7 @@ func xrefSearch(ctx context.Context, db *genomedb.Database, database, column str
 
 	var wanted string
 	wanted, s.args = oneOf("x.external_db_id", found.keys)
-	for i, query := range xrefQueries(db, "{xref} x", column, wanted+" AND ") {
+	for i, query := range xrefQueries(db, "{xref} x", column, "x.version", wanted+" AND ") {
 		if owners&xrefOwners[i].detail != 0 {
 			s.queries = append(s.queries, query)
 		}

@@ -8,7 +8,8 @@ import (
 )
 
 // ForInputs emits the rows of each input, in order. An input without rows gets one that says why. If inputDatabase is
-// not empty, the inputs are read as accessions and labels of that external database.
+// not empty, the inputs are read as accessions and labels of that external database. Otherwise only the
+// bare numbers are, in the database that knows most of them.
 //
 // An input that names nothing is split at its separators. If one of its parts names something, each part gets rows.
 // A title at the top of the list gets no row.
@@ -17,7 +18,7 @@ func (ex *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase 
 	if err != nil {
 		return err
 	}
-	names, err := newResolver(ctx, ex, inputDatabase)
+	names, err := newResolver(ctx, ex, inputs, inputDatabase)
 	if err != nil {
 		return err
 	}

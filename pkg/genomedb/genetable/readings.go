@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/internal/genomics/iditem"
+	"mirrornet/pkg/textfile"
 )
 
 // readingsAtOnce is the number of texts from which on they are resolved together.
@@ -73,6 +74,11 @@ func shortParts(text string) (short []string) {
 func (g *readingGroup) add(text string) *reading {
 	r := &reading{text: text}
 	g.all = append(g.all, r)
+
+	// The words of a comment are no IDs, and one that was commented out stays so.
+	if textfile.IsComment(text) {
+		return r
+	}
 
 	parts := iditem.Parts(text)
 	if stem, number, found := iditem.CutNumber(text); found && parts == nil {

@@ -37,6 +37,7 @@ type resolver struct {
 	*Export
 	steps     []step
 	databases map[int64]string // nil, unless the inputs belong to one external database
+	numbers   *resolver        // if set, it finds the bare numbers
 }
 
 // step is one way to read an input. The first step that finds an input decides, unless it finds a stable ID in another
@@ -48,7 +49,7 @@ type step struct {
 	versioned bool
 }
 
-func newResolver(ctx context.Context, ex *Export, database string) (_ *resolver, err error) {
+func newResolver(ctx context.Context, ex *Export, inputs []string, database string) (_ *resolver, err error) {
 	r := &resolver{Export: ex}
 
 	if database != "" {
@@ -67,7 +68,8 @@ func newResolver(ctx context.Context, ex *Export, database string) (_ *resolver,
 		{bySynonym, r.synonyms, false},
 		{byExternalID, r.accessions, true},
 	}
-	return r, nil
+	r.numbers, err = r.numberResolver(ctx, inputs)
+	return r, err
 }
 
 // maxHits limits the features of one input, and so the memory for a group of inputs. Broad ontology terms exceed it.
@@ -78,16 +80,23 @@ const longestName = 512
 
 // resolve returns a result for each input. Equal inputs share their selections.
 func (r *resolver) resolve(ctx context.Context, inputs []string) ([]result, error) {
-	open := map[string]bool{}
+	names, numbers := map[string]bool{}, map[string]bool{}
 	for _, input := range inputs {
-		if len(input) <= longestName {
-			open[input] = true
+		switch {
+		case len(input) > longestName:
+		case r.numbers != nil && isBareNumber(input):
+			numbers[input] = true
+		default:
+			names[input] = true
 		}
 	}
 
 	found := map[string]result{}
-	for _, s := range r.steps {
-		if err := r.try(ctx, s, open, found); err != nil {
+	if err := r.tryAll(ctx, names, found); err != nil {
+		return nil, err
+	}
+	if r.numbers != nil {
+		if err := r.numbers.tryAll(ctx, numbers, found); err != nil {
 			return nil, err
 		}
 	}
@@ -97,6 +106,15 @@ func (r *resolver) resolve(ctx context.Context, inputs []string) ([]result, erro
 		results[i] = found[input]
 	}
 	return results, nil
+}
+
+func (r *resolver) tryAll(ctx context.Context, open map[string]bool, found map[string]result) error {
+	for _, s := range r.steps {
+		if err := r.try(ctx, s, open, found); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // try moves the inputs that a step finds from open to found.

@@ -60,7 +60,7 @@ func (r *resolver) synonyms(ctx context.Context, names []string) (map[string][]h
 
 	queries := []string{genesBySynonymOfName}
 	if hasXrefs(r.DB) {
-		queries = append(queries, xrefQueries(r.DB, xrefsOfSynonyms, "y.synonym", "")...)
+		queries = append(queries, xrefQueries(r.DB, xrefsOfSynonyms, "y.synonym", "x.version", "")...)
 	}
 	return r.collect(ctx, queries, nil, names)
 }
@@ -87,24 +87,25 @@ func (r *resolver) searchXrefs(ctx context.Context, names []string, columns ...s
 
 	var queries []string
 	for _, column := range columns {
-		queries = append(queries, xrefQueries(r.DB, "{xref} x", column, filter)...)
+		queries = append(queries, xrefQueries(r.DB, "{xref} x", column, "x.version", filter)...)
 	}
 	return r.collect(ctx, queries, args, names)
 }
 
 // xrefQueries returns the queries for the genes, transcripts and proteins of the cross-references x that a column
-// selects, in this order. filter is empty, or a further condition with its AND.
-func xrefQueries(db *genomedb.Database, from, column, filter string) (queries []string) {
+// selects, in this order. detail is the second column of their rows. filter is empty, or a further condition with its
+// AND.
+func xrefQueries(db *genomedb.Database, from, column, detail, filter string) (queries []string) {
 	for _, owner := range []struct{ objectType, hit, join string }{
 		{"Gene", geneHit, "{gene} g ON g.gene_id = o.ensembl_id AND g.is_current = 1"},
 		{"Transcript", transcriptHit, "{transcript} t ON t.transcript_id = o.ensembl_id AND t.is_current = 1"},
 		{"Translation", transcriptHit, `{translation} p ON p.translation_id = o.ensembl_id
 			CROSS JOIN {transcript} t ON t.transcript_id = p.transcript_id AND t.is_current = 1`},
 	} {
-		const query = `SELECT %s, x.version, %s FROM %s
+		const query = `SELECT %s, %s, %s FROM %s
 			CROSS JOIN %s o ON o.xref_id = x.xref_id AND o.ensembl_object_type = '%s'
 			CROSS JOIN %s WHERE %s%s IN (%%s)`
-		queries = append(queries, fmt.Sprintf(query, column, owner.hit, from, db.LinksOf(owner.objectType),
+		queries = append(queries, fmt.Sprintf(query, column, detail, owner.hit, from, db.LinksOf(owner.objectType),
 			owner.objectType, owner.join, filter, column))
 	}
 	return queries

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/load/internal/coredb"
+	"mirrornet/pkg/textfile"
 	"mirrornet/pkg/words"
 )
 
@@ -77,6 +78,11 @@ func (g *genomeLoader) xrefWarnings() (doubts []string) {
 		if table.Skipped.Empty > 0 {
 			doubts = append(doubts, fmt.Sprintf("%s: skipped %s whose accession is empty or NA", table.File,
 				words.Count(table.Skipped.Empty, "row")))
+		}
+		if table.Skipped.Foreign > 0 {
+			doubts = append(doubts, fmt.Sprintf("%s: %s another encoding than UTF-8 (first in line %d), so some characters "+
+				"became U+FFFD; %s", table.File, words.Count(table.Skipped.Foreign, "row has", "rows have"),
+				table.Skipped.FirstForeignLine, textfile.Advice))
 		}
 		if table.UnknownRows > 0 {
 			doubts = append(doubts, fmt.Sprintf("%s: skipped %s whose stable ID is not in the annotation",

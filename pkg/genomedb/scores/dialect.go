@@ -1,8 +1,6 @@
 package scores
 
 import (
-	"bufio"
-	"bytes"
 	"log/slog"
 	"regexp"
 	"strconv"
@@ -13,15 +11,6 @@ import (
 
 // columnSeparators are tried in order. R's write.table uses a space.
 var columnSeparators = []string{"\t", ";", ",", " "}
-
-// scanLines is like [bufio.ScanLines], but a carriage return alone also ends a line.
-func scanLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
-	i := bytes.IndexAny(data, "\r\n")
-	if i >= 0 && i+1 < len(data) && data[i] == '\r' && data[i+1] != '\n' {
-		return i + 1, data[:i], nil
-	}
-	return bufio.ScanLines(data, atEOF)
-}
 
 // splitRow returns the cells of a line, without their quotes and the spaces around them. isOpen reports that a cell
 // starts with a quote and does not end with one. That cell is taken as it is.

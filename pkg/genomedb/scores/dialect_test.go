@@ -21,6 +21,7 @@ func TestTablesAsProgramsSaveThem(t *testing.T) {
 		{"decimal commas", "gene\tscore\nABC\t1,250\nXYZ\t0,5\nUVW\tNA\n", "1.250", ""},
 		{"a quoted decimal comma", "\ufeffsep=,\r\ngene,score\r\nABC,\"0,25\"\r\n,\r\n", "0.25", ""},
 		{"a title and carriage returns", "Table S1, scores\r\rgene\tscore\t\rABC\t0.25\t\r", "0.25", ""},
+		{"another encoding in an unread column", "gene\tscore\tnot\xe9\nABC\t0.25\t\xe9\n", "0.25", ""},
 		{"error values", "gene\tscore\n#N/A\t1\nABC\t#DIV/0!\n", "", ""},
 		{"thousands or decimals", "gene\tscore\nABC\t1,250\n", "1,250", "column=score"},
 		{"no genes", "gene\tscore\n\t1\n", "", "no row"},
@@ -43,6 +44,19 @@ func TestTablesAsProgramsSaveThem(t *testing.T) {
 		log := logged.String()
 		if got != c.want || !strings.Contains(log, c.warning) || (log == "") != (c.warning == "") {
 			t.Errorf("%s gives %q and logs %q, want %q and %q", c.name, got, log, c.want, c.warning)
+		}
+	}
+}
+
+func TestOtherEncodingOfAValueIsRefused(t *testing.T) {
+	for table, want := range map[string]string{
+		"gene\tnote\nABC\tM\xfcller\n": "line 2, column 2: the text is not UTF-8",
+		"gene\tnot\xe9\nABC\tx\n":      "encoding of line 1",
+		"g\x00e\x00":                   "line 1: the text has a NUL byte",
+	} {
+		_, err := openOne(t, "My:\n  match: name\n  gene: gene\n  values: {my: note}", table, unindexed)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q gives %v, want %q", table, err, want)
 		}
 	}
 }

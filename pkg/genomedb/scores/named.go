@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"mirrornet/pkg/textfile"
 )
@@ -54,9 +55,8 @@ const maxTitleRows = 10
 // readNamed reads the lines of a table. The columns' names are in its last comment with tabs, or else in the first
 // line that has the columns of the settings.
 func (t *table) readNamed(s *settings, line int, text io.Reader) error {
-	lines := bufio.NewScanner(textfile.NewReader(text))
+	lines := bufio.NewScanner(textfile.UnixLines(textfile.NewReader(text)))
 	lines.Buffer(nil, maxNamedLine)
-	lines.Split(scanLines)
 
 	var rows *rowReader
 	var commented string
@@ -73,6 +73,8 @@ func (t *table) readNamed(s *settings, line int, text io.Reader) error {
 		switch {
 		case isComment || strings.Trim(text, "\t ,;") == "":
 			continue
+		case rows == nil && strings.Contains(text, "\x00"):
+			return lineError(line, "%s: line %d: %s; %s", t.name, number, textfile.HasNUL, textfile.Advice)
 		case number > maxNamedRows:
 			return lineError(line, "%s has more than %d lines: index it with tabix and remove match: name", t.name,
 				maxNamedRows)
@@ -82,6 +84,9 @@ func (t *table) readNamed(s *settings, line int, text io.Reader) error {
 			var err error
 			rows, err = t.readHeader(s, line, commented, text, number)
 			tried++
+			if doubt := textfile.Doubt(text, number); err != nil && doubt != "" {
+				err = fmt.Errorf("%w. %s", err, doubt)
+			}
 
 			if !wasRow { // a title above the table says less
 				misfit, wasRow = err, strings.ContainsAny(text, "\t;,")
@@ -181,6 +186,12 @@ func (r *rowReader) read(text string, number int) error {
 				"table as tab-separated text", number, len(cells), len(r.names), r.separator)
 		}
 		r.longRow = cmp.Or(r.longRow, number)
+	}
+
+	for _, column := range r.kept {
+		if !utf8.ValidString(at(cells, column)) {
+			return fmt.Errorf("line %d, column %d: %s; %s", number, column, textfile.NotUTF8, textfile.Advice)
+		}
 	}
 
 	r.add(cells, r.kept)

@@ -59,7 +59,7 @@ internal/testkit/logtest:
 internal/testkit/madetable:
 internal/testkit/madevariants:
 internal/transport/madeup:
-internal/genomics/martquery: apispec github.com/klauspost/compress
+internal/genomics/martquery: apispec textfile github.com/klauspost/compress
 internal/transport/noproxy: apispec
 internal/transport/packed: github.com/klauspost/compress
 internal/cache/parts: internal/limit/wake
@@ -157,7 +157,7 @@ internal/cache/httpcache: internal/transport/author purge tracing apispec fetch 
 	internal/limit/wake redact
 internal/cache/gather: internal/cache/flights fetch apispec cachekey internal/limit/budget internal/cache/elements
 	internal/cache/httpcache rfc9111 store
-upstream: advice tracing apispec cachekey fetch internal/cache/httpcache internal/limit/turns rfc9111 store respond
+upstream: advice textfile tracing apispec cachekey fetch internal/cache/httpcache internal/limit/turns rfc9111 store respond
 	internal/limit/budget internal/cache/elements internal/cache/fanout internal/cache/flights internal/cache/gather
 	internal/transport/packed internal/transport/urlpath internal/transport/author upstream/internal/...
 	golang.org/x/sys internal/limit/wake redact
@@ -205,7 +205,7 @@ effect: genome hgvs
 internal/genomics/edit: effect genome
 
 genomedb/memory: collapse
-FORMATS: FORMATS advice effect writefile github.com/biogo/hts modernc.org/sqlite golang.org/x/sys
+FORMATS: FORMATS advice effect textfile writefile github.com/biogo/hts modernc.org/sqlite golang.org/x/sys
 DATABASE: DATABASE FORMATS internal/genomics/coregroup advice genomedb/memory internal/genomics/sqlwatch writefile
 	modernc.org/sqlite github.com/go-sql-driver/mysql github.com/go-json-experiment/json
 READERS: READERS FORMATS internal/genomics/coregroup advice genomedb genomedb/memory cigar effect genome linkage
@@ -259,7 +259,7 @@ cmd/edge/internal/livecheck: cmd/edge/internal/adminapi github.com/miekg/dns git
 	cmd/edge/internal/originfault cmd/internal/bytesize
 cmd/edge/internal/originfault:
 cmd/edge/internal/settings: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate cmd/edge/internal/revision
-	cmd/edge/internal/admintoken cmd/internal/duration github.com/spf13 go.yaml.in/yaml/v4
+	cmd/edge/internal/admintoken cmd/internal/duration cmd/internal/bytesize github.com/spf13 go.yaml.in/yaml/v4
 cmd/edge/internal/pemkey:
 cmd/edge/internal/revision: cmd/edge/internal/pemkey
 cmd/edge/internal/roster:
@@ -282,9 +282,9 @@ cmd/origin/internal/organisms:
 cmd/origin/internal/prefetch:
 cmd/origin/internal/vepflags: github.com/spf13
 cmd/origin/internal/replica: aead.dev/minisign github.com/klauspost/compress golang.org/x/sync golang.org/x/sys
-	golang.org/x/time cmd/internal/published cmd/origin/internal/flagvalue github.com/spf13
+	golang.org/x/time cmd/internal/bytesize cmd/internal/published cmd/origin/internal/flagvalue github.com/spf13
 cmd/origin/internal/display: cmd/internal/bytesize
-cmd/origin/internal/flagvalue: github.com/spf13
+cmd/origin/internal/flagvalue: cmd/internal/bytesize github.com/spf13
 cmd/origin/internal/source: cmd/internal/duration cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
 	cmd/origin/internal/download cmd/origin/internal/mirror cmd/origin/internal/replica github.com/spf13
 	golang.org/x/sync
@@ -294,9 +294,9 @@ cmd/origin/internal/hostroute: github.com/klauspost/compress
 cmd/origin/internal/proxy: golang.org/x/net/proxy
 cmd/origin/internal/runcmd: cmd/internal/flaggroup cmd/origin/internal/hostroute cmd/origin/internal/proxy
 	cmd/origin/internal/serve github.com/spf13 cmd/origin/internal/display cmd/origin/internal/download
-	cmd/origin/internal/flagvalue cmd/origin/internal/source
+	cmd/origin/internal/source cmd/internal/bytesize
 cmd/origin/internal/download: cmd/origin/internal/display cmd/origin/internal/memlimit
-cmd/origin/internal/annotate: cmd/internal/flaggroup
+cmd/origin/internal/annotate: cmd/internal/flaggroup github.com/xuri/excelize/v2
 	cmd/origin/internal/bgzf cmd/origin/internal/display cmd/origin/internal/flagvalue
 	cmd/origin/internal/memlimit cmd/origin/internal/source cmd/origin/internal/vepflags github.com/spf13
 cmd/origin/internal/loadcmd: cmd/origin/internal/display cmd/origin/internal/flagvalue cmd/origin/internal/memlimit

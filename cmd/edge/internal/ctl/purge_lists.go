@@ -109,7 +109,7 @@ func (l *purgeList) read(name string, in io.Reader) error {
 	}
 
 	number, before := 0, len(l.items)
-	for line := range strings.Lines(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text))) {
+	for line := range strings.Lines(textfile.WithUnixLines(string(text))) {
 		number++
 		switch item := listItem(line); {
 		case item == "" || item[0] == '#':

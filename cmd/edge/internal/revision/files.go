@@ -73,7 +73,7 @@ func Paths(dir string) (map[string]string, error) {
 // ReadFile returns a file's text as [Files] holds it.
 func ReadFile(path string) (string, error) {
 	text, err := textfile.Read(path)
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), err
+	return textfile.WithUnixLines(string(text)), err
 }
 
 // canonicalFiles describes a Map without the comments of its files.

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/cmd/internal/bytesize"
 	"mirrornet/pkg/redact"
 	"mirrornet/pkg/textfile"
 )
@@ -48,20 +49,16 @@ func parsePrefix(s string) (netip.Prefix, error) {
 	return p.Masked(), nil
 }
 
-var sizeText = regexp.MustCompile(`^([0-9]+) ?(B|KiB|MiB|GiB|TiB)?$`)
-
 // parseSize parses a size like 256MiB into bytes.
 func parseSize(s string) (int64, error) {
-	m := sizeText.FindStringSubmatch(s)
-	if m == nil {
+	size, ok := bytesize.Parse(s)
+	if !ok {
 		return 0, fmt.Errorf("%q is not a size; write one like 256MiB, 2GiB or 0", s)
 	}
-	n, err := strconv.ParseInt(m[1], 10, 64)
-	shift := map[string]int{"": 0, "B": 0, "KiB": 10, "MiB": 20, "GiB": 30, "TiB": 40}[m[2]]
-	if err != nil || n > (1<<50)>>shift {
+	if size > bytesize.Max {
 		return 0, fmt.Errorf("%q is too large a size; write one like 256MiB", s)
 	}
-	return n << shift, nil
+	return size, nil
 }
 
 // parsePrefixes parses a list of networks and reports each invalid entry.

@@ -69,7 +69,7 @@ results in added columns.
 The name of the output selects its format:
 
   .vcf     the input with VEP's INFO field CSQ; the default on standard output
-  .tsv     a table with one row for each consequence
+  .tsv     a table with one row for each consequence; .xlsx is the same for Excel
   .ndjson  a line of JSON for each variant
 
 With .gz at the end, the output is compressed as by bgzip, so tabix can index it.
@@ -98,7 +98,7 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 		Example: `  origin annotate --db data/ in.vcf.gz -o out.vcf.gz
   origin annotate --db data/ --hgvs --pick-allele-gene --pick-order rank in.vcf.gz -o out.tsv
   origin annotate --db data/ --input-columns chr=1,pos=4,a1=5,a2=6 --format appended in.bim
-  origin annotate --db data/ --input-assembly GRCh37 --format appended in.csv -o out.tsv
+  origin annotate --db data/ --input-assembly GRCh37 --format appended in.csv -o out.xlsx
   origin annotate --db data/ --species mouse --vep-cache /data/vep in.vcf -o out.ndjson
   origin annotate --db data/ --scores scores.yaml --option CADD=1 in.vcf -o out.vcf
   origin annotate --db data/ -i in.vcf -o out.vcf --vcf --everything --offline
@@ -110,9 +110,9 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 	f.StringVar(&cfg.species, "species", "", "species of the variants (default: the only one)")
 	f.StringVarP(&cfg.output, "output", "o", "-", "output `file`; - is standard output")
 	f.StringVar(&cfg.format, "format", "",
-		"vcf, tsv, ndjson or appended, optionally with .gz (default: by the name of the output)")
+		"vcf, tsv, xlsx, ndjson or appended, optionally with .gz (default: by the name of the output)")
 	f.BoolVar(&cfg.raw, "raw", false,
-		"write TSV for programs: add no apostrophe to cells that a spreadsheet takes for a formula or a date")
+		"add no apostrophe to cells of TSV that a spreadsheet would run as a formula")
 	f.BoolVarP(&cfg.quiet, "quiet", "q", false, "print no progress, and a summary only if there are warnings or errors")
 	cfg.source.VEP.Add(f)
 	f.Lookup("vep-cache").Usage = "folder with caches of Ensembl's VEP, such as homo_sapiens/115_GRCh38; they are " +

@@ -22,13 +22,15 @@ func TestFormatOfTheOutput(t *testing.T) {
 		output, flag string
 		want         outputFormat // the zero value for an error
 	}{
-		{"-", "", outputFormat{apispec.VCF, false}},
-		{"/dev/stdout", "", outputFormat{apispec.VCF, false}},
-		{"/dev/shm/a.tsv", "", outputFormat{apispec.TSV, false}},
-		{"A.GVCF.BGZ", "", outputFormat{apispec.VCF, true}},
-		{"a.jsonl", "", outputFormat{apispec.NDJSON, false}},
-		{"a.vcf.gz", "tsv", outputFormat{apispec.TSV, true}},
-		{"-", "ndjson.gz", outputFormat{apispec.NDJSON, true}},
+		{"-", "", outputFormat{apispec.VCF, false, false}},
+		{"/dev/stdout", "", outputFormat{apispec.VCF, false, false}},
+		{"/dev/shm/a.tsv", "", outputFormat{apispec.TSV, false, false}},
+		{"A.GVCF.BGZ", "", outputFormat{apispec.VCF, true, false}},
+		{"a.jsonl", "", outputFormat{apispec.NDJSON, false, false}},
+		{"a.vcf.gz", "tsv", outputFormat{apispec.TSV, true, false}},
+		{"-", "ndjson.gz", outputFormat{apispec.NDJSON, true, false}},
+		{"A.XLSX", "appended", outputFormat{apispec.TSV, false, true}},
+		{"-", "xlsx", outputFormat{apispec.TSV, false, true}},
 		{"a.vcf", "bcf", outputFormat{}},
 		{"a.txt", "", outputFormat{}},
 	} {

@@ -18,8 +18,8 @@ func (cfg *config) explainResults(ctx context.Context, report *summary) error {
 	}
 
 	if cells := report.guardedCells.Load(); cells > 0 {
-		report.remark(words.Count(cells, "cell") + " got a leading apostrophe, so that a spreadsheet sees no formula or " +
-			"date. --raw changes no cell.")
+		report.remark(words.Count(cells, "cell") + " got a leading apostrophe, so that a spreadsheet runs no formula. " +
+			"--raw changes no cell.")
 	}
 	return nil
 }

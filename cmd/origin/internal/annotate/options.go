@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/scores"
@@ -163,7 +164,27 @@ func (cfg *config) readVEPFlags() (outputFormat, error) {
 
 	format, err := formatOf(files.Output, files.Format)
 	format.compressed = format.compressed || files.Compress
-	return format, err
+	if err != nil || !format.isWorkbook {
+		return format, err
+	}
+
+	// A workbook's cells have types, so none needs an apostrophe.
+	cfg.fileOptions.Raw = true
+	return format, cfg.checkWorkbook(format)
+}
+
+// checkWorkbook refuses the flags that would give a workbook's name to something else.
+func (cfg *config) checkWorkbook(format outputFormat) error {
+	switch {
+	case format.compressed:
+		return cli.Usagef("a workbook is compressed already; remove .gz or --compress_output")
+	case format.mediaType != apispec.TSV || cfg.fileOptions.Table != vep.OwnTable:
+		return cli.Usagef("%s would not be a workbook; choose another name, or remove the flag that selects the format",
+			cfg.output)
+	case cfg.output == "-" && cli.IsTerminal(cfg.stdout):
+		return cli.Usagef("a workbook cannot be shown; name a file with -o")
+	}
+	return nil
 }
 
 // checkVEPFlags compares VEP's flags with the data, opens the cache that they name, prints the notes, and keeps the

@@ -22,6 +22,7 @@ import (
 type outputFormat struct {
 	mediaType  string
 	compressed bool
+	isWorkbook bool // the rows of TSV become those of an Excel workbook
 }
 
 // appendedFormat is the input's own table, with the columns of TSV after each row.
@@ -29,6 +30,7 @@ const appendedFormat = "appended"
 
 var mediaTypes = map[string]string{
 	".vcf": apispec.VCF, ".gvcf": apispec.VCF, ".tsv": apispec.TSV, ".ndjson": apispec.NDJSON, ".jsonl": apispec.NDJSON,
+	".xlsx": apispec.TSV,
 }
 
 func formatOfName(name string) (f outputFormat) {
@@ -38,6 +40,7 @@ func formatOfName(name string) (f outputFormat) {
 	}
 
 	f.mediaType = mediaTypes[filepath.Ext(name)]
+	f.isWorkbook = filepath.Ext(name) == ".xlsx"
 	return f
 }
 
@@ -51,14 +54,16 @@ func formatOf(output, flag string) (outputFormat, error) {
 	if flag != "" {
 		chosen := formatOfName("." + strings.Replace(flag, appendedFormat, "tsv", 1))
 		if chosen.mediaType == "" {
-			return chosen, cli.Usagef("--format %s is not known; write vcf, tsv, ndjson or appended, optionally with .gz", flag)
+			return chosen, cli.Usagef("--format %s is not known; write vcf, tsv, ndjson or appended, optionally with .gz, "+
+				"or xlsx", flag)
 		}
-		return outputFormat{chosen.mediaType, chosen.compressed || named.compressed}, nil
+		return outputFormat{chosen.mediaType, chosen.compressed || named.compressed,
+			chosen.isWorkbook || named.isWorkbook}, nil
 	}
 
 	if named.mediaType == "" {
 		return named, cli.Usagef("the name %s tells no format; end it with .vcf, .tsv or .ndjson, optionally with .gz, "+
-			"or give --format", output)
+			"or with .xlsx, or give --format", output)
 	}
 	return named, nil
 }
@@ -67,6 +72,7 @@ func formatOf(output, flag string) (outputFormat, error) {
 type output struct {
 	io.Writer
 	compressor *bgzf.Writer // nil without compression
+	workbook   *workbook    // nil for text
 	file       *os.File     // nil for standard output
 	target     string       // the final name of file, if that is temporary
 
@@ -100,6 +106,10 @@ func (cfg *config) createOutput(format outputFormat, in *input) (*output, error)
 	if format.compressed {
 		out.compressor = bgzf.NewWriter(out.Writer)
 		out.Writer = out.compressor
+	}
+	if format.isWorkbook {
+		out.workbook = newWorkbook(out.Writer)
+		out.Writer = out.workbook
 	}
 	return out, nil
 }
@@ -141,6 +151,9 @@ func (o *output) commit() error {
 	if o.compressor != nil {
 		err = o.compressor.Close()
 	}
+	if o.workbook != nil {
+		err = o.workbook.finish(nil)
+	}
 	if o.target != "" && err == nil {
 		err = o.file.Sync()
 	}
@@ -178,6 +191,9 @@ func (o *output) discard() {
 		return
 	}
 
+	if o.workbook != nil {
+		_ = o.workbook.finish(errDiscarded)
+	}
 	if o.compressor != nil && o.target == "" {
 		_ = o.compressor.Flush() // the command has failed already
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"mirrornet/cmd/internal/bytesize"
 )
 
 // The flags with a syntax of their own read back what they have accepted.
@@ -14,7 +16,7 @@ func FuzzFlagValues(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, text string) {
 		var size, again Size
-		if size.Set(text) == nil && (size <= 0 || size > maxSize) {
+		if size.Set(text) == nil && (size <= 0 || size > bytesize.Max) {
 			t.Errorf("accepted the size %d", size)
 		}
 		if size > 0 && size < 1e15 && (again.Set(size.String()) != nil || again != size) {

@@ -118,7 +118,6 @@ func (l *List) read(ctx context.Context, name string, r io.Reader) error {
 
 	lines := bufio.NewScanner(text)
 	lines.Buffer(nil, maxLine)
-	lines.Split(splitLines)
 
 	var head []string
 	for len(head) < headLines && lines.Scan() {
@@ -163,7 +162,7 @@ func openText(r io.Reader) (io.Reader, error) {
 		raw = bufio.NewReader(plain)
 	}
 
-	text := bufio.NewReader(textfile.NewReader(raw))
+	text := bufio.NewReader(textfile.UnixLines(textfile.NewReader(raw)))
 	start, err := text.Peek(64)
 	if err != nil && err != io.EOF {
 		return nil, err
@@ -173,26 +172,10 @@ func openText(r io.Reader) (io.Reader, error) {
 		return nil, errors.New("this is a spreadsheet or a zip archive; save the IDs as text or CSV")
 	}
 	if bytes.IndexByte(start, 0) >= 0 {
-		return nil, errors.New("this is neither text nor gzip; " + textfile.Advice)
+		return nil, errors.New("this is neither text nor gzip: " + textfile.HasNUL + "; " + textfile.Advice)
 	}
 
 	return text, nil
-}
-
-// splitLines is a bufio.SplitFunc for lines that end with LF, CRLF or CR.
-func splitLines(data []byte, atEOF bool) (int, []byte, error) {
-	end := bytes.IndexAny(data, "\r\n")
-
-	switch {
-	case end < 0:
-		return bufio.ScanLines(data, atEOF)
-	case bytes.HasPrefix(data[end:], []byte("\r\n")):
-		return end + 2, data[:end], nil
-	case data[end] == '\r' && end == len(data)-1 && !atEOF:
-		return 0, nil, nil // LF may follow
-	default:
-		return end + 1, data[:end], nil
-	}
 }
 
 // addListLine reads a URL, or a row with IDs.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mirrornet/cmd/internal/bytesize"
 	"mirrornet/cmd/internal/published"
 	"mirrornet/cmd/origin/internal/flagvalue"
 	"mirrornet/pkg/cli"
@@ -71,7 +72,7 @@ func (flags Flags) Config(dir string, sources []string) (Config, error) {
 type bandwidth int64
 
 func (b *bandwidth) Set(text string) error {
-	bytes, ok := flagvalue.ParseSize(strings.TrimSuffix(strings.Replace(text, "kB", "KB", 1), "/s"))
+	bytes, ok := bytesize.Parse(strings.TrimSuffix(text, "/s"))
 	if !ok || (bytes > 0 && bytes < 1000) {
 		return errors.New("write the bytes a second, from 1KB, like 50MB or 500KiB")
 	}

@@ -17,7 +17,6 @@ var (
 	// configWord matches a word of a line. Spaces between quotes belong to it.
 	configWord = regexp.MustCompile(`(?:"[^"]*"|'[^']*'|\S)+`)
 	unquote    = strings.NewReplacer(`"`, "", "'", "")
-	lineEnds   = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 )
 
 // readConfig sets the flags in the file of --config, which has a name and a value on each line.
@@ -42,7 +41,7 @@ func (l *Line) readConfig() error {
 // configure sets the flags in the text of a file. As in VEP, the command line comes first and then the earlier line,
 // except that a repeatable flag gets all its values.
 func (l *Line) configure(text string) error {
-	for i, line := range strings.Split(lineEnds.Replace(text), "\n") {
+	for i, line := range strings.Split(textfile.WithUnixLines(text), "\n") {
 		words := configWord.FindAllString(line, -1)
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
 			continue

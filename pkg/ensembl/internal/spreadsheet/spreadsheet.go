@@ -1,37 +1,35 @@
-// Package spreadsheet tells which cells of a text file a spreadsheet would not keep as text.
+// Package spreadsheet tells which cells of a text file a spreadsheet would run as a formula.
 package spreadsheet
 
 import (
+	"bytes"
 	"regexp"
-	"strconv"
+	"strings"
 )
 
-// dateLike matches ranges such as 3-5 and gene symbols such as SEPT2, which spreadsheets turn into dates.
-var dateLike = regexp.MustCompile(
-	`^(?i:\d\d?[-/]\d\d?|(?:jan|feb|mar|march|apr|may|jun|jul|aug|sep|sept|oct|nov|dec)-?\d\d?)$`)
+// These values begin with a sign, but programs compare them. The dashboard's spreadsheet.js has the same patterns.
+var (
+	// numberOrSigns matches a fold change and a strand.
+	numberOrSigns = regexp.MustCompile(`(?i)^(?:[-+](?:[\d.,]+(?:e[-+]?\d+)?%?|inf(?:inity)?|nan)|[-+?./]+)$`)
+	// alleles matches -/TG, +/fl and the amino acids -/L*.
+	alleles = regexp.MustCompile(`(?i)^[-+](?:[/|,>](?:[-+.?]|[a-z\d*]+))+$`)
+)
 
-// Misreads reports whether a spreadsheet would take a cell for a formula or a date. A leading apostrophe prevents that.
-// Negative numbers are not formulas. The cell must not contain control characters.
-func Misreads(cell []byte) bool {
-	for len(cell) > 0 && cell[0] == ' ' {
+// IsFormula reports whether a spreadsheet would run a cell. A leading apostrophe prevents that.
+func IsFormula(cell []byte) bool {
+	// Spreadsheets may trim a cell first.
+	for len(cell) > 0 && cell[0] <= ' ' {
 		cell = cell[1:]
 	}
-	if len(cell) == 0 {
+	if len(cell) == 0 || strings.IndexByte("=@+-", cell[0]) < 0 {
 		return false
 	}
 
-	switch cell[0] {
-	case '=', '+', '@':
-		return true
-	case '-':
-		if len(cell) == 1 {
-			return false
-		}
-		_, err := strconv.ParseFloat(string(cell), 64)
-		return err != nil || cell[1] > '9' // -Inf
+	// Every second row of results has this strand, and the patterns are slow.
+	if string(cell) == "-1" {
+		return false
 	}
 
-	const shortest, longest = len("1-2"), len("MARCH-10")
-	last := cell[len(cell)-1]
-	return len(cell) >= shortest && len(cell) <= longest && last >= '0' && last <= '9' && dateLike.Match(cell)
+	cell = bytes.TrimSpace(cell)
+	return !numberOrSigns.Match(cell) && !alleles.Match(cell)
 }

@@ -2,18 +2,7 @@ package idlist
 
 import "strings"
 
-// CutRow returns the row with which a text begins, and the text after it.
-func CutRow(text string, separator byte) (r Row, rest string) {
-	return cutRow(text, separator, mostColumns)
-}
-
-// AllCells returns the cells of a row, however many they are.
-func AllCells(text string, separator byte) []string {
-	r, _ := cutRow(text, separator, len(text)+1)
-	return r.cells
-}
-
-// PaddedCells is like [AllCells], but keeps the white space around each value.
+// PaddedCells returns the cells of a row, however many they are, with the white space around each value.
 func PaddedCells(text string, separator byte) (cells []string) {
 	for rest := text; ; rest = rest[1:] {
 		unpadded := strings.TrimLeft(rest, " ")

@@ -66,7 +66,7 @@ func AsJSON(req apispec.Request, contentType string, body []byte) (Batch, error)
 	mediaType = strings.TrimSpace(mediaType)
 	column := strings.TrimSpace(req.Query.Get(ColumnParam))
 
-	text := apispec.UTF8(body)
+	text := textfile.ByMark(body)
 	begin := bytes.TrimSpace(text)
 	isJSON := strings.HasSuffix(mediaType, "json") || bytes.HasPrefix(begin, []byte("{"))
 
@@ -82,7 +82,8 @@ func AsJSON(req apispec.Request, contentType string, body []byte) (Batch, error)
 	at := bytes.IndexFunc(text, isBinary)
 	if at >= 0 {
 		return Batch{}, refuse("The body is not text: its line %d has the control character %#02x. It may be compressed, "+
-			"or in a spreadsheet's own format. %s", 1+bytes.Count(text[:at], []byte("\n")), text[at], sendFile)
+			"in a spreadsheet's own format, or in the encoding UTF-16 without a byte-order mark. %s",
+			1+bytes.Count(text[:at], []byte("\n")), text[at], sendFile)
 	}
 
 	r := reading{limit: req.Endpoint.Body.MaxItems, ids: []string{}}
@@ -116,14 +117,11 @@ type reading struct {
 	comments int    // lines that were left out because they begin with #
 }
 
-var (
-	lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\x1a", "")
-	// programList matches a list of Python, or a vector of R.
-	programList = regexp.MustCompile(`^\s*(?:\[([^\[\]]*)\]|c\((\s*["'\d][\s\S]*)\))\s*$`)
-)
+// programList matches a list of Python, or a vector of R.
+var programList = regexp.MustCompile(`^\s*(?:\[([^\[\]]*)\]|c\((\s*["'\d][\s\S]*)\))\s*$`)
 
 func (r *reading) read(text, column string) error {
-	text = lineEnds.Replace(text)
+	text = strings.ReplaceAll(textfile.WithUnixLines(text), "\x1a", "")
 	if m := programList.FindStringSubmatch(text); m != nil {
 		return r.readList(m[1] + m[2])
 	}
@@ -137,6 +135,9 @@ func (r *reading) read(text, column string) error {
 	}
 
 	chosen, err := t.choose(column)
+	if doubt := textfile.Doubt(t.header.Text, t.header.line); err != nil && doubt != "" {
+		return refuse("%s. %s", doubt, err)
+	}
 	if err != nil {
 		return err
 	}
@@ -237,7 +238,7 @@ func (r *reading) add(cell string, line int, separators string) error {
 
 	switch {
 	case !utf8.ValidString(item):
-		return refuse("Line %d of the list is neither UTF-8 nor UTF-16; %s", line, textfile.Advice)
+		return refuse("Line %d of the list is not in the encoding UTF-8; %s", line, textfile.Advice)
 	case mayJoinRows:
 		return refuse("Line %d of the list opens a quote that a later line closes, so its cell may hold other columns. "+
 			"Remove both quotes, or the line break in that cell", line)

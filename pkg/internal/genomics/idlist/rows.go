@@ -45,22 +45,28 @@ func (r Row) width() int {
 // separatorNote matches the line in which Excel names the separator.
 var separatorNote = regexp.MustCompile(`^"?sep=([\t;,| ]?)"?[\t;,]*(?:\n|$)`)
 
-// rowsOf yields the rows of a text, and counts its comments.
+// rowsOf yields the rows of a text, and counts its comments. A line that begins with # is a row if it has as many cells
+// as a row above it, because samples and clones have such names.
 func rowsOf(text string, separator byte, comments *int) iter.Seq[Row] {
 	return func(yield func(Row) bool) {
+		lengths := map[int]bool{} // of the rows that have several cells
+
 		for line, rest := 1, text; rest != ""; line++ {
 			firstLine, afterLine, _ := strings.Cut(rest, "\n")
 			isBlank := iditem.Trim(strings.Trim(firstLine, " \t,;\"")) == ""
-
-			if isComment(firstLine) {
-				*comments++
-			}
-			if isBlank || isComment(firstLine) || separatorNote.MatchString(firstLine) {
+			if isBlank || separatorNote.MatchString(firstLine) {
 				rest = afterLine
 				continue
 			}
 
 			r, afterRow := CutRow(rest, separator)
+			if isComment(firstLine) && !lengths[r.Len()] {
+				*comments++
+				rest = afterLine
+				continue
+			}
+
+			lengths[r.Len()] = isDivided(r)
 			r.line, rest = line, afterRow
 			line += strings.Count(r.Text, "\n")
 			if !yield(r) {
@@ -86,7 +92,8 @@ func isComment(line string) bool {
 	return line == "#" || line[1] == '#' || strings.ContainsAny(line, " \t,;")
 }
 
-func cutRow(text string, separator byte, mostCells int) (r Row, rest string) {
+// CutRow returns the row with which a text begins, and the text after it.
+func CutRow(text string, separator byte) (r Row, rest string) {
 	r.cells = make([]string, 0, 8)
 	rest = text
 	for {
@@ -96,7 +103,7 @@ func cutRow(text string, separator byte, mostCells int) (r Row, rest string) {
 		rest = rest[length:]
 
 		isPadding := separator == ' ' && length == 0
-		if len(r.cells) < mostCells && !isPadding {
+		if len(r.cells) < mostColumns && !isPadding {
 			r.cells = append(r.cells, iditem.Trim(cell))
 		}
 		r.IsQuoted = r.IsQuoted || quoted

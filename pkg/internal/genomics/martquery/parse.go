@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"mirrornet/pkg/textfile"
 )
 
 // The limits of a query. A query in a URL must also fit in the 64 KiB of a request's header.
@@ -30,12 +31,13 @@ var errTooLong = fmt.Errorf("the query is too long: its XML may have %d bytes, a
 
 // checkText refuses a document that is too long, or is not text.
 func checkText(document string) error {
-	switch {
-	case len(document) > MaxBytes:
+	if len(document) > MaxBytes {
 		return errTooLong
-	case !utf8.ValidString(document):
-		return errors.New("the query is not UTF-8; save it in that encoding")
-	case strings.ContainsFunc(document, isControl):
+	}
+	if err := textfile.Check([]byte(document)); err != nil {
+		return fmt.Errorf("the query cannot be read: %w", err)
+	}
+	if strings.ContainsFunc(document, isControl) {
 		return errors.New("the query has a control character; remove it")
 	}
 	return nil

@@ -99,7 +99,7 @@ func TestErrorsNameTheirCause(t *testing.T) {
 		{inDataset(`<Filter name="f" value="1" value="2"/>`), "value twice"},
 		{inDataset(`<Filter name="f" excluded="2"/>`), "excluded"},
 		{valueFilter("\xe9"), "UTF-8"},
-		{valueFilter("\x00"), "control"},
+		{valueFilter("\x01"), "control"},
 		{`<Dataset name="d"/>`, "write <Query> there"},
 		{`<Query></Query x>`, "write > there"},
 		{`<Query ="1">`, `write name="value" or /> there`},

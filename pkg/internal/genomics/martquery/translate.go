@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/textfile"
 )
 
 // Translate returns the ordinary request that a request of the service stands for, and the body of that request. Equal
@@ -65,7 +66,7 @@ func MayBeQuery(r *http.Request) bool {
 }
 
 func queryBody(document string) ([]byte, error) {
-	document = string(apispec.UTF8([]byte(document)))
+	document = string(textfile.ByMark([]byte(document)))
 	if err := checkText(document); err != nil {
 		return nil, err
 	}
@@ -138,7 +139,7 @@ func readParams(r *http.Request, body []byte) (params, error) {
 		if err := p.addParts(multipart.NewReader(bytes.NewReader(body), options["boundary"])); err != nil {
 			return nil, errors.New("the multipart form is damaged or incomplete; send it again")
 		}
-	case bytes.HasPrefix(bytes.TrimSpace(apispec.UTF8(body)), []byte("<")):
+	case bytes.HasPrefix(bytes.TrimSpace(textfile.ByMark(body)), []byte("<")):
 		p["query"] = string(body)
 	default:
 		p.addPairs(string(body))

@@ -83,6 +83,16 @@ func (r *tableReader) firstRows(t *titles, first idlist.Row) []idlist.Row {
 	return rows
 }
 
+// plainRowFor returns the next row that does not begin with #. Without one, it returns the marked row without its mark.
+func (r *tableReader) plainRowFor(t *titles, marked string) idlist.Row {
+	for _, line := range r.ahead {
+		if !isBlank(line.Text) && !textfile.IsComment(line.Text) {
+			return t.cut(line.Text)
+		}
+	}
+	return t.cut(strings.TrimLeft(marked, "#"))
+}
+
 // peek returns the text of the i-th line that is not yet passed on.
 func (r *tableReader) peek(i int) (text string, ok bool) {
 	for len(r.ahead) <= i && r.err == nil {
@@ -128,14 +138,12 @@ func (r *tableReader) next() (ensembl.Line, error) {
 
 // readOutsideTable reads a line while no table has begun.
 func (r *tableReader) readOutsideTable(line ensembl.Line) (ensembl.Line, error) {
-	r.splitAtReturns(&line)
-
 	// In quotes, a stated counting would be no part of the header, and so would be ignored in silence.
 	if _, ok := statedCounting(line.Text); ok {
 		line.Text = strings.ReplaceAll(line.Text, `"`, "")
 	}
 
-	if textfile.IsComment(line.Text) && !r.titles.isNumberedRow(line.Text) {
+	if textfile.IsComment(line.Text) && !r.isFirstMarkedRow(line.Text) {
 		return r.readComment(line), nil
 	}
 
@@ -196,36 +204,6 @@ func (r *tableReader) readFirstRow(line ensembl.Line) (ensembl.Line, error) {
 	return r.readRow(line), nil
 }
 
-// splitAtReturns splits a table that has only carriage returns between its lines.
-func (r *tableReader) splitAtReturns(line *ensembl.Line) {
-	// Such a file arrives as one line. If that was cut, splitting it would hide the loss of the last rows.
-	if line.Number > 1 || line.Cut {
-		return
-	}
-
-	first, rest, found := strings.Cut(line.Text, "\r")
-	if !found {
-		return
-	}
-
-	// [Reader.Read] splits a list by itself.
-	if r.choice == nil && findTitles(first) == nil {
-		return
-	}
-
-	source, number := r.source, line.Number
-	line.Text, r.row = first, first
-	r.source = func() (ensembl.Line, error) {
-		if rest == "" {
-			return source()
-		}
-
-		number++
-		first, rest = CutLine(rest)
-		return ensembl.Line{Text: first, Number: number}, nil
-	}
-}
-
 // beginTable sets r.table if a line is the first row below some titles.
 func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 	t := r.titles
@@ -237,6 +215,12 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 	first := r.cut(t, line)
 	if r.inComment && t.areRemark(line.Text) {
 		return nil
+	}
+
+	// A row that begins with # may be a remark, so a later row tells better how the table is laid out.
+	if textfile.IsComment(line.Text) {
+		r.peek(judgedRows)
+		first = r.plainRowFor(t, line.Text)
 	}
 
 	// Reading ahead would stall a client that waits for each result, so only a row in doubt does it.
@@ -277,6 +261,9 @@ func (r *tableReader) refuseTable(t *titles, first idlist.Row, reason string) er
 	}
 
 	sentence := strings.ToUpper(reason[:1]) + reason[1:]
+	if doubt := textfile.Doubt(t.Text, t.line); doubt != "" {
+		sentence += ". " + doubt
+	}
 	return ensembl.BadRequest("%s. %s", sentence, r.offer(r.latest, first))
 }
 
@@ -338,17 +325,21 @@ func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
 	t := r.table
 
 	// A spreadsheet puts quotes around a comment that has a separator.
-	looksLikeComment := textfile.IsComment(strings.TrimPrefix(line.Text, `"`))
-	if looksLikeComment && !t.isNumberedRow(line.Text) {
-		return line
+	isMarked := textfile.IsComment(strings.TrimPrefix(line.Text, `"`))
+	if isMarked && !t.holdMarkedRow(line.Text) {
+		return asComment(line)
 	}
 
 	row := r.cut(t.titles, &line)
+	if isMarked && t.isCommentedOut(row) {
+		return asComment(line)
+	}
+
 	text, err := t.rewrite(line.Text, row)
 
 	// A line without a variant may begin another table.
 	if err != nil || !t.fits(row, t.shift) {
-		hasTitles := r.readTitles(line)
+		hasTitles := !isMarked && r.readTitles(line)
 		if hasTitles {
 			return ensembl.Line{}
 		}
@@ -356,8 +347,8 @@ func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
 
 	if err != nil {
 		// With its #, the row would pass for a comment, and get no error.
-		if t.isNumberedRow(line.Text) {
-			line.Text = strings.TrimPrefix(line.Text, "#")
+		if textfile.IsComment(line.Text) {
+			line.Text = strings.TrimLeft(line.Text, "#")
 		}
 		line.Fault = "The row cannot be read: " + err.Error()
 		return line

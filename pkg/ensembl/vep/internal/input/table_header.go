@@ -42,6 +42,7 @@ func (r *tableReader) readComment(line ensembl.Line) ensembl.Line {
 	}
 
 	if t := findTitles(r.comment); t != nil {
+		t.line = line.Number
 		r.titles, r.inComment = t, true
 	}
 	return line
@@ -77,6 +78,7 @@ func (r *tableReader) readTitles(line ensembl.Line) bool {
 		t = titlesAt(r.complete(line.Text, t.separator), t.separator)
 	}
 
+	t.line = line.Number
 	r.titles, r.inComment = t, false
 	return true
 }
@@ -89,6 +91,7 @@ func (r *tableReader) readChosenTitles(line ensembl.Line) bool {
 		return false
 	}
 
+	t.line = line.Number
 	r.titles, r.table = t, nil
 	return true
 }
@@ -133,11 +136,18 @@ func (r *tableReader) mayReplaceTitles(t *titles) bool {
 		}
 	}
 
-	// Of two rows of titles, the one that names more parts counts.
-	if r.hasCertainTitles() {
-		return t.siteRoles() >= r.titles.siteRoles()
+	if !r.hasCertainTitles() {
+		return true
 	}
-	return true
+
+	// A first row without a variant may have one such word, as "Mother,,Reference" has.
+	mayBeRow := t.siteRoles() < 2 && len(t.Cells()) <= len(r.titles.Cells())
+	if mayBeRow && !r.titles.mayBeSingle() && t.separator == r.titles.separator {
+		return slices.Equal(t.Cells(), r.titles.Cells())
+	}
+
+	// Of two rows of titles, the one that names more parts counts.
+	return t.siteRoles() >= r.titles.siteRoles()
 }
 
 // longestCaption limits the bytes of a line that is examined as a caption.
@@ -216,21 +226,4 @@ func (t *titles) areRemark(below string) bool {
 	}
 	lacksColumns := table.alt == unknownColumn || table.chrom == unknownColumn
 	return lacksColumns || !table.fits(row, 0)
-}
-
-// isNumberedRow tells a row that begins with a name such as #12 from a comment. t may be nil.
-func (t *titles) isNumberedRow(text string) bool {
-	if t == nil {
-		return false
-	}
-
-	// If the variant begins in the first column, #12 is a row on chromosome 12 that the user has commented out.
-	hasLaterChromosome := t.column(chromRole) > 0
-	hasLaterVariant := t.isChosen && t.column(wholeRole) > 0
-	if !hasLaterChromosome && !hasLaterVariant {
-		return false
-	}
-
-	row := t.cut(text)
-	return row.Len() >= len(t.Cells()) && isNumber(strings.TrimPrefix(row.Cell(0), "#"))
 }

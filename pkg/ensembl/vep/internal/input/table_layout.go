@@ -142,7 +142,13 @@ func (r *tableReader) isRow(line ensembl.Line) bool {
 	if !hasBegun && line.Number <= r.layout.line {
 		return false
 	}
-	return !isBlank(line.Text) && !textfile.IsComment(line.Text)
+
+	// Only the user's own table has a place for a row that is commented out.
+	if textfile.IsComment(line.Text) {
+		above := cmp.Or(r.latest, tableOf(r.layout))
+		return r.Titles != nil && r.titles == nil && above.holdMarkedRow(r.row)
+	}
+	return !isBlank(line.Text)
 }
 
 // remarkOnColumns names the columns that were read. It comes last, because any row may be the first to fill one.
@@ -177,7 +183,7 @@ func (r *tableReader) withUserCells(line ensembl.Line) (ensembl.Line, error) {
 		return line, ensembl.BadRequest("Line %d belongs to a second table. Give each table its own file", line.Number)
 	}
 
-	line.Row = r.Cells.OfUser(r.userCells(r.row, r.first.separator), r.width)
+	line.Row = r.Cells.OfUser(idlist.PaddedCells(r.row, r.first.separator), r.width)
 	return line, nil
 }
 
@@ -212,15 +218,7 @@ func (r *tableReader) reportTitles(t *table, first idlist.Row) {
 		}
 	}
 
-	names := append(make([]string, t.shift), r.userCells(t.Text, t.separator)...)
+	names := append(make([]string, t.shift), idlist.PaddedCells(t.Text, t.separator)...)
 	r.width = max(r.width, len(names))
 	r.Titles(r.Cells.OfUser(names, r.width))
-}
-
-// userCells splits a row that the output repeats.
-func (r *tableReader) userCells(text string, separator byte) []string {
-	if r.Cells.Raw {
-		return idlist.PaddedCells(text, separator)
-	}
-	return idlist.AllCells(text, separator)
 }

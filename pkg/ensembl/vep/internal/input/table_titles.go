@@ -93,7 +93,7 @@ func withoutNoise(title string) string {
 // titles is the row of a table that names its columns.
 type titles struct {
 	idlist.Row
-	line      int // the last line of the titles; only findLayout sets it
+	line      int // a line of the titles; in a layout, their last
 	separator byte
 	columns   map[role][]int
 	isChosen  bool // the user has given the roles

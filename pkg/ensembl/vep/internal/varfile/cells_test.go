@@ -6,10 +6,10 @@ import (
 	"testing"
 )
 
-func TestUserCellsAreGuardedUnlessTheyAreGenotypesOrNumbers(t *testing.T) {
+func TestOnlyFormulasOfTheUserAreGuarded(t *testing.T) {
 	const (
-		kept    = "0/1 1/1 1/2 1|1 0/1/1 ./. ./1 1/10 12/12 -/A -|AT +/- +/fl + -inf +1.5 '=1"
-		guarded = `=1/1 -1/2 +A1/B1 -A/B @A/B 03/04 1-2 SEPT2 +1+1 -cmd|x "a`
+		kept    = "0/1 1/1 1/2 1|1 0/1/1 ./. ./1 1/10 12/12 -/A -|AT +/- +/fl + -inf +1.5 '=1 03/04 SEPT2"
+		guarded = `=1/1 -1/2 +A1/B1 -A/B @A/B +1+1 -cmd|x`
 	)
 
 	for prefix, texts := range map[string]string{"": kept, "'": guarded} {
@@ -31,9 +31,17 @@ func TestRawCellsKeepTheirValues(t *testing.T) {
 	}
 }
 
+func TestGuardStandsInsideTheQuotes(t *testing.T) {
+	got := Cells{}.OfUser([]string{"\t=1", "a\n=1", `"=1"`, " =1"}, 4)
+	want := "\"'\t=1\"\t\"a\n=1\"\t" + `"""=1"""` + "\t' =1\t"
+	if got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestCountGuarded(t *testing.T) {
 	cells := Cells{Guarded: new(atomic.Int64)}
-	cells.CountGuarded([]byte("1\t'3-5\t'SEPT2\t5'-UTR\t'x' is unknown\n2\t'=a'=b\n"))
+	cells.CountGuarded([]byte("1\t'-3-5\t'@x\t'SEPT2\t5'-UTR\t'x' is unknown\n2\t'=a'=b\n"))
 	if got := cells.Guarded.Load(); got != 3 {
 		t.Errorf("counted %d cells, want 3", got)
 	}

@@ -1,11 +1,5 @@
 package varfile
 
-import (
-	"bytes"
-
-	"mirrornet/pkg/ensembl/internal/spreadsheet"
-)
-
 // escapes holds the replacement of each byte that needs one.
 type escapes struct {
 	text   [256]string
@@ -81,24 +75,3 @@ func escapingOf(e escapes, keepEquals bool) Escaping {
 
 // Apply escapes the field that starts at b[from]. Commas separate the values of a list.
 func (e Escaping) Apply(b []byte, from int) []byte { return e.table.apply(b, from) }
-
-// EscapeCell escapes the cell that starts at b[from]. A cell that a spreadsheet would read as a formula, a date or the
-// start of a quotation gets a leading apostrophe.
-func EscapeCell(b []byte, from int) []byte {
-	b = cellEscapes.apply(b, from)
-	if !needsApostrophe(b[from:]) {
-		return b
-	}
-
-	b = append(b, 0)
-	copy(b[from+1:], b[from:])
-	b[from] = '\''
-	return b
-}
-
-func needsApostrophe(cell []byte) bool {
-	for len(cell) > 0 && cell[0] == ' ' {
-		cell = cell[1:]
-	}
-	return bytes.HasPrefix(cell, []byte{'"'}) || spreadsheet.Misreads(cell)
-}

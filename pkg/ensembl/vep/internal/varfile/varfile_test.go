@@ -40,13 +40,14 @@ func TestEscaping(t *testing.T) {
 		t.Errorf("CSQ has %s", got)
 	}
 
-	for _, cell := range []string{"-", "-1", "-0.25", "TP53", "1041-1043", "2 of 8", "A/-", "MARCHF1", "12", ""} {
-		if got := string(EscapeCell([]byte(cell), 0)); got != cell {
+	for _, cell := range []string{"-", "-1", "-0.25", "TP53", "1041-1043", "2 of 8", "A/-", "MARCHF1", "12", "",
+		"-/X", "-Inf", "+1", "3-5", "SEPT2"} {
+		if got := string(Cells{}.Escape([]byte(cell), 0)); got != cell {
 			t.Errorf("the cell %q became %q", cell, got)
 		}
 	}
-	for _, cell := range []string{"=1+1", " =A1", "+1", "@x", "-/X", "-Inf", `"a`, "3-5", "SEPT2", "March1", "DEC1"} {
-		if got := string(EscapeCell([]byte("x\t"+cell), 2)); got != "x\t'"+cell {
+	for _, cell := range []string{"=1+1", " =A1", "+A1", "@x", "-1-1"} {
+		if got := string(Cells{}.Escape([]byte("x\t"+cell), 2)); got != "x\t'"+cell {
 			t.Errorf("the cell %q became %q", cell, got)
 		}
 	}
@@ -140,7 +141,7 @@ func TestEscapesOfEachPlace(t *testing.T) {
 		{"CSQ with =", string(CSQEscaping(true).Apply([]byte(text), 0)), "a_b&c&d%3Be=f%g_h"},
 		{"a table", string(TableEscaping(false).Apply([]byte(text), 0)), "a b,c|d%3Be%3Df%g h"},
 		{"a table with =", string(TableEscaping(true).Apply([]byte(text), 0)), "a b,c|d%3Be=f%g h"},
-		{"a cell", string(EscapeCell([]byte(text), 0)), "a b,c|d;e=f%g h"},
+		{"a cell", string(Cells{}.Escape([]byte(text), 0)), "a b,c|d;e=f%g h"},
 		{"ID", generated.Site()[2], "a_b,c|d_e=f%g_h"},
 		{"INFO", generated.fixed[generated.info:], "VEP_INPUT=a_b%2Cc|d%3Be%3Df%25g_h"},
 	} {

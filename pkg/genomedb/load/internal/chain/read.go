@@ -4,12 +4,13 @@ package chain
 
 import (
 	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/textfile"
 )
 
 // Sequence is a sequence of one of the two assemblies.
@@ -39,8 +40,7 @@ const (
 // Read reads all chains of a file. Errors begin with path and the line.
 func Read(r io.Reader, path string) ([]Chain, error) {
 	p := parser{lengths: map[string]int64{}}
-	lines := bufio.NewScanner(r)
-	lines.Split(scanLines)
+	lines := bufio.NewScanner(textfile.UnixLines(r))
 	number := 0
 
 	for lines.Scan() {
@@ -67,15 +67,6 @@ func Read(r io.Reader, path string) ([]Chain, error) {
 		return nil, fmt.Errorf("%s holds no chain", path)
 	}
 	return p.chains, nil
-}
-
-// scanLines is like [bufio.ScanLines], but a carriage return alone also ends a line.
-func scanLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
-	i := bytes.IndexAny(data, "\r\n")
-	if i >= 0 && i+1 < len(data) && data[i] == '\r' && data[i+1] != '\n' {
-		return i + 1, data[:i], nil
-	}
-	return bufio.ScanLines(data, atEOF)
 }
 
 var errNoHeader = errors.New(`expected the header of a chain: "chain", a score, and twice a name, length, strand, ` +

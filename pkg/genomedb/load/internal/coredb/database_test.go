@@ -119,19 +119,18 @@ func TestFaultyXrefTables(t *testing.T) {
 	const header = "gene_stable_id,xref_id,db_name,xref_identity\n"
 
 	for text, want := range map[string]string{
-		"":                            "f:1: expected a header",
-		"gene_stable_id,xref_id\n":    "f:1: expected a header",
-		"gene_stable_id,db_name\n":    "f:1: expected a header",
-		header + "g1,a,GO\rg1,b,GO\r": "f:2: a carriage return stands inside",
-		"gene_stable_id,xref_id,db_name\rg1,a,GO\r": "f:1: the lines end in a carriage return",
-		header + "\ng1,a,,\n":                       "f:3: the row needs",
-		header + "g1,,GO\n":                         "f:2: the row has no accession",
-		header + ",a,GO\n":                          "f:2: the row needs",
-		header + "g1,a,GO,1,x\n":                    "f:2: the row has 5 fields, but the header has 4",
-		header + "g1,a,GO,101\n":                    `f:2: xref_identity is "101"`,
-		header + "g1,a,GO,-1\n":                     `f:2: xref_identity is "-1"`,
-		header + "g1,a,GO,high\n":                   `f:2: xref_identity is "high"`,
-		header + "x,a,GO\ny,a,GO\n":                 `it has IDs such as "x", and the annotation such as "g5"`,
+		"":                          "f:1: expected a header",
+		"gene_stable_id,xref_id\n":  "f:1: expected a header",
+		"gene_stable_id,db_name\n":  "f:1: expected a header",
+		"g\x00e\x00n\x00e\x00":      "f:1: the text has a NUL byte",
+		header + "\ng1,a,,\n":       "f:3: the row needs",
+		header + "g1,,GO\n":         "f:2: the row has no accession",
+		header + ",a,GO\n":          "f:2: the row needs",
+		header + "g1,a,GO,1,x\n":    "f:2: the row has 5 fields, but the header has 4",
+		header + "g1,a,GO,101\n":    `f:2: xref_identity is "101"`,
+		header + "g1,a,GO,-1\n":     `f:2: xref_identity is "-1"`,
+		header + "g1,a,GO,high\n":   `f:2: xref_identity is "high"`,
+		header + "x,a,GO\ny,a,GO\n": `it has IDs such as "x", and the annotation such as "g5"`,
 	} {
 		d := testDatabase(t)
 		d.XrefTables = []*XrefTable{{File: "f", Text: strings.NewReader(text)}}

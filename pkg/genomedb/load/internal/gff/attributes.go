@@ -303,26 +303,26 @@ func cutByte(text []byte, separator byte) (before, after []byte) {
 	return text[:i], text[i+1:]
 }
 
-// unescape decodes percent escapes, and keeps a percent sign that begins none. What is not UTF-8 is read as Latin-1.
+// unescape decodes percent escapes, and keeps a percent sign that begins none. What is not UTF-8 becomes U+FFFD.
 // Control characters become spaces.
 func unescape(value []byte) string {
 	if bytes.IndexByte(value, '%') >= 0 {
 		value = decodePercent(value)
 	}
 
-	if utf8.Valid(value) {
-		return withoutControls(string(value))
-	}
-
-	letters := make([]rune, len(value))
-	for i, c := range value {
-		letters[i] = rune(c)
-	}
-
-	return withoutControls(string(letters))
+	return withoutControls(string(value))
 }
 
-// withoutControls replaces the characters that would break a line of output, or command a terminal.
+// isUTF8 reports whether unescape keeps all characters of a text.
+func isUTF8(text []byte) bool {
+	if bytes.IndexByte(text, '%') >= 0 {
+		text = decodePercent(text)
+	}
+	return utf8.Valid(text)
+}
+
+// withoutControls replaces the characters that would break a line of output, or command a terminal. It also
+// replaces each byte that is not UTF-8.
 func withoutControls(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"mirrornet/pkg/textfile"
 	"mirrornet/pkg/words"
 )
 
@@ -15,6 +16,7 @@ const (
 	ChangedExons    = "changed_exons"     // exon rows overlap, or the CDS rows skip or add an exon
 	DroppedRows     = "dropped_rows"      // most rows are in no loaded gene, or rows follow the ##FASTA section
 	MissingProteins = "missing_proteins"  // many coding genes have no CDS
+	OtherEncoding   = "other_encoding"    // rows have bytes that are not UTF-8
 )
 
 // SeparateCopies is the advice for [JoinedCopies].
@@ -61,6 +63,8 @@ type selfCheck struct {
 	usedParts int // those in a transcript, once for each of their parents
 	geneRows  int // genes that have a row
 	coding    int // genes that have a protein
+
+	foreignRows, firstForeignRow int // those that are not UTF-8
 
 	afterFASTA rowCounter
 }
@@ -170,6 +174,13 @@ func (r *reader) warnings() (list []Warning) {
 		of := "of " + words.Count(c.barren.Count+c.coding, "gene that seems", "genes that seem") + " to code"
 		list = c.barren.Warn(list, MissingProteins, of+" has no protein", of+" have no protein",
 			"give them rows of type CDS that name their transcript, or a gene_biotype")
+	}
+
+	if c.foreignRows > 0 {
+		message := fmt.Sprintf("%s another encoding than UTF-8 (first in line %d), so names and descriptions got U+FFFD "+
+			"for some characters: %s", words.Count(c.foreignRows, "row has", "rows have"), c.firstForeignRow, textfile.Advice)
+		list = append(list, Warning{Code: OtherEncoding, Message: message, Count: c.foreignRows,
+			FirstLine: c.firstForeignRow})
 	}
 
 	return append(list, r.droppedRows()...)

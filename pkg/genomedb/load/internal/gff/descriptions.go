@@ -5,6 +5,8 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+
+	"mirrornet/pkg/textfile"
 )
 
 // Describe gives genes their descriptions from Ensembl's GFF3 file of the same gene set, because its GTF file has none.
@@ -15,7 +17,7 @@ func (a *Annotation) Describe(gff3 Input) (found int, err error) {
 		genes[gene.ID.Name] = gene
 	}
 
-	lines := bufio.NewScanner(gff3.Text)
+	lines := bufio.NewScanner(textfile.UnixLines(gff3.Text))
 	lines.Buffer(make([]byte, bufferSize), maxLineLength)
 	current := row{attributes: attributes{names: map[string]*attributeName{}}}
 

@@ -242,7 +242,8 @@ func (r *reader) readLine(line []byte) error {
 	case len(text) == 0:
 		return nil
 	case bytes.IndexByte(text, 0) >= 0:
-		return errors.New("the line has a NUL byte, as binary data does: give a GFF3 or GTF file as plain text")
+		return errors.New("the line has a NUL byte, as binary data and UTF-16 without a byte-order mark do: give a GFF3 " +
+			"or GTF file as plain text in UTF-8")
 	case bytes.IndexByte(text, '\x1b') >= 0:
 		return errors.New("the line has a terminal's colour codes: write the file without them")
 	case text[0] == '#':
@@ -252,9 +253,13 @@ func (r *reader) readLine(line []byte) error {
 		return nil
 	case bytes.HasPrefix(text, []byte("track ")), bytes.HasPrefix(text, []byte("browser ")):
 		return nil
-	default:
-		return r.readRow(line)
 	}
+
+	if !isUTF8(line) {
+		r.check.foreignRows++
+		r.check.firstForeignRow = cmp.Or(r.check.firstForeignRow, r.line)
+	}
+	return r.readRow(line)
 }
 
 func (r *reader) errorAt(line int, err error) error {

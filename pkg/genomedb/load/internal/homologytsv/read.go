@@ -31,6 +31,7 @@ import (
 	"sync"
 
 	"mirrornet/pkg/genomedb/internal/homologystore"
+	"mirrornet/pkg/textfile"
 	"mirrornet/pkg/words"
 )
 
@@ -75,20 +76,13 @@ func Read(r io.Reader, name string, add func(*Record) error) (File, error) {
 // read is like Read. If skipsOdd is true, it counts the faulty rows, and fails only if there is no other row or if the
 // file is cut off.
 func read(r io.Reader, name string, skipsOdd bool, add func(*Record) error) (file File, err error) {
-	lines := bufio.NewScanner(r)
+	lines := bufio.NewScanner(textfile.UnixLines(r))
 	lines.Buffer(nil, maxLine)
 	lines.Split(func(data []byte, atEOF bool) (int, []byte, error) {
-		end := bytes.IndexAny(data, "\r\n")
-		switch {
-		case end < 0 && atEOF && len(data) > 0:
+		if atEOF && len(data) > 0 && bytes.IndexByte(data, '\n') < 0 {
 			file.Unended = true
-			return len(data), data, nil
-		case end < 0 || (data[end] == '\r' && end == len(data)-1 && !atEOF):
-			return 0, nil, nil
-		case bytes.HasPrefix(data[end:], []byte("\r\n")):
-			return end + 2, data[:end], nil
 		}
-		return end + 1, data[:end], nil
+		return bufio.ScanLines(data, atEOF)
 	})
 
 	var columns *layout

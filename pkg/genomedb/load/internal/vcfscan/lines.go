@@ -120,7 +120,7 @@ func textLines(path string, each func(line []byte, fileBytes int64) error) error
 		}
 	}
 
-	lines := bufio.NewScanner(textfile.NewReader(text))
+	lines := bufio.NewScanner(textfile.UnixLines(textfile.NewReader(text)))
 	lines.Buffer(nil, maxLine)
 	for lines.Scan() && lines.Err() == nil {
 		if err := each(lines.Bytes(), counted.count); err != nil {

@@ -62,6 +62,11 @@ func (s *scanner) indexInPlace(ctx context.Context) error {
 			return errSamples
 		}
 
+		// The readers of such a file cut its lines only at LF.
+		if bytes.IndexByte(bytes.TrimRight(line, "\r\n"), '\r') >= 0 {
+			return errReturns
+		}
+
 		usable, err := s.next(ctx, line, offset>>16)
 		if err != nil {
 			return err

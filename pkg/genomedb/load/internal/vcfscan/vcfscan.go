@@ -88,7 +88,10 @@ type Index struct {
 	Repeated []string // paths that were skipped, because an earlier file has their content
 }
 
-var errUnsorted = errors.New("it is not sorted by position")
+var (
+	errUnsorted = errors.New("it is not sorted by position")
+	errReturns  = errors.New("it has lines that end in a carriage return alone")
+)
 
 // Scan reads the files. One of them must have a variant on the genome. The caller closes the Index.
 func Scan(ctx context.Context, c Config) (*Index, error) {
@@ -127,7 +130,8 @@ func (idx *Index) addFile(ctx context.Context, c Config, path string) error {
 	}
 
 	summary, err := idx.scan(ctx, c, path, true)
-	if errors.Is(err, errNotBgzip) || errors.Is(err, errUnsorted) || errors.Is(err, errSamples) {
+	if errors.Is(err, errNotBgzip) || errors.Is(err, errUnsorted) || errors.Is(err, errSamples) ||
+		errors.Is(err, errReturns) {
 		reason := err.Error()
 		idx.dropFile()
 		summary, err = idx.scan(ctx, c, path, false)

@@ -14,7 +14,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
+	"mirrornet/pkg/textfile"
 	"mirrornet/pkg/words"
 )
 
@@ -39,25 +41,26 @@ var (
 	errENA = errors.New("this is Ensembl's ena.tsv, which lists the sequence that each gene lies on and has no " +
 		"column db_name: leave it out")
 	errNoLineEnds = errors.New("the rows have no line ends between them")
-	errReturn     = errors.New("a carriage return stands inside the row")
-	errReturns    = errors.New("the lines end in a carriage return alone: save the file with Unix or Windows line endings")
 	errNoID       = errors.New("the row has no accession (xref_id or xref)")
 )
 
 // synonyms maps the columns of a release's tables to those of xref.tsv.
 var synonyms = map[string]string{"xref": "xref_id", "source_identity": "ensembl_identity"}
 
-// Skipped counts the rows that Read left out.
+// Skipped counts what Read left out.
 type Skipped struct {
 	Empty    int   // rows without an accession, as an export has for a gene without one
 	Odd      int   // rows that cannot be read; Ensembl's files do not escape the tabs and line breaks of a description
 	FirstOdd error // with the file and the line
+
+	// Foreign counts the rows that were read, but without their bytes that are not UTF-8.
+	Foreign, FirstForeignLine int
 }
 
 // Read calls use for each row. The header tells the order of the columns and their separator. A table fails if it has
 // rows, but none that can be used.
 func Read(text io.Reader, file string, use func(Row) error) (skipped Skipped, err error) {
-	lines := bufio.NewReaderSize(text, maxLine)
+	lines := bufio.NewReaderSize(textfile.UnixLines(text), maxLine)
 
 	var table layout
 	var firstEmpty error
@@ -79,7 +82,7 @@ func Read(text io.Reader, file string, use func(Row) error) (skipped Skipped, er
 		}
 
 		isComment := table.columns != nil && strings.HasPrefix(line, "#")
-		if isComment || strings.Trim(line, " \t,;\"\r") == "" {
+		if isComment || strings.Trim(line, " \t,;\"") == "" {
 			continue
 		}
 
@@ -88,6 +91,12 @@ func Read(text io.Reader, file string, use func(Row) error) (skipped Skipped, er
 				return skipped, at(err)
 			}
 			continue
+		}
+
+		if !utf8.ValidString(line) {
+			line = strings.ToValidUTF8(line, "\uFFFD")
+			skipped.Foreign++
+			skipped.FirstForeignLine = cmp.Or(skipped.FirstForeignLine, number)
 		}
 
 		row, fault := table.readRow(line, whole)
@@ -110,7 +119,7 @@ func Read(text io.Reader, file string, use func(Row) error) (skipped Skipped, er
 // nextLine returns a line without its end. Of a line that is too long it returns the start, and skips the rest.
 func nextLine(lines *bufio.Reader) (line string, whole bool, err error) {
 	start, err := lines.ReadSlice('\n')
-	line = strings.ToValidUTF8(strings.TrimRight(string(start), "\r\n"), "\uFFFD")
+	line = strings.TrimSuffix(string(start), "\n")
 
 	whole = !errors.Is(err, bufio.ErrBufferFull)
 	for errors.Is(err, bufio.ErrBufferFull) {
@@ -136,8 +145,8 @@ type layout struct {
 
 func (l *layout) readHeader(line string, whole bool) error {
 	switch {
-	case strings.Contains(strings.TrimSpace(line), "\r"):
-		return errReturns
+	case strings.Contains(line, "\x00"):
+		return errors.New(textfile.HasNUL + "; " + textfile.Advice)
 	case !whole:
 		return errNoLineEnds
 	}
@@ -247,11 +256,8 @@ func (l *layout) value(cells []string, name string) string {
 }
 
 func (l *layout) readRow(line string, whole bool) (Row, error) {
-	switch {
-	case !whole:
+	if !whole {
 		return Row{}, errNoLineEnds
-	case strings.Contains(strings.TrimSpace(line), "\r"):
-		return Row{}, errReturn
 	}
 
 	cells, err := l.cells(line)

@@ -18,7 +18,8 @@ func TestRowsThatAreReadOrSkipped(t *testing.T) {
 		{"tab in a description", ensembl + "g|2|two|cells|MIM|DIRECT|\n", "[g:1] 0 1"},
 		{"tab before a short row's end", "gene_stable_id|xref_id|description|db_name|info_type|source|x\n" +
 			"g|1||MIM|||\ng|2|two|cells|MIM|DIRECT||\n", "[g:1] 0 1"},
-		{"carriage return in a description", ensembl + "g|2|two\rlines|MIM|DIRECT|\n", "[g:1] 0 1"},
+		{"carriage return in a description", ensembl + "g|2|two\rlines|MIM|DIRECT|\n", "[g:1] 0 2"},
+		{"carriage returns", strings.ReplaceAll(own+"g,2,MIM\n", "\n", "\r"), "[g:1 g:2] 0 0"},
 		{"identity over 100", ensembl + "g|2||MIM|DIRECT|101\ng|3||MIM|DIRECT|NA", "[g:1 g:3] 0 1"},
 		{"long line", ensembl + strings.Repeat("x", 2*maxLine+5) + "\ng|3||MIM||\n", "[g:1 g:3] 0 1"},
 		{"empty cells after a row", ensembl + "g|2||MIM|DIRECT|||\n", "[g:1 g:2] 0 0"},
@@ -42,5 +43,18 @@ func TestRowsThatAreReadOrSkipped(t *testing.T) {
 		if err != nil || got != c.want || (skipped.FirstOdd == nil) != (skipped.Odd == 0) {
 			t.Errorf("%s: got %s, %v and the first odd row %v; want %s", c.name, got, err, skipped.FirstOdd, c.want)
 		}
+	}
+}
+
+func TestOtherEncodingIsCounted(t *testing.T) {
+	var got Row
+	text := "gene_stable_id,xref_id,db_name,description\ng,1,MIM,ü\ng,2,MIM,M\xfcller\n"
+	skipped, err := Read(strings.NewReader(text), "f", func(r Row) error {
+		got = r
+		return nil
+	})
+
+	if err != nil || got.Description != "M\uFFFDller" || skipped != (Skipped{Foreign: 1, FirstForeignLine: 3}) {
+		t.Errorf("got %q, %+v, %v", got.Description, skipped, err)
 	}
 }
