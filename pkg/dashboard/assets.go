@@ -45,9 +45,11 @@ type asset struct {
 var mediaTypes = map[string]string{".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8",
 	".svg": "image/svg+xml"}
 
-// forReaders matches what only readers of a script need: a line that has only a comment or a part of one, and the
-// indentation of any other. Browsers get the same number of lines, so that errors keep their line numbers.
-var forReaders = regexp.MustCompile(`(?m)^ *(?://|/\*\*| \*/?)(?: .*)?$|^ +`)
+// forReaders matches what only readers of a script need: a line that has only a comment or a part of one, a comment
+// after a statement, and the indentation. Browsers get the same number of lines, so that errors keep their line numbers.
+var forReaders = regexp.MustCompile(`(?m)^ *(?://|/\*\*| \*/?)(?: .*)?$|^ +|([;,{]) // .*$`)
+
+var styleComment = regexp.MustCompile(`(?s)/\*.*?\*/`)
 
 // sharedLists holds the JSON of the modules whose lists Go reads too. Not every browser imports JSON, so it is served
 // as a script, in place of the file of that name.
@@ -73,8 +75,11 @@ func newAssets() (*assets, error) {
 			text = []byte("export default " + lists)
 		}
 
-		if path.Ext(name) == ".js" {
-			text = forReaders.ReplaceAll(text, nil)
+		switch path.Ext(name) {
+		case ".js":
+			text = forReaders.ReplaceAll(text, []byte("$1"))
+		case ".css":
+			text = styleComment.ReplaceAll(text, nil)
 		}
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(text), text)
 

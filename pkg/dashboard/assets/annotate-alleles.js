@@ -1,7 +1,6 @@
 // An ID names all alleles of a site. This module keeps those that the ID's row has, without sending them.
 // row_alleles.go of pkg/ensembl/vep/internal/input has the same rules, and their reasons.
 import {altOf} from './annotate-results.js';
-import {unescapeCell} from './spreadsheet.js';
 
 const complement = {A: 'T', C: 'G', G: 'C', T: 'A'};
 const turned = (allele) => [...allele].reduce((bases, base) => (complement[base] ?? base) + bases, '');
@@ -80,6 +79,6 @@ export function keepRowAlleles(result, {sent, alleles}) {
   if (found.fault) return {error: `'${sent}' was not annotated: ${found.fault}`};
 
   const kept = alts.filter((_, i) => found.alts.includes(known[i + 1]));
-  const isKept = (row) => kept.includes(altOf(ref, alts, unescapeCell(row.split('\t', 1)[0])));
+  const isKept = (row) => kept.includes(altOf(ref, alts, row.split('\t', 1)[0]));
   return {...result, site: [sequence, start, id, ref, kept.join(',')].join('\t'), rows: result.rows.filter(isKept)};
 }

@@ -1,4 +1,5 @@
 // Reads the variant of a table's row from the chosen columns. The roles are those of origin annotate --input-columns.
+import {isComment} from './list.js';
 import {clean, cutRow, SEPARATORS} from './tables-rows.js';
 
 export const wholeVariant =
@@ -64,6 +65,7 @@ export class Choice {
   constructor(table, roles) {
     this.table = table;
     this.roles = roles;
+    this.width = table.titles.length;
 
     roles.forEach((role, column) => {
       if (role) this.at[role] ??= column;
@@ -89,6 +91,11 @@ export class Choice {
     const {separator} = this.table;
     const typed = cutTyped(text, separator, line);
     return text.includes(separator) || this.fits(typed) ? typed : cutRow(text, separator, line);
+  }
+
+  /** isCommentedOut reports whether a row has a # before a part of its variant, or before a mere remark. */
+  isCommentedOut(row) {
+    return isComment(row.cell(0)) && (row.width === 1 || !['', 'id'].includes(this.roles[0]));
   }
 
   /** fits reports whether a row seems to have a variant in the chosen columns. */

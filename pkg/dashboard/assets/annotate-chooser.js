@@ -30,6 +30,7 @@ const goTogether = (one, other) =>
 const usualNote = 'The other columns stay in your browser, and you can save them with the results.';
 const orderNote =
   'The genome tells which allele is REF, but not for most indels. If one column is always REF, choose REF and ALT.';
+const strandNote = 'Is the strand that of the alleles? If it is that of a gene, set its column to “Not sent”.';
 
 /** idNote returns a sentence if some variants of a table are read by their IDs, and otherwise ''. */
 export function idNote(variants) {
@@ -90,7 +91,8 @@ export function showChooser(table, roles, {accept, liftOf}) {
     sent.replaceChildren(sent.firstChild, el('b', {}, `First ${extent}`), ...rows.map((row) => sentCell(row, choice)));
 
     const ofIDs = !lacking && idNote(table.rows.map((row) => fromRow(row, choice)));
-    setText($('chooser-note'), choice.isUnordered ? orderNote : ofIDs || usualNote);
+    const ofStrand = 'strand' in choice.at && strandNote;
+    setText($('chooser-note'), choice.isUnordered ? orderNote : ofIDs || ofStrand || usualNote);
     setText($('heading'), lacking ? `Which column holds ${subjects[lacking]}?` : 'Are these the variants’ columns?');
 
     const liftFrom = liftOf(choice);

@@ -1,5 +1,5 @@
 // Shows the commands that annotate the chosen file from a terminal.
-import {stemOf} from './annotate-save.js';
+import {stemOf} from './annotate-file.js';
 import {streamCall} from './annotate-service.js';
 import {url} from './api.js';
 import {$, shellWord} from './base.js';

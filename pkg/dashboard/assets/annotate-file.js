@@ -1,4 +1,4 @@
-// Turns the bytes of a file into lines of text. It undoes gzip and bgzip, and detects the character encoding.
+// Turns the bytes of a file into lines of text. It undoes gzip and bgzip, and decodes the text.
 
 /** mostBytes limits a file, before and after decompression. */
 export const mostBytes = 500e6;
@@ -7,6 +7,12 @@ const chunkBytes = 1 << 16;
 
 /** TooLarge means that an input is past a limit of the page. */
 export class TooLarge extends Error {}
+
+/** NotUnicode means that the visitor must name the encoding of a file. Its sample has the bytes that failed. */
+export class NotUnicode extends Error {}
+
+/** stemOf returns a file's name without its extensions. An output's name adds more than that, so the two differ. */
+export const stemOf = (fileName) => fileName.replace(/(?:\.(?:vcf|txt|tsv|csv|xls[xm]))?(?:\.b?gz)?$/i, '');
 
 const damaged = 'The compressed file is damaged or incomplete. Copy or download it again.';
 const saveAsText = 'Save the variants as CSV or as text with tabs.';
@@ -98,50 +104,70 @@ async function* inflate(bytes) {
   }
 }
 
-// encodingOf returns the encoding of a text that begins with some bytes. It throws if they are no list of variants.
-function encodingOf(bytes, usual) {
+const encodingsByMark = [
+  ['\xef\xbb\xbf', 'utf-8'],
+  ['\xff\xfe', 'utf-16le'],
+  ['\xfe\xff', 'utf-16be'],
+];
+
+// markedEncoding returns the encoding that a text's byte-order mark names, if any. It throws for another type of file.
+function markedEncoding(bytes) {
   const start = String.fromCharCode(...bytes.subarray(0, 512));
 
   const other = otherTypes.find(([pattern]) => pattern.test(start));
   if (other) throw new Error(`This file is ${other[1]}. ${other[2]}`);
 
-  if (/^(?:\xff\xfe|[^\0]\0[^\0]\0)/.test(start)) return 'utf-16le';
-  if (/^(?:\xfe\xff|\0[^\0]\0[^\0])/.test(start)) return 'utf-16be';
-  if (/[\0-\x08\x0e-\x1f]/.test(start)) throw new Error('This file is not text. Choose a VCF file or a list.');
-  return usual;
+  const marked = encodingsByMark.find(([mark]) => start.startsWith(mark));
+  if (marked || !/[\0-\x08\x0e-\x1f]/.test(start)) return marked?.[1];
+  throw new Error('This file is not text, or its encoding is UTF-16 without a byte-order mark. Save it as UTF-8.');
 }
 
-/** NotUnicode means that a file must be read with another usual encoding. */
-class NotUnicode extends Error {}
-
-async function* texts(bytes, usual) {
-  let decoder;
+async function* texts({bytes, encoding = 'utf-8', isCut}) {
+  let decoder, marked, sample;
   let size = 0;
 
-  for await (const chunk of isGzip(bytes, 0) ? inflate(bytes) : pieces(bytes)) {
-    size += chunk.length;
-    if (size > mostBytes) throw new TooLarge(`This file holds more than ${mostBytes / 1e6} MB of text.`);
-
-    decoder ??= new TextDecoder(encodingOf(chunk, usual), {fatal: true});
+  function decode(chunk) {
     try {
-      yield decoder.decode(chunk, {stream: true});
+      return decoder.decode(chunk, {stream: Boolean(chunk)});
     } catch {
-      throw new NotUnicode('The text of this file is damaged. Save it again as UTF-8.');
+      if (marked) throw new Error(`The text of this file is not ${marked}, as its start says. Save it again as UTF-8.`);
+      throw Object.assign(new NotUnicode(`The encoding of this file is not ${encoding}.`), {sample});
     }
   }
+
+  for await (sample of isGzip(bytes, 0) ? inflate(bytes) : pieces(bytes)) {
+    size += sample.length;
+    if (size > mostBytes) throw new TooLarge(`This file holds more than ${mostBytes / 1e6} MB of text.`);
+
+    if (!decoder) marked = markedEncoding(sample);
+    decoder ??= new TextDecoder(marked ?? encoding, {fatal: true});
+    yield decode(sample);
+  }
+
+  // The last bytes may be half a character.
+  if (decoder && !isCut) yield decode();
 }
 
-/** lineGroups yields the lines of a file, some at a time. encoding applies unless the file is UTF-16. */
-export async function* lineGroups({bytes, encoding}, signal) {
+/**
+ * cutLines splits a text at LF, CRLF or CR. In a text that has LF, a CR before a separator or CRLF is dropped,
+ * because the command paste and Python's csv module leave it there.
+ */
+export const cutLines = (text, hasFeeds = text.includes('\n')) =>
+  (hasFeeds ? text.replace(/\r(?=[\t,;]|\r\n)/g, '') : text).split(/\r\n?|\n/);
+
+/** lineGroups yields the lines of a result of readFile, some at a time. */
+export async function* lineGroups(file, signal) {
   const pace = pacer(signal);
   let rest = '';
-  let afterReturn = false;
+  let lastReturn = ''; // the next character tells what it means
+  let hasFeeds = false;
 
-  for await (const text of texts(bytes, encoding)) {
-    const completesBreak = afterReturn && text[0] === '\n';
-    const lines = text.slice(completesBreak ? 1 : 0).split(/\r\n?|\n/);
-    afterReturn = text.endsWith('\r');
+  for await (const piece of texts(file)) {
+    const text = lastReturn + piece;
+    lastReturn = text.endsWith('\r') ? '\r' : '';
+    hasFeeds ||= text.includes('\n');
 
+    const lines = cutLines(lastReturn ? text.slice(0, -1) : text, hasFeeds);
     lines[0] = rest + lines[0];
     rest = lines.pop();
     yield lines;
@@ -159,33 +185,29 @@ export async function bytesOf(blob) {
   return new Uint8Array(buffer);
 }
 
-/** readFile calls read with {bytes, encoding} of a Blob, and again if that is not Unicode. */
-export async function readFile(blob, read) {
-  if (blob.size > mostBytes) throw new TooLarge(`This file is larger than ${mostBytes / 1e6} MB.`);
-
-  const bytes = await bytesOf(blob);
-  return read({bytes, encoding: 'utf-8'}).catch((error) => {
-    if (!(error instanceof NotUnicode)) throw error;
-    return read({bytes, encoding: 'windows-1252'});
-  });
+/** readFile resolves to the first bytes of a Blob, or all. The Blob may have the encoding that the visitor named. */
+export async function readFile(blob, size = blob.size) {
+  if (Math.min(size, blob.size) > mostBytes) throw new TooLarge(`This file is larger than ${mostBytes / 1e6} MB.`);
+  return {bytes: await bytesOf(blob.slice(0, size)), encoding: blob.encoding, isCut: size < blob.size};
 }
 
 /** firstLines resolves to {lines, isWhole}. It reads only enough of a Blob for some rows below the comments. */
 export async function firstLines(blob, signal, mostRows = 2000, size = 4 * chunkBytes) {
   const fewestRows = 20;
-  const isCut = size < blob.size;
-  let lines, rows;
+  const file = await readFile(blob, size);
+  const {isCut} = file;
+  const lines = [];
+  let rows = 0;
 
-  await readFile(blob.slice(0, size), async (file) => {
-    [lines, rows] = [[], 0];
+  try {
     for await (const group of lineGroups(file, signal)) {
       for (const line of group) lines.push(line);
       rows += group.filter((line) => /^[^#]/.test(line)).length;
-      if (rows > mostRows) return;
+      if (rows > mostRows) break;
     }
-  }).catch((error) => {
+  } catch (error) {
     if (!isCut || error.message !== damaged) throw error;
-  });
+  }
 
   if (isCut && rows < fewestRows) return firstLines(blob, signal, mostRows, 4 * size);
   return {lines: isCut ? lines.slice(0, -1) : lines, isWhole: !isCut && rows <= mostRows};

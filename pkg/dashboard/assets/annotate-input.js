@@ -18,6 +18,7 @@ const title =
 
 /** fromRow is like fromLine for the row of a table. */
 export function fromRow(row, choice) {
+  if (choice.isCommentedOut(row)) return null;
   if (choice.isOfOtherFormat(row)) return fromLine(row.text);
 
   try {
@@ -98,7 +99,7 @@ function isHeading(line) {
 }
 
 export class Input {
-  header = {comments: [], columns: null, titles: '', lines: 0};
+  header = {comments: [], columns: null, titles: '', titleLine: 0, lines: 0};
   variants = []; // each has its line's number, the text that is sent, and for a record its columns CHROM to ALT
   headings = []; // lines above the variants that are skipped, other than the usual titles of columns
   referenceRecords = 0; // records without an alternative allele
@@ -113,7 +114,6 @@ export class Input {
     for await (const lines of listLines(this, signal)) {
       for (const line of lines) this.readLine(line, ++number, line === titleLine);
     }
-    return this;
   }
 
   async readTable({comments, headings, titles}, signal) {
@@ -124,10 +124,9 @@ export class Input {
     for await (const rows of rowGroups(this, signal)) {
       for (const row of rows) {
         this.width = Math.max(this.width, row.width);
-        this.add(fromRow(row, this.choice), row.line);
+        if (!this.choice.isCommentedOut(row)) this.add(fromRow(row, this.choice), row.line);
       }
     }
-    return this;
   }
 
   // isInHeader tells that no variant or record has been read.
@@ -152,7 +151,7 @@ export class Input {
     if (!this.isInHeader) return;
 
     this.header.lines = number;
-    if (columns || !comment) this.header.titles = line;
+    if (columns || !comment) Object.assign(this.header, {titles: line, titleLine: number});
 
     if (columns) this.header.columns = columns;
     else if (comment) this.header.comments.push(comment);
@@ -177,9 +176,8 @@ export class Input {
 
 /** readInput reads a Blob, given its preview and a table's choice. Its errors are sentences for the user. */
 export async function readInput(blob, preview, choice, signal) {
-  const input = await readFile(blob, (file) =>
-    choice ? new Input(file, choice).readTable(preview, signal) : new Input(file).readList(preview, signal),
-  );
+  const input = new Input(await readFile(blob), choice);
+  await (choice ? input.readTable(preview, signal) : input.readList(preview, signal));
 
   if (input.variants.length === 0) {
     throw new Error('This input has no variants. It is empty, or has only a header or records without an ALT allele.');

@@ -1,5 +1,4 @@
 // Converts a JSON result of /vep to the rows that its TSV has. An upstream server sends no TSV.
-import {escapeCell} from './spreadsheet.js';
 
 const featureTypes = {
   transcript_consequences: 'Transcript',
@@ -66,7 +65,7 @@ export const fields = Object.keys(cells);
 
 const rowOf = (consequence, known) =>
   Object.values(cells)
-    .map((cell) => escapeCell(String(cell(consequence, known) ?? '')))
+    .map((cell) => String(cell(consequence, known) ?? '').replace(/[\0-\x1f]/g, ' '))
     .join('\t');
 
 // siteOf returns the columns CHROM to ALT.

@@ -3,14 +3,23 @@ import {Choice, cutTyped} from './annotate-choice.js';
 import {firstLines} from './annotate-file.js';
 import {commentOf, Input} from './annotate-input.js';
 import {isTableRow, locusAfterName, rolesByValues} from './annotate-line.js';
-import {isBlank, isRemark, rowAt, rowCutter, rowReader} from './annotate-rows.js';
+import {isBlank, isRemark, rowAt, rowCutter, rowReader, withoutCommentMark} from './annotate-rows.js';
 import {findTitles, numberSign, titlesAbove} from './annotate-titles.js';
 import {findTable as findLayout} from './tables-layout.js';
+import {cutRow} from './tables-rows.js';
 
 const sampleRows = 100;
 const mostLinesAbove = 10;
 
-const withoutCommentMark = (text) => (numberSign.test(text) ? text : text.replace(/^[# ]+/, ''));
+// vcfTitles matches titles that VCF has, followed by any samples.
+const vcfTitles = /^\W*CHROM\W+POS\W+ID\W+REF\W+ALT(?:\W+(?:QUAL|FILTER|INFO))*(?:\W+FORMAT\b.*|\W*)$/i;
+
+// hasVCFHeader is false for a table that only begins with VCF's titles. Its cells may be quoted, and the user's own.
+function hasVCFHeader({header: {columns, titles, comments}}) {
+  if (!columns) return false;
+  if (comments.some((comment) => comment.startsWith('##'))) return true;
+  return vcfTitles.test(titles) && !/^[^\t]*[,;]/.test(titles);
+}
 
 // findKnownTable returns {table, rows} for the known titles above the first row. list has read the lines as a list.
 function findKnownTable(lines, list) {
@@ -18,9 +27,9 @@ function findKnownTable(lines, list) {
 
   for (let at = 0, listed = 0; at < lines.length && listed <= mostLinesAbove; at++) {
     const [text, line] = [lines[at], at + 1];
-    if (list.header.columns && /^"?#CHROM/i.test(text)) break;
-    if (isBlank(text) || /^"?##/.test(text)) continue;
-    if (isRemark(text, table ?? commented)) {
+    if (hasVCFHeader(list) && /^"?#CHROM/i.test(text)) break;
+    if (isBlank(text) || (!table && /^"?##/.test(text))) continue;
+    if (isRemark(text, table ?? commented, table?.width)) {
       commented = findTitles(withoutCommentMark(text), line) ?? commented;
       continue;
     }
@@ -28,8 +37,7 @@ function findKnownTable(lines, list) {
     const isFirst = !table && line <= list.variants[0]?.line;
     const found = (isFirst && titlesAbove(text, line, lines[at + 1] ?? '')) || findTitles(text, line);
 
-    // A stray word must not replace the titles that name a variant's parts.
-    if (found?.siteRoles >= (table?.siteRoles ?? 0)) {
+    if (found && (!table || found.replace(table))) {
       table = (found.titles.open && findTitles(rowAt(lines, at, found).text, line)) || found;
       at += table.titles.text.split('\n').length - 1;
       continue;
@@ -51,7 +59,7 @@ function withKnownTitles({table, rows}, list) {
   // A record keeps its QUAL, FILTER and samples.
   const hasQual = /^QUAL(?:$|,FILTER$)/i.test(header.cells.slice(5, 7).join()) && !('end' in table.at);
   const hasOthers = table.roles.get('info')?.[0] === 7 || (hasQual && !rows[0].cells.slice(3, 5).includes('TRUE'));
-  const isVCF = list.header.columns && hasOthers;
+  const isVCF = hasVCFHeader(list) && hasOthers;
 
   const hasOneTitle = header.width === 1 || (separator === ' ' && roles[0] === 'variant');
   const isList = hasOneTitle && 2 * rows.filter((row) => isTableRow(row.text)).length <= rows.length;
@@ -89,7 +97,7 @@ function withOtherTitles(lines, list) {
  * previewOf reads the start of a Blob. titleLine is the text of its titles. Only a table has the other fields:
  *
  *   separator, titles   shift is 1 if the first title is an empty one that was added for row names
- *   header              the Row of the titles, if there is one
+ *   header, above       the Row of the titles, if there is one, and those above it that are no comments
  *   rows, total         the first rows, and the number of all if that is known
  *   roles               the proposed role of each column, or ''
  *   comments, headings  the lines above the rows
@@ -108,11 +116,17 @@ export async function previewOf(blob, signal) {
   const width = Math.max(titles.length, ...rows.map((row) => row.width));
   const roles = Array.from({length: width}, (_, column) => found.roles[column] ?? '');
 
-  const above = lines.slice(0, rows[0].line - 1);
-  const captions = above.slice(0, (header ?? rows[0]).line - 1).filter((line) => !isBlank(line) && !commentOf(line));
-  const headings = captions.map((line) => line.replace(/^"|"?[\s,;]*$/g, ''));
-  const table = {separator, header, titleLine: header?.text, titles, shift, rows, roles, headings};
+  const before = lines.slice(0, rows[0].line - 1);
+  const above = before
+    .slice(0, (header ?? rows[0]).line - 1)
+    .flatMap((text, i) => (isBlank(text) || commentOf(text) ? [] : cutRow(text, separator, i + 1, Infinity)));
+  const headings = above.map(({text}) => text.replace(/^"|"?[\s,;]*$/g, ''));
+  const table = {separator, header, above, titleLine: header?.text, titles, shift, rows, roles, headings};
+
+  // Titles in a comment are saved with its mark.
+  const written = header && lines[header.line - 1];
+  if (written?.endsWith(header.text)) header.untrimmed[0] = written.slice(0, -header.text.length) + header.untrimmed[0];
 
   const total = isWhole && rowReader(new Choice(table, roles))(lines).length;
-  return {...table, total, comments: above.map(commentOf).filter(Boolean)};
+  return {...table, total, comments: before.map(commentOf).filter(Boolean)};
 }

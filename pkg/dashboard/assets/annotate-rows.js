@@ -1,17 +1,27 @@
 // Reads the rows of a table from the lines of an input.
 import {lineGroups} from './annotate-file.js';
-import {findTitles, fallbackRoleOf} from './annotate-titles.js';
+import {findTitles, fallbackRoleOf, numberSign} from './annotate-titles.js';
 import {isComment} from './list.js';
 
 const mostLinesOfRow = 100;
 
 export const isBlank = (line) => /^[\s,;"]*$|^sep=.$/.test(line);
 
-/** isRemark tells a comment from a table's row that begins with a name such as #12. table may be missing. */
-export function isRemark(line, table) {
-  const isNumberedRow = /^"?#\d+\b/.test(line) && table && table.at.chr !== 0 && table.fits(table.cut(line));
-  return isComment(line.replace(/^\s*"?/, '')) && !isNumberedRow;
+/** isRemark tells a comment from a table's row that begins with #. width is the table's number of cells, if known. */
+export function isRemark(line, table, width) {
+  if (!isComment(line.replace(/^\s*"?/, ''))) return false;
+
+  // A spreadsheet fills a line such as ##counts-from=1 up with empty cells.
+  if (!table || /^"?##\S+=/.test(line)) return true;
+
+  const row = table.cut(line);
+  const isNumberedRow = /^"?#\d+\b/.test(line) && table.at.chr !== 0 && table.fits(row);
+  const hasAllCells = width > 1 && row.cells.length >= width && row.width <= width + 1;
+  return !isNumberedRow && !hasAllCells;
 }
+
+/** withoutCommentMark returns the titles that a comment may hold. */
+export const withoutCommentMark = (text) => (numberSign.test(text) ? text : text.replace(/^[# ]+/, ''));
 
 /** rowAt returns the row that begins in lines[at]. A quote that is still open at the next row is text. */
 export function rowAt(lines, at, table, line) {
@@ -42,7 +52,7 @@ export function rowCutter(table, line) {
     const [firstLine, rows] = [received - lines.length + 1, []];
     while (line <= received - (moreFollow ? mostLinesOfRow : 0)) {
       const row = rowAt(lines, line - firstLine, table, line);
-      if (!isBlank(row.text) && !isRemark(row.text, table)) rows.push(row);
+      if (!isBlank(row.text) && !isRemark(row.text, table, table.width)) rows.push(row);
       line += row.text.split('\n').length;
     }
     return rows;
@@ -64,8 +74,8 @@ export function rowReader(choice) {
     if (order) [row.cells, row.untrimmed] = [row.cells, row.untrimmed].map(reordered);
     if (choice.fits(row)) return [row];
 
-    const later = row.cells.some(fallbackRoleOf) && findTitles(row.text);
-    if (row.text === titleLine) order = null;
+    const later = row.cells.some(fallbackRoleOf) && findTitles(withoutCommentMark(row.text));
+    if ([row.text, withoutCommentMark(row.text)].includes(titleLine)) order = null;
     else if (later?.siteRoles >= 3) order = orderIn([...Array(shift).fill(''), ...later.titles.cells]);
     else return [row];
     return [];

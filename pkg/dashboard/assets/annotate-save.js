@@ -1,15 +1,16 @@
-// Writes results as TSV and as VCF, in the forms of origin annotate. The VCF is the input with the INFO field CSQ, so
-// it has the columns that were never sent.
+// Writes results as a table and as VCF, in the forms of origin annotate. The VCF is the input with the INFO field CSQ,
+// so it has the columns that were never sent.
 import {isOfOtherAssembly} from './annotate-verdict.js';
 import {pacer} from './annotate-file.js';
 import {commentOf} from './annotate-input.js';
 import {fixedColumns, recordCells} from './annotate-line.js';
+import {inputOf} from './annotate-results.js';
 import {isBlank, listLines, rowGroups} from './annotate-rows.js';
 import {count} from './base.js';
-import {padded, quoted, unescapeCell} from './spreadsheet.js';
+import {addedTitles, fileOf, ownFileOf, titleRowsAbove} from './saved-table.js';
+import {padded} from './spreadsheet.js';
 import {cutRow, SEPARATORS} from './tables-rows.js';
 
-const entriesPerPart = 500;
 const infoColumn = fixedColumns.length - 1;
 
 const ownField = /^(?:CSQ|VEP_WARNINGS|VEP_WARNING_CODES|VEP_ERROR)(?:=|$)/;
@@ -22,98 +23,76 @@ const escapeInfo = escaper({',': '%2C', '%': '%25', ';': '%3B', '=': '%3D'});
 
 const part = (lines) => new Blob([lines.join('\n'), lines.length > 0 ? '\n' : '']);
 
-/** stemOf returns a file's name without its extensions. An output's name adds more than that, so the two differ. */
-export const stemOf = (fileName) => fileName.replace(/(?:\.(?:vcf|txt|tsv|csv|xls[xm]))?(?:\.b?gz)?$/i, '');
-
-/** inputOf returns the text that a result belongs to. */
-export const inputOf = ({variant}) => (variant.site ?? variant.sent).replaceAll('\t', ' ');
-
 const siteTitles = ['LINE', 'INPUT', 'CHROM', 'POS', 'ID', 'REF', 'ALT'];
 const titlesOf = ({fields}) => [...siteTitles, ...fields, 'WARNING_CODES', 'WARNINGS', 'ERROR'];
 
-// Only a file for programs has such cells. origin annotate --raw quotes the same ones.
-const needsQuotes = /^"|[\t\r\n]/;
-const joinCells = (cells) => cells.map((cell) => (needsQuotes.test(cell) ? quoted(cell) : cell)).join('\t');
-
-// lineWriter returns a function that writes one row of some results.
-function lineWriter({resultOf, rows}, guard) {
-  const guarded = (cell) => cell && guard.cell(cell);
-  const write = (cells) => joinCells(cells.map(guarded));
-
-  return (row) => {
-    const result = resultOf[row];
-    const before = write([String(result.variant.line), inputOf(result), ...result.site.split('\t')]);
-    const after = write([result.codes, result.warnings, result.error]);
-
-    // The server's cells are escaped already. Most rows have none to count or to restore.
-    const consequence = rows[row].includes("'") ? write(rows[row].split('\t').map(unescapeCell)) : rows[row];
-    return `${before}\t${consequence}\t${after}`;
-  };
+function cellsOf({resultOf, rows}, row) {
+  const result = resultOf[row];
+  const {variant, site, codes, warnings, error} = result;
+  return [String(variant.line), inputOf(result), ...`${site}\t${rows[row]}`.split('\t'), codes, warnings, error];
 }
 
-/** tableFile returns the shown rows of some entries as TSV. If results are missing, its last line says so. */
-export async function tableFile(selection, entries, guard) {
-  const {results} = selection;
-  const parts = [part([titlesOf(results).join('\t')])];
-  const pace = pacer();
-
+/** tableFile returns the shown rows of some entries. If results are missing, its last row says so. */
+export function tableFile(selection, entries, options) {
   // More results may arrive while the rows are written.
+  const {results} = selection;
   const {done, isComplete, input} = results;
-  for (let at = 0; at < entries.length; at += entriesPerPart) {
-    const rows = entries.slice(at, at + entriesPerPart).flatMap((entry) => selection.rowsOf(entry).shown);
-    parts.push(part(rows.map(lineWriter(results, guard))));
-    await pace();
-  }
+  const total = count(input.variants.length, 'variant');
 
-  if (!isComplete) {
-    const total = count(input.variants.length, 'variant');
-    parts.push(`ERROR\t\tThis file is incomplete: it covers ${done.toLocaleString('en')} of ${total}\n`);
+  function* rows() {
+    yield titlesOf(results);
+    for (const entry of entries) for (const row of selection.rowsOf(entry).shown) yield cellsOf(results, row);
+    if (!isComplete) yield ['ERROR', '', `This file is incomplete: it covers ${done.toLocaleString('en')} of ${total}`];
   }
-  return new Blob(parts, {type: 'text/tab-separated-values'});
+  return fileOf(rows(), options);
 }
-
-/** hasOwnColumns reports whether an input may have cells that only appendedFile keeps. */
-export const hasOwnColumns = ({choice, isSheet, header}) => Boolean(choice || isSheet || header.columns);
 
 // ownTable returns the titles, the width and the groups of rows of a table, or of the lines that were read as a list.
 async function ownTable(input) {
   if (input.choice) return {...input.choice.table, width: input.width, groups: rowGroups(input)};
 
-  const {titles, lines: headerLines} = input.header;
+  const {titles, titleLine, lines: headerLines} = input.header;
   const separator = input.isSheet ? '\t' : [...SEPARATORS].find((mark) => titles.includes(mark));
   const cut = (text, line) => cutRow(text, separator, line, Infinity);
+  const header = titles && cut(titles, titleLine);
 
+  const isComment = ({text, cells}) => commentOf(text) && (text === titles || cells.length !== header.cells?.length);
   async function* groups() {
     let number = 0;
     for await (const lines of listLines(input)) {
       const rows = lines.map((text) => cut(text, ++number));
-      yield rows.filter(({text, line}) => line > headerLines && !isBlank(text) && !commentOf(text));
+      yield rows.filter((row) => row.line > headerLines && !isBlank(row.text) && !isComment(row));
     }
   }
 
-  const header = titles && cut(titles);
   let width = header ? header.width : 0;
   for await (const rows of groups()) for (const row of rows) width = Math.max(width, row.width);
-  return {header, shift: 0, width, groups: groups()};
+  return {header, above: [], shift: 0, width, groups: groups()};
 }
 
 /** appendedFile returns each row of the user's table with its most severe result. The results must be complete. */
-export async function appendedFile(results, guard) {
+export async function appendedFile(results, options) {
   const {input, entries, resultOf} = results;
-  const {header, shift, width, groups} = await ownTable(input);
-  const ours = titlesOf(results).map((title) => `vep_${title}`);
-  const guarded = (own) => padded(own, width).map((cell) => guard.ownCell(cell));
-  const join = (own, added) => [joinCells(guarded(own)), ...added].join('\t');
-
-  const write = lineWriter(results, guard);
+  const {header, above, separator, shift, width, groups} = await ownTable(input);
+  const titles = addedTitles('vep', titlesOf(results), header?.cells ?? []);
+  const titleRows = header ? [...titleRowsAbove(above, header, separator), header] : [{line: 0, untrimmed: []}];
   const worstRows = new Map(entries.map(({worstRow}) => [resultOf[worstRow].variant.line, worstRow]));
-  const resultCells = ({line}) => (worstRows.has(line) ? [write(worstRows.get(line))] : padded([line], ours.length));
 
-  const titles = header ? [...Array(shift).fill(''), ...guard.cellsOf(header)] : [];
+  function addedTo(row) {
+    const {line, text} = row;
+    if (worstRows.has(line)) return cellsOf(results, worstRows.get(line));
 
-  const parts = [part([join(titles, ours)])];
-  for await (const group of groups) parts.push(part(group.map((row) => join(guard.cellsOf(row), resultCells(row)))));
-  return new Blob(parts, {type: 'text/tab-separated-values'});
+    const isComment = input.choice?.isCommentedOut(row) ?? commentOf(text);
+    return [...padded([String(line)], titles.length - 1), isComment ? '' : 'This row has no alternative allele'];
+  }
+
+  async function* rows() {
+    for (const {line, untrimmed} of titleRows) yield {line, own: untrimmed, added: titles, shift};
+    for await (const group of groups) {
+      for (const row of group) yield {line: row.line, own: row.untrimmed, added: addedTo(row)};
+    }
+  }
+  return ownFileOf(rows(), width, options);
 }
 
 function csqEntry(row, fields) {
@@ -122,7 +101,7 @@ function csqEntry(row, fields) {
     if (isEmpty) return '';
 
     const isNumbering = fields[i] === 'EXON' || fields[i] === 'INTRON';
-    return escapeCSQ(isNumbering ? cell.replace(' of ', '/') : unescapeCell(cell));
+    return escapeCSQ(isNumbering ? cell.replace(' of ', '/') : cell);
   });
   return values.join('|');
 }
@@ -237,12 +216,6 @@ async function countSamples(input) {
     if (before < lines.length) return countIn(recordCells(lines[before], input.header));
     before -= lines.length;
   }
-}
-
-/** hasVCF reports whether results can be saved as VCF. After a lift, that needs the input's own records. */
-export function hasVCF({liftedFrom, input}) {
-  if (!liftedFrom) return true;
-  return Boolean(input.header.columns) && input.variants.every(({site}) => site);
 }
 
 // liftedAnnotations asks the server for the INFO fields of each variant. They cannot be made from the table: where the

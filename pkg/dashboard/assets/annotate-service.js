@@ -3,7 +3,7 @@
 // A service has batchSize, mostVariants, upstream (the name of another server, or '') and annotate(variants, header,
 // signal). That resolves to {fields, release, sample, answers}. fields names the cells of a consequence. answers has a
 // list of results for each variant: {site, rows, codes, warnings, error}. site holds CHROM to ALT, and a row the
-// escaped cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
+// cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
 // header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
 // as JSON. ordersAlleles tells that the service reads the roles a1 and a2. annotateRecords(variants)
 // resolves to {release, records}, with the server's line of VCF for each variant. lacksGenome tells that this server
@@ -15,11 +15,13 @@ import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fixedColumns} from './annotate-line.js';
 import {isOfOtherAssembly} from './annotate-verdict.js';
 import {prefix, withMANE} from './api.js';
-import {unescapeCell} from './spreadsheet.js';
 
 const tsv = 'text/tab-separated-values';
 const cellsBefore = 7; // LINE to ALT
 const cellsAfter = 3; // WARNING_CODES to ERROR
+
+// guards matches the apostrophes that keep cells text in a spreadsheet. A message may begin with a quotation instead.
+const guards = /(?<=\t)'(?= *[-+=@"]|[^'\t]*(?:\t|$))/g;
 
 function nthTab(line, n) {
   let at = -1;
@@ -43,17 +45,15 @@ function readTable(text, firstLine, count) {
   let previousStart;
   let result;
 
-  for (const line of lines) {
+  for (const guarded of lines) {
+    const line = guarded.includes("'") ? guarded.replace(guards, '') : guarded;
     const from = nthTab(line, cellsBefore);
     const to = nthLastTab(line, cellsAfter);
     const start = line.slice(0, from);
 
     if (start !== previousStart) {
-      const [number, , ...site] = start.split('\t').map(unescapeCell);
-      const [codes, warnings, error] = line
-        .slice(to + 1)
-        .split('\t')
-        .map(unescapeCell);
+      const [number, , ...site] = start.split('\t');
+      const [codes, warnings, error] = line.slice(to + 1).split('\t');
 
       result = {site: site.join('\t'), rows: [], codes, warnings, error};
       answers[number - firstLine].push(result);

@@ -1,7 +1,6 @@
 // Shows the rows of an annotated file in the table of consequences.js.
 import {standalone} from './annotate-colons.js';
-import {altOf, errorForPage, rolesIn} from './annotate-results.js';
-import {inputOf} from './annotate-save.js';
+import {altOf, errorForPage, inputOf, rolesIn} from './annotate-results.js';
 import {pageLink} from './api.js';
 import {count, el} from './base.js';
 import {breakable, columns, consequenceTable, shorten, sortedBy} from './consequences.js';

@@ -101,6 +101,7 @@ class Table {
   constructor(text, separator, line) {
     this.separator = separator;
     this.titles = cutRow(text, separator, line, Infinity);
+    this.width = this.titles.cells.length;
 
     this.addRoles(roleOf);
     if (!this.has('variant')) this.addRoles(fallbackRoleOf);
@@ -131,6 +132,16 @@ class Table {
 
     if (this.roles.size === other.roles.size) return other.titles.cells.length === 1;
     return this.roles.size > other.roles.size;
+  }
+
+  /** replace reports whether these titles are the true ones, and the earlier ones a caption or an upper row. */
+  replace(earlier) {
+    // A stray word must not replace the titles that name a variant's parts.
+    if (this.siteRoles < earlier.siteRoles) return false;
+    if (this.siteRoles > 1 || earlier.mayBeSingle()) return true;
+
+    // A row without a variant may have one word that is also a title: Control,none,SNP
+    return this.separator !== earlier.separator || this.titles.width > earlier.titles.width;
   }
 
   areTitles() {

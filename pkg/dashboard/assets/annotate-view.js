@@ -1,12 +1,13 @@
 // Shows the results of a file: a tile for each impact, the notes, the filters, the table and the downloads.
 import {describeChoice, idNote} from './annotate-chooser.js';
+import {stemOf} from './annotate-file.js';
 import {errorCode} from './annotate-results.js';
-import {appendedFile, hasOwnColumns, hasVCF, stemOf, tableFile, vcfFile} from './annotate-save.js';
 import {Selection} from './annotate-selection.js';
 import {resultTable} from './annotate-table.js';
 import {button, count, el, save} from './base.js';
 import {impactOf, impacts, rankOf, termInWords} from './consequence-terms.js';
 import {skippedNote} from './heading.js';
+import {offerText} from './sheets.js';
 import {Guard} from './spreadsheet.js';
 
 const problemTitles = {
@@ -61,6 +62,15 @@ function remarksOn({species, fields, filled, isComplete, skipped, input}) {
   return sentences.filter(Boolean);
 }
 
+// hasOwnColumns reports whether an input may have cells that only the user's saved table keeps.
+const hasOwnColumns = ({choice, isSheet, header}) => Boolean(choice || isSheet || header.columns);
+
+// hasVCF reports whether results can be saved as VCF. After a lift, that needs the input's own records.
+function hasVCF({liftedFrom, input}) {
+  if (!liftedFrom) return true;
+  return Boolean(input.header.columns) && input.variants.every(({site}) => site);
+}
+
 /** ResultsView fills a copy of the template results-template. The buttons keep their focus while results arrive. */
 export class ResultsView {
   element = document.getElementById('results-template').content.firstElementChild.cloneNode(true);
@@ -68,8 +78,14 @@ export class ResultsView {
   termItems = new Map();
   problemItems = new Map();
 
-  constructor(results, fileName, service) {
+  isSaved = false;
+
+  // This loads before it is needed, because the results must be saved even if the connection is lost.
+  writers = import('./annotate-save.js');
+
+  constructor(results, fileName, service, sheet) {
     this.results = results;
+    this.sheet = sheet;
     this.stem = stemOf(fileName);
 
     let typing;
@@ -88,9 +104,14 @@ export class ResultsView {
       this.part('terms-title').focus();
       this.clearFilters();
     });
-    this.onSave('save-tsv', (guard) => this.saveTable(guard));
-    this.onSave('save-own', async (guard) => save(await appendedFile(results, guard), `${this.stem}.annotated.tsv`));
-    this.onSave('save-vcf', async () => save(await vcfFile(results, service), `${this.stem}.annotated.vcf`));
+    if (sheet) this.part('format').value = 'xlsx';
+    this.part('format').addEventListener('change', () => this.showFormats());
+
+    this.onSave('save-tsv', (writers, options) => this.saveTable(writers, options));
+    this.onSave('save-own', async ({appendedFile}, options) => {
+      save(await appendedFile(results, options), `${this.stem}.annotated.${options.format}`);
+    });
+    this.onSave('save-vcf', async ({vcfFile}) => save(await vcfFile(results, service), `${this.stem}.annotated.vcf`));
     this.part('save-vcf').hidden = !hasVCF(results);
     this.part('save-own').hidden = !hasOwnColumns(results.input);
   }
@@ -134,7 +155,9 @@ export class ResultsView {
     const {isComplete, input} = this.results;
     const [table, own, vcf] = ['save-tsv', 'save-own', 'save-vcf'].map((id) => this.part(id));
 
-    table.textContent = isComplete ? 'Save results only (TSV)' : 'Save incomplete results (TSV)';
+    const format = this.part('format').value === 'xlsx' ? 'Excel' : 'TSV';
+    table.textContent = `Save ${isComplete ? 'results only' : 'incomplete results'} (${format})`;
+    own.textContent = `Save my table with results (${format})`;
     own.disabled = !isComplete;
     vcf.disabled = !isComplete;
 
@@ -243,20 +266,23 @@ export class ResultsView {
       this.isSaving = true;
       status.textContent = 'Writing the file…';
       try {
-        const guard = new Guard(this.part('format').value === 'tsv-raw');
-        await write(guard);
+        const [format, raw] = this.part('format').value.split('-');
+        const guard = new Guard(raw);
+        await write(await this.writers, {format, guard, sheet: this.sheet});
         status.textContent = guard.note();
+        this.isSaved = true;
       } catch (error) {
-        status.textContent = `The file could not be written: ${error.message}`;
+        const offer = offerText(error, () => this.part(id));
+        status.replaceChildren(`The file could not be written: ${error.message} `, offer);
       }
       this.isSaving = false;
     });
   }
 
-  async saveTable(guard) {
+  async saveTable({tableFile}, options) {
     this.update({keepsLength: true}); // results or typed text may be newer than the table
 
-    const name = `${this.stem}.${this.results.isComplete ? 'consequences' : 'incomplete'}.tsv`;
-    save(await tableFile(this.selection, this.table.entries(), guard), name);
+    const name = `${this.stem}.${this.results.isComplete ? 'consequences' : 'incomplete'}.${options.format}`;
+    save(await tableFile(this.selection, this.table.entries(), options), name);
   }
 }

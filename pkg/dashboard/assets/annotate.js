@@ -3,7 +3,7 @@ import {assembliesIn, otherAssemblyIn, titleOfInput} from './annotate-assembly.j
 import {showChooser} from './annotate-chooser.js';
 import {findCounting, statedCounting} from './annotate-colons.js';
 import {writeCommands} from './annotate-commands.js';
-import {TooLarge} from './annotate-file.js';
+import {NotUnicode, TooLarge} from './annotate-file.js';
 import {acceptDrops, ask, doubtAbout, focusMenu, show, showForm, showMenu, showProgress} from './annotate-frame.js';
 import {annotateBatch, readInput} from './annotate-input.js';
 import {adviseWithoutLift, AssemblyMenu, titleNote} from './annotate-lift.js';
@@ -13,7 +13,7 @@ import {findService} from './annotate-service.js';
 import {judgeList} from './annotate-verdict.js';
 import {describeSource, genomeOf, ResultsView} from './annotate-view.js';
 import {$, button, count, el} from './base.js';
-import {hiddenRowsNote, moveFocus, sheetsOf, showSheets} from './sheets.js';
+import {moveFocus, offerHiddenRows, sheetsOf, showSheets} from './sheets.js';
 import {chooseSpecies, currentSpecies} from './species.js';
 
 const mostRows = 4_000_000;
@@ -80,8 +80,11 @@ class Job {
   // proposed one that they have accepted. awaitsSheet tells that they have not yet confirmed one of several sheets.
   // consent is their answer about the lines in no known notation: 'send', 'keep', or none yet.
   // countsFrom and isEitherOrder are their answers about the variants.
-  constructor({file, sheet, text, preview, choice, stated, proposed, awaitsSheet, consent, countsFrom, isEitherOrder}) {
-    Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet});
+  // readsHidden tells that they want the sheet's hidden rows too.
+  constructor(settings) {
+    const {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, readsHidden} = settings;
+    const {consent, countsFrom, isEitherOrder} = settings;
+    Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, readsHidden});
     Object.assign(this, {consent, countsFrom, isEitherOrder});
     menu.show(this);
     this.liftFrom = menu.liftFrom;
@@ -102,7 +105,8 @@ class Job {
     try {
       await step(signal);
     } catch (error) {
-      if (job === this) this.showFailure(signal.aborted ? null : error, () => this.attempt(step));
+      if (error instanceof NotUnicode) await this.askForEncoding(error);
+      else if (job === this) this.showFailure(signal.aborted ? null : error, () => this.attempt(step));
     }
     if (job !== this || $('chooser')) return;
 
@@ -187,6 +191,16 @@ class Job {
     $('source').replaceChildren(el('strong', {}, this.file.name ?? 'Your list'), ' on ', ...source);
   }
 
+  async askForEncoding({sample}) {
+    const {askForEncoding} = await import('./encodings.js');
+    if (job !== this) return;
+
+    const {file, sheet, stated} = this;
+    this.question = 'Which encoding does this file have?';
+    show('asking', '');
+    askForEncoding(file, sample, (text) => begin({file, sheet, text, stated}));
+  }
+
   showFailure(error, again) {
     if (error instanceof TooLarge) {
       const advice = this.sheet?.name ? 'Save the sheet as CSV for a command from below.' : 'Use a command from below.';
@@ -225,7 +239,11 @@ class Job {
       this.awaitsSheet = sheets.length > 1;
     }
 
-    this.text ??= await this.sheet.read(signal);
+    const {sheet, awaitsSheet} = this;
+    this.text ??= await sheet.read(signal, this.readsHidden);
+    signal.throwIfAborted();
+    offerHiddenRows(this.text, (readsHidden) => begin({file, sheet, stated: this.stated, awaitsSheet, readsHidden}));
+
     this.preview ??= {...(await previewOf(this.text, signal)), isSheet: Boolean(this.sheet.name)};
   }
 
@@ -355,8 +373,7 @@ class Job {
       }
     }
 
-    // Hidden rows may be calls that the visitor has rejected, so they cast doubt on all counts.
-    const doubt = `${hiddenRowsNote(this.text)} ${doubtAbout(results)}`.trim();
+    const doubt = doubtAbout(results);
     await this.conclude(signal, doubt ? 'doubtful' : 'done', doubt);
     if (results.ofOtherAssembly === 0 && results.swapped > 0) this.offerEitherOrder(doubt);
   }
@@ -423,7 +440,7 @@ class Job {
     if (!hasResults) return;
 
     if (!this.view) {
-      this.view = new ResultsView(this.results, this.file.name ?? 'variants', this.service);
+      this.view = new ResultsView(this.results, this.file.name ?? 'variants', this.service, this.text.sheet);
       $('results').replaceChildren(this.view.element);
       showForm(this.results.annotated === 0);
       if (!document.activeElement.matches('#find, #job-action')) heading.focus();
@@ -439,6 +456,7 @@ function reset() {
   job = null;
 
   $('results').replaceChildren();
+  $('encoding-question').replaceChildren();
   $('source').replaceChildren();
   showProgress(null);
   showForm(true);
@@ -555,3 +573,8 @@ $('to-assembly').addEventListener('click', focusMenu);
 $('example')?.addEventListener('click', tryExample);
 $('new-input').addEventListener('click', toggleForm);
 acceptDrops(takeDropped);
+
+// The browser asks before it discards results.
+addEventListener('beforeunload', (event) => {
+  if (job?.view && !job.view.isSaved) event.preventDefault();
+});

@@ -3,7 +3,7 @@ import {$, button, el, save} from './base.js';
 import {count, grouped} from './values.js';
 import {abridged} from './result.js';
 import {mapInSlices, sortInSlices} from './slices.js';
-import {escapeCell} from './spreadsheet.js';
+import {Guard} from './spreadsheet.js';
 
 const piece = 50; // rows rendered at a time
 const leastFiltered = 15; // a shorter table has no filter
@@ -189,7 +189,7 @@ class View {
   }
 }
 
-const lineOf = (cells) => `${cells.map(escapeCell).join('\t')}\n`;
+const lineOf = (cells) => new Guard().line(cells);
 
 /** linesOf resolves to a Blob with some rows as TSV. The browser may keep a Blob on disk. */
 export async function linesOf(rows, columns) {

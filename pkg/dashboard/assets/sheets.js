@@ -1,6 +1,6 @@
 // Opens the visitor's file as a list of sheets, and fills their menu on the pages Annotate and Tables.
 import {bytesOf} from './annotate-file.js';
-import {$, count, el} from './base.js';
+import {$, button, count, el} from './base.js';
 
 /** sheetsOf is like readWorkbook for any file. A file of text is one sheet without a name. */
 export async function sheetsOf(blob, signal) {
@@ -22,17 +22,30 @@ export function showSheets(sheets = [], choose) {
   menu.parentElement.hidden = sheets.length < 2;
   menu.replaceChildren(...sheets.map(({name}) => el('option', {}, name)));
   menu.onchange = () => choose(sheets[menu.selectedIndex]);
+  offerHiddenRows();
 }
 
-/** hiddenRowsNote returns a sentence if the Blob of a sheet has rows that a spreadsheet hides, and otherwise ''. */
-export function hiddenRowsNote(text) {
-  if (!text?.hiddenRows) return '';
-
-  const advice = 'To use only the visible rows, copy them to a new sheet.';
-  return `The sheet has ${count(text.hiddenRows, 'hidden row')}, which this page reads too. ${advice}`;
+/** offerHiddenRows shows a box if the Blob of a sheet has hidden rows. It calls choose with whether to read them. */
+export function offerHiddenRows({hiddenRows = 0, readsHidden} = {}, choose) {
+  const box = $('read-hidden');
+  box.parentElement.hidden = hiddenRows === 0;
+  box.nextSibling.textContent = `Read the sheet’s ${count(hiddenRows, 'hidden row')} too`;
+  box.checked = readsHidden;
+  box.onchange = () => choose(box.checked);
 }
 
-/** moveFocus focuses an element, unless the visitor is stepping through the sheets. */
+/** offerText returns a button that saves as TSV instead, if an error tells that a table fits no workbook. */
+export function offerText(error, saveButton) {
+  function saveText() {
+    $('format').value = 'tsv';
+    $('format').dispatchEvent(new Event('change', {bubbles: true}));
+    saveButton().focus();
+    saveButton().click();
+  }
+  return error.offersText ? button('Save as TSV', saveText, {id: 'save-text'}) : '';
+}
+
+/** moveFocus focuses an element, unless the visitor is choosing what to read of a workbook. */
 export function moveFocus(element, options) {
-  if (document.activeElement !== $('sheet')) element.focus(options);
+  if (!document.activeElement.matches('#sheet, #read-hidden')) element.focus(options);
 }

@@ -1,54 +1,44 @@
-// Keeps the cells of a TSV file text in a spreadsheet, by the rule of the TSV that /vep sends.
+// Knows what a spreadsheet makes of a text, and writes the lines of each TSV and CSV file that a page saves.
 
-const formula = /^(?:[=+@"]|-.)/;
-const negativeNumber = /^-(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
-const date = /^(?:\d\d?[-/]\d\d?|(?:jan|feb|mar|march|apr|may|jun|jul|aug|sep|sept|oct|nov|dec)-?\d\d?)$/i;
+// These are the limits of Excel.
+export const mostRows = 2 ** 20;
+export const mostColumns = 2 ** 14;
 
-function needsApostrophe(text) {
-  const cell = text.trimStart();
-  return (formula.test(cell) && !negativeNumber.test(cell)) || date.test(cell);
-}
+/** printsAsNumber reports whether Excel would print a text unchanged as a number. It keeps 15 digits, and shows 11. */
+export const printsAsNumber = (text) =>
+  /^(?!-0$)-?(?:0|[1-9]\d{0,10})(?:\.\d*[1-9])?$/.test(text) && text.replace(/^[-0.]+|\./g, '').length <= 15;
 
-/** escapeCell puts an apostrophe before a text that a spreadsheet would read as a formula or a date. */
-export function escapeCell(text) {
-  const cell = text.replace(/[\0-\x1f]/g, ' ');
-  return needsApostrophe(cell) ? `'${cell}` : cell;
-}
-
-/** unescapeCell removes the apostrophe of escapeCell. */
-export const unescapeCell = (cell) => (cell[0] === "'" && needsApostrophe(cell.slice(1)) ? cell.slice(1) : cell);
-
+// These values begin with a sign, but programs compare them. pkg/ensembl/internal/spreadsheet has the same patterns.
 const numberOrSigns = /^(?:[-+](?:[\d.,]+(?:e[-+]?\d+)?%?|inf(?:inity)?|nan)|[-+?./]+)$/i;
-const genotype = /^(?:0|[1-9]\d*|[-+.?]|[a-z]+)(?:[/|](?:0|[1-9]\d*|[-+.?]|[a-z]+))+$/i;
+const alleles = /^[-+](?:[/|,>](?:[-+.?]|[a-z\d*]+))+$/i;
+
+// Spreadsheets may trim a cell first.
+function isFormula(text) {
+  if (!/^[\0- ]*[-+=@]/.test(text)) return false;
+  return !numberOrSigns.test(text.trim()) && !alleles.test(text.trim());
+}
 
 /** quoted returns a cell as RFC 4180 writes it. */
 export const quoted = (cell, separator = '\t') =>
   cell.includes(separator) || /["\r\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
 
-/** Guard escapes the cells of one file for spreadsheets, and counts the apostrophes. For programs it changes none. */
+/** Guard writes one file. Unless that is raw, a cell that a spreadsheet would run as a formula gets an apostrophe. */
 export class Guard {
   apostrophes = 0;
 
-  constructor(isForPrograms) {
-    this.isForPrograms = isForPrograms;
+  constructor(isRaw) {
+    this.isRaw = isRaw;
   }
 
-  cell(text) {
-    if (this.isForPrograms) return text;
-
-    const cell = escapeCell(text);
-    if (cell.length > text.length) this.apostrophes++;
-    return cell;
+  line(cells, separator = '\t') {
+    return `${cells.map((cell) => cell && quoted(this.#guarded(cell), separator)).join(separator)}\n`;
   }
 
-  /** cellsOf returns the cells to save of a Row. */
-  cellsOf(row) {
-    return this.isForPrograms ? row.untrimmed : row.cells;
-  }
+  #guarded(text) {
+    if (this.isRaw || !isFormula(text)) return text;
 
-  /** ownCell is for a cell of the user's table. It leaves a fold change, a strand or a genotype as it is. */
-  ownCell(text) {
-    return numberOrSigns.test(text) || genotype.test(text) ? text : this.cell(text);
+    this.apostrophes++;
+    return `'${text}`;
   }
 
   /** note tells the user of the apostrophes, if there are any. */
@@ -56,8 +46,7 @@ export class Guard {
     if (this.apostrophes === 0) return '';
 
     const cells = this.apostrophes === 1 ? '1 cell' : `${this.apostrophes.toLocaleString('en')} cells`;
-    const purpose = 'so that a spreadsheet sees no formula or date';
-    return `${cells} got an apostrophe, ${purpose}. To get none, choose “for programs”.`;
+    return `${cells} got an apostrophe, so that a spreadsheet runs no formula. To get none, choose Excel or “raw”.`;
   }
 }
 
@@ -84,4 +73,8 @@ export const looksLikeDate = (text) => shownDate.test(text);
 export const dateCause = 'looks like a symbol that a spreadsheet turned into a date.';
 
 /** padded returns exactly length cells. */
-export const padded = (cells, length) => Array.from({length}, (_, i) => cells[i] ?? '');
+export function padded(cells, length) {
+  const all = [];
+  for (let i = 0; i < length; i++) all.push(cells[i] ?? '');
+  return all;
+}

@@ -1,15 +1,16 @@
 // The form of the tables page. The catalogue says which columns and filters each table has.
-import {pacer} from './annotate-file.js';
+import {NotUnicode, pacer} from './annotate-file.js';
 import {endpoint, isUnloaded, request} from './api.js';
 import {$, count, el, setText} from './base.js';
 import {columnCells, revealChosen, shownRows, titleOf} from './first-rows.js';
 import {headingLines, skippedNote} from './heading.js';
 import {columnKinds} from './kinds.js';
 import {pasted} from './list.js';
-import {hiddenRowsNote, moveFocus, sheetsOf, showSheets} from './sheets.js';
-import {joinDate, likelyIDs, possibleTable, readInSteps, textsOf} from './tables-ids.js';
+import {moveFocus, offerHiddenRows, sheetsOf, showSheets} from './sheets.js';
+import {commentedTitles, joinDate, likelyIDs, possibleTable, readInSteps, textsOf} from './tables-ids.js';
 
 const mediaTypes = {tsv: 'text/tab-separated-values', csv: 'text/csv', ndjson: 'application/x-ndjson'};
+mediaTypes.xlsx = mediaTypes.ndjson; // the page writes a workbook from these rows
 
 const formatName = () => $('format').value.replace('-raw', '');
 
@@ -24,12 +25,13 @@ const conversionColumns = {
 };
 
 let listedTable; // whose columns the form shows
+let hasChosenFormat = false;
 let chosenColumns = null; // names; null until the visitor chooses
 
 // A browser takes seconds to lay out a long list in a text area, so such a list is kept here instead.
 const longestShownList = 100_000; // characters
 const mostShownColumns = 200;
-let held = null; // {name, text, isWhole, note} of a file or a long list
+let held = null; // {name, text, isWhole, sheet} of a file or a long list
 let fileReading; // AbortController
 let wanted = ''; // the visitor's choice in the menu of columns
 let lastRead = {}; // {source, wanted, list}
@@ -38,8 +40,9 @@ let lastRead = {}; // {source, wanted, list}
 export function fillForm(query) {
   for (const select of [$('table'), $('format')]) {
     select.value = query.get(select.id)?.toLowerCase();
-    if (select.selectedIndex < 0) select.selectedIndex = 0;
+    if (select.selectedIndex < 0) select.value = select.querySelector('[selected]').value;
   }
+  hasChosenFormat = query.has('format') || query.has('raw');
   if (isFASTA()) $('table').value = 'transcripts';
   if (query.get('raw') === '1' && ['tsv', 'csv'].includes(formatName())) $('format').value += '-raw';
 
@@ -88,6 +91,7 @@ $('table')?.addEventListener('change', () => {
 });
 
 $('format')?.addEventListener('change', () => {
+  hasChosenFormat = true;
   if (isFASTA()) $('table').value = 'transcripts';
   followTable();
 });
@@ -134,7 +138,8 @@ $('file')?.addEventListener('change', ({target}) => {
 });
 
 // openSheet reads one sheet of a file. By default that is the first, and the menu offers the others.
-async function openSheet(file, sheet) {
+// text is the file with the encoding that the visitor has named.
+async function openSheet(file, sheet, {readsHidden, text} = {}) {
   fileReading?.abort();
   fileReading = new AbortController();
   const {signal} = fileReading;
@@ -148,13 +153,27 @@ async function openSheet(file, sheet) {
       sheet = sheets[0];
     }
 
-    const text = await sheet.read(signal);
+    text ??= await sheet.read(signal, readsHidden);
+    signal.throwIfAborted();
+    offerHiddenRows(text, (readsHidden) => openSheet(file, sheet, {readsHidden}));
+
+    // A workbook comes back as one.
+    if (!hasChosenFormat) $('format').value = text.sheet ? 'xlsx' : 'tsv';
+
     for await (const part of textsOf(text)) {
       signal.throwIfAborted();
-      setList({name: file.name, note: hiddenRowsNote(text), ...part});
+      setList({name: file.name, sheet: text.sheet, ...part});
     }
   } catch (error) {
+    const encodings = error instanceof NotUnicode && (await import('./encodings.js'));
     if (signal.aborted) return;
+
+    if (encodings) {
+      setList({name: file.name, text: '', isWhole: false});
+      encodings.askForEncoding(file, error.sample, (text) => openSheet(file, sheet, {text}));
+      reportChange();
+      return;
+    }
 
     // Another sheet may be readable, so such a workbook stays open.
     setList(hasSheets() ? {name: file.name, text: '', isWhole: true} : null);
@@ -168,6 +187,7 @@ const hasSheets = () => $('sheet').length > 1;
 function setList(list) {
   held = list;
   wanted = '';
+  $('encoding-question').replaceChildren();
 
   const box = $('ids');
   box.value = '';
@@ -203,7 +223,7 @@ export function readForm(species) {
   $('convert').hidden = !list.waits || list.isPartial;
   $('convert').disabled = ids.length === 0;
   $('own').hidden = !list.table && $('convert').hidden;
-  $('keep').parentElement.hidden = list.column === 0 || !['tsv', 'csv'].includes(format);
+  $('keep').parentElement.hidden = list.column === 0 || !['xlsx', 'tsv', 'csv'].includes(format);
   const keeps = $('keep').checked && !$('keep').parentElement.hidden;
 
   const filters = readFilters(spec, species);
@@ -269,8 +289,11 @@ function needsAnswer({table, column, problem, text}) {
 }
 
 function showList(reading) {
-  const list = {...reading, ids: reading.ids.map(joinDate)};
+  const list = {...reading, ids: reading.ids.map(joinDate), sheet: held?.sheet};
   list.table ??= possibleTable(list.text);
+  list.titles = list.table?.titles ?? commentedTitles(list)?.cells;
+  if (list.titles && !list.table.titles && list.comments > 0) list.comments--;
+
   list.isPartial ||= held?.isWhole === false;
   list.waits = list.isPartial || needsAnswer(list);
 
@@ -280,7 +303,7 @@ function showList(reading) {
 
   const sentence = list.problem ? '' : `${sendingNote(list)} ${skippedNote(headings)}`.trim();
   setText($('ids-count'), sentence);
-  setText($('hidden-rows'), `${held?.note ?? ''} ${commentsNote(list)}`.trim());
+  setText($('comments'), commentsNote(list));
   showTable(list);
 
   const rows = list.isPartial || list.problem ? '' : `, ${count(list.ids.length + list.empty - titleLines, 'row')}`;
@@ -293,7 +316,7 @@ function showList(reading) {
   return list;
 }
 
-// A row may begin with a clone's number, such as #2. Only the visitor can tell it from a row that was commented out.
+// A list's line, or a row with too few cells, may begin with a clone's number, such as #2.
 function commentsNote({comments, isPartial, problem}) {
   if (comments === 0 || isPartial || problem) return '';
 
@@ -309,7 +332,7 @@ function sendingNote({column, empty, captions}) {
 }
 
 // showTable shows the first rows of the visitor's table, and the menu of its columns.
-function showTable({table, column, problem, ids}) {
+function showTable({table, titles = [], column, problem, ids}) {
   const menu = $('input_column');
   menu.hidden = menu.labels[0].hidden = !table;
 
@@ -320,7 +343,6 @@ function showTable({table, column, problem, ids}) {
     return;
   }
 
-  const titles = table.titles ?? [];
   const columns = [...Array(Math.min(table.width, mostShownColumns)).keys()];
   const chosen = column || (problem ? wanted : 'all');
   menu.replaceChildren(

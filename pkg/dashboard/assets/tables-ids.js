@@ -1,10 +1,10 @@
 // Reads a list of IDs or its file, and sums up what /table found for them. This module does not use the DOM.
-import {firstLines} from './annotate-file.js';
+import {cutLines, firstLines} from './annotate-file.js';
 import {headingLines} from './heading.js';
 import {looksLikeDate} from './spreadsheet.js';
 import {guess, mayBeID, Unreadable} from './tables-column.js';
 import {findTable, numberedName} from './tables-layout.js';
-import {clean, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
+import {clean, cutRow, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
 
 const rowsPerStep = 2000;
 
@@ -30,7 +30,7 @@ export const readIDs = (pasted, wanted) => [...readInSteps(pasted, wanted)].at(-
 
 /** readInSteps yields the result of readIDs. Within a long table, it also yields what it has so far, with isPartial. */
 export function* readInSteps(pasted, wanted = '') {
-  const text = pasted.replace(/^\uFEFF|\x1a/g, '').replace(/\r\n?/g, '\n');
+  const text = cutLines(pasted.replace(/^\uFEFF|\x1a/g, '')).join('\n');
   const leftOut = {empty: 0, captions: 0, comments: 0};
   const reading = {ids: [], headings: [], column: 0, title: '', ...leftOut, text, width: 0, problem: ''};
 
@@ -58,6 +58,15 @@ export function possibleTable(text) {
 
   const rows = table.titles ? [table.header, ...table.body] : table.body;
   return rows.length > 1 && table.body.some((row) => likelyIDs(row.text).length > 1) ? table : null;
+}
+
+/** commentedTitles returns the comment just above a table without titles, if that has a cell for each column. */
+export function commentedTitles({table, text}) {
+  if (!table || table.titles) return null;
+
+  const [first] = table.body;
+  const row = cutRow(text.split('\n', first.line).at(-2) ?? '', table.separator, first.line - 1, Infinity);
+  return row.text.startsWith('#') && row.cells.length === first.cells.length ? row : null;
 }
 
 function readList(reading, text) {
@@ -190,6 +199,7 @@ export async function* textsOf(file) {
     if (!isWhole) yield {text: (await firstLines(file, null, Infinity, file.size)).lines.join('\n'), isWhole: true};
   } catch (error) {
     // The reader's advice on other types of files is about variants.
-    throw new Error(error.message.replace(/^(This file is .+?\.) .*/, `$1 ${advice}`));
+    error.message = error.message.replace(/^(This file is .+?\.) .*/, `$1 ${advice}`);
+    throw error;
   }
 }

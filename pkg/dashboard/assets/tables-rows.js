@@ -53,19 +53,22 @@ function isRemark(line) {
   return /^#$|^##|[ \t,;]/.test(line.trim());
 }
 
-/** textRows yields the rows of a text, and counts its comments. A # line is a row if a row above has as many cells. */
+/**
+ * textRows yields the rows of a text, and counts its comments in counts.comments. A line that begins with # is a row if
+ * it has as many cells as a row above it, because samples and clones have such names.
+ */
 export function* textRows(text, separator, counts = {comments: 0}, mostColumns = MOST_COLUMNS) {
-  const lengths = new Set();
+  const lengths = new Set(); // of the rows that have several cells
 
   for (let line = 1, rest = text; rest !== ''; line++) {
     const end = rest.indexOf('\n');
     const firstLine = end < 0 ? rest : rest.slice(0, end);
-    const isBlank = /^[\s\p{Cc}\p{Cf},;"]*$/u.test(firstLine);
-    const row = cutRow(rest, separator, line, mostColumns);
-    const isLeftOut = isRemark(firstLine) && !lengths.has(row.cells.length);
+    const isBlank = /^[\s\p{Cc}\p{Cf},;"]*$/u.test(firstLine) || separatorNote.test(firstLine);
+    const row = !isBlank && cutRow(rest, separator, line, mostColumns);
 
-    if (isLeftOut) counts.comments++;
-    if (isBlank || isLeftOut || separatorNote.test(firstLine)) {
+    const isSkipped = isRemark(firstLine) && !lengths.has(row.cells.length);
+    if (isSkipped) counts.comments++;
+    if (isBlank || isSkipped) {
       rest = rest.slice(firstLine.length + 1);
       continue;
     }

@@ -1,9 +1,7 @@
 // Joins the rows of /table to the visitor's own table. This module does not use the DOM.
-import {pacer} from './annotate-file.js';
-import {padded, quoted} from './spreadsheet.js';
+import {addedTitles, fileOf, ownFileOf, titleRowsAbove} from './saved-table.js';
 import {mayBeID} from './tables-column.js';
-import {joinDate, linesOf, oneLine, splitItem} from './tables-ids.js';
-import {range} from './tables-kinds.js';
+import {commentedTitles, joinDate, linesOf, oneLine, splitItem} from './tables-ids.js';
 import {cutRow, textRows} from './tables-rows.js';
 
 const withoutValues = ['not_found', 'heading', 'no_rows', 'too_many'];
@@ -38,7 +36,7 @@ const cellPatterns = {tsv: /(?:"[^"]*")+|[^\t]+/g, csv: /(?:"[^"]*")+|[^,]+/g};
 /** plainFile returns a response as the server wrote it, and tells guard of the server's apostrophes. */
 export async function plainFile(response, {format, guard}) {
   const file = await response.blob();
-  if (guard.isForPrograms || !cellPatterns[format]) return file;
+  if (guard.isRaw || !cellPatterns[format]) return file;
 
   for await (const lines of linesOf(file.stream())) {
     const cells = lines.filter((line) => line.includes("'")).flatMap((line) => line.match(cellPatterns[format]));
@@ -47,47 +45,51 @@ export async function plainFile(response, {format, guard}) {
   return file;
 }
 
-// titleRowsOf returns the cells of each row of a table's header.
-function titleRowsOf({above, header, titles, separator}, guard) {
-  const cellsOf = (row) => guard.cellsOf(cutRow(row.text, separator, 0, Infinity));
+/** plainWorkbook returns the rows of a response as a workbook. */
+export function plainWorkbook(response, options) {
+  async function* rows() {
+    let names;
+    for await (const row of response) {
+      if (!names) yield (names = Object.keys(row));
+      yield names.map((name) => cellText(row[name]));
+    }
+  }
+  return fileOf(rows(), options);
+}
+
+// titleRowsOf returns {line, own} for each row of a table's header.
+function titleRowsOf(text, table) {
+  const {above, titles, separator} = table;
+  const header = commentedTitles({table, text}) ?? table.header;
+  const whole = ({text, line}) => ({line, own: cutRow(text, separator, 0, Infinity).untrimmed});
 
   // R's header is a cell too short. A spreadsheet's is as long as the rows, and stays as the visitor has seen it.
   const isShort = titles?.length > header.cells.length;
-  if (isShort) return [['', ...cellsOf(header)]];
+  if (isShort) return [{...whole(header), shift: 1}];
 
-  // Unlike a caption, a row above has several titles, and one of them is a column's own: Gene,Treated, / ,lfc,padj
-  function hasTitles(row) {
-    const filled = range(header.width).filter((column) => row.cell(column) !== '');
-    return filled.length > 1 && filled.some((column) => ['', row.cell(column)].includes(header.cell(column)));
-  }
-  return [...above.filter(hasTitles), header].map(cellsOf);
+  return [...titleRowsAbove(above, header, separator), header].map(whole);
 }
 
 /** appendedFile returns each row of a table from readIDs, with the rows of a response at its right. */
-export async function appendedFile({text, table, column, width}, response, {format, guard, signal}) {
+export async function appendedFile({text, table, column, width}, response, options) {
   const {names, resultOf} = await matcher(response);
-  const pace = pacer(signal);
 
   // A doubtful title was sent too. If it was found, it is none.
   const title = oneLine(table.title(column - 1));
   const isRow = mayBeID(table, column - 1) && !withoutValues.includes(resultOf(title).match);
   const firstLine = isRow ? table.header.line : table.body[0].line;
-  const titleRows = isRow ? [[]] : titleRowsOf(table, guard);
-  const ownWidth = Math.max(width, ...titleRows.map((titles) => titles.length));
+  const titleRows = isRow ? [{line: 0, own: []}] : titleRowsOf(text, table);
+  const titles = addedTitles('ensembl', names, titleRows.at(-1).own);
 
-  const separator = format === 'csv' ? ',' : '\t';
-  const write = (cell) => quoted(guard.ownCell(cell), separator);
-  const line = (own, added) => [...padded(own, ownWidth), ...added].map(write).join(separator);
+  function* rows() {
+    for (const row of titleRows) yield {...row, added: titles};
 
-  const prefixed = names.map((name) => `ensembl_${name}`);
-  const lines = titleRows.map((titles) => line(titles, prefixed));
-  for (const row of textRows(text, table.separator, undefined, Infinity)) {
-    if (row.line < firstLine) continue;
+    for (const row of textRows(text, table.separator, undefined, Infinity)) {
+      if (row.line < firstLine) continue;
 
-    const result = resultOf(joinDate(oneLine(row.cell(column - 1))));
-    const added = names.map((name) => cellText(result[name]));
-    lines.push(line(guard.cellsOf(row), added));
-    await pace();
+      const result = resultOf(joinDate(oneLine(row.cell(column - 1))));
+      yield {line: row.line, own: row.untrimmed, added: names.map((name) => cellText(result[name]))};
+    }
   }
-  return new Blob([lines.join('\n'), '\n']);
+  return ownFileOf(rows(), Math.max(width, ...titleRows.map(({own, shift = 0}) => own.length + shift)), options);
 }

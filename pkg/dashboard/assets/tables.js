@@ -5,12 +5,13 @@ import {ApiError, isUnloaded, link, pageLink, query, send} from './api.js';
 import {$, count, el, save} from './base.js';
 import {columnKinds} from './kinds.js';
 import {NotLoaded, panel, sourceOf} from './panel.js';
+import {offerText} from './sheets.js';
 import {chooseSpecies} from './species.js';
 import {Guard} from './spreadsheet.js';
 import {fillForm, readForm, suggest} from './tables-form.js';
 import {mayBeEntrezID, rowsOf, sumUp} from './tables-ids.js';
 import {conversionReport, emptyColumns, entrezNote, fastaPreview, sheet, warningsOn} from './tables-result.js';
-import {appendedFile, plainFile} from './tables-save.js';
+import {appendedFile, plainFile, plainWorkbook} from './tables-save.js';
 
 const previewRows = 50;
 const previewRecords = 10;
@@ -67,7 +68,16 @@ function showSpecies(entry) {
 function update() {
   const choice = readForm(species);
   const {waits, isPartial, comments} = choice.list;
-  const call = JSON.stringify([choice.call, choice.problem, choice.keeps, waits, isPartial, comments]);
+  const call = JSON.stringify([
+    choice.call,
+    choice.format,
+    choice.problem,
+    choice.keeps,
+    waits,
+    isPartial,
+    comments,
+    !$('encoding'),
+  ]);
   if (call === shownCall) return;
   shownCall = call;
 
@@ -113,7 +123,8 @@ function announce(heading, sentence = '') {
 }
 
 function ask({isPartial, problem, column, ids}) {
-  if (isPartial) announce('Reading the file');
+  if ($('encoding')) announce('Which encoding does this file have?');
+  else if (isPartial) announce('Reading the file');
   else if (problem) announce('Which column holds the IDs?', problem);
   else if (column > 0) announce('Is this the column of the IDs?', 'It is sent when you press Convert.');
   else if (ids.length > 0) announce('Is every cell an ID?', 'All cells are sent when you press Convert.');
@@ -157,28 +168,29 @@ function addressOf({table, format, filters, columns, hasOwnColumns, call}) {
 const fileName = ({table, format}) =>
   table === 'sequences' ? `${species.name}.${format}.fa` : `${species.name}.${table}.${format}`;
 
-const formatTitles = {tsv: 'TSV', csv: 'CSV', ndjson: 'JSON lines'};
+const formatTitles = {xlsx: 'Excel', tsv: 'TSV', csv: 'CSV', ndjson: 'JSON lines'};
 
 // saveLabel tells which file the visitor gets.
 function saveLabel({ids, list, keeps, format}) {
-  if (keeps) return 'Save my table with results';
+  if (keeps) return `Save my table with results (${formatTitles[format]})`;
 
   const hasInput = ids.length > 0 || list.waits;
   return `Save ${hasInput ? 'results only' : 'table'} (${formatTitles[format] ?? 'FASTA'})`;
 }
 
-// offerDownload shows a link for a GET, so that the browser streams the table to disk. A POST needs a button.
+// offerDownload shows a link for a GET, so that the browser streams the table to disk. A POST needs a button,
+// and so does a workbook, which the page writes.
 function offerDownload(choice, isPossible) {
-  const isList = choice.ids.length > 0;
-  $('download-list').hidden = !isList && !download;
+  const needsButton = choice.ids.length > 0 || choice.format === 'xlsx';
+  $('download-list').hidden = !needsButton && !download;
   $('download-list').disabled = !isPossible && !download;
   if (!download) $('download-list').textContent = saveLabel(choice);
 
   const anchor = $('download-table');
-  anchor.hidden = isList;
+  anchor.hidden = needsButton;
   anchor.textContent = saveLabel(choice);
   anchor.download = fileName(choice);
-  if (isPossible && !isList) anchor.href = link(choice.call);
+  if (isPossible && !needsButton) anchor.href = link(choice.call);
   else anchor.removeAttribute('href');
 }
 
@@ -295,7 +307,15 @@ async function summaryOf(choice, signal) {
   return lastSummary.summary;
 }
 
-// downloadList saves the table of a list of IDs, but only if all of it arrives.
+async function fetchFile({call, list, keeps, format}, guard, signal) {
+  const options = {format, guard, signal, sheet: list.sheet};
+  if (!keeps && format !== 'xlsx') return plainFile(await send(call, {signal}), options);
+
+  const rows = rowsOf(await send(asRows(call), {signal}));
+  return keeps ? appendedFile(list, rows, options) : plainWorkbook(rows, options);
+}
+
+// downloadList saves a workbook, or the table of a list of IDs, but only if all of it arrives.
 async function downloadList() {
   const choice = readForm(species);
   if (choice.list.waits) return;
@@ -309,16 +329,14 @@ async function downloadList() {
   status.textContent = 'Saving…';
 
   try {
-    const {call, list, keeps, format} = choice;
-    const guard = new Guard(call.params.raw);
-    const options = {format, guard, signal: download.signal};
-    const response = await send(keeps ? asRows(call) : call, {signal: download.signal});
-    save(await (keeps ? appendedFile(list, rowsOf(response), options) : plainFile(response, options)), name);
+    const guard = new Guard(choice.call.params.raw);
+    save(await fetchFile(choice, guard, download.signal), name);
     status.textContent = `Saved ${name}. ${guard.note()}`;
   } catch (error) {
-    const cause = error instanceof ApiError ? error.message : connectionLost;
+    const cause = error instanceof ApiError || error.offersText ? error.message : connectionLost;
     status.className = download.signal.aborted ? '' : 'problem';
-    status.textContent = download.signal.aborted ? 'Cancelled. Nothing was saved.' : `${cause} Nothing was saved.`;
+    status.textContent = download.signal.aborted ? 'Cancelled. Nothing was saved.' : `${cause} Nothing was saved. `;
+    status.append(offerText(error, () => $(choice.ids.length > 0 ? 'download-list' : 'download-table')));
   } finally {
     download = null;
     $('download-list').textContent = saveLabel(readForm(species));

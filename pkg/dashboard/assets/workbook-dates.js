@@ -87,7 +87,10 @@ export function daysOf(iso, from1904) {
   return (Date.parse(inUTC) - dayZero(Infinity, from1904)) / milliseconds.d;
 }
 
-/** dateWriter returns a function that writes a number of days in a format, or null for a format of numbers. */
+/**
+ * dateWriter returns a function that writes a number of days in a format, or null for a format of numbers. The
+ * function's hasDay tells a date from a time or a duration.
+ */
 export function dateWriter(format, from1904) {
   const longestFormat = 255;
   const all = `${format.slice(0, longestFormat)};`.match(tokenPattern);
@@ -97,11 +100,12 @@ export function dateWriter(format, from1904) {
   if (hasDigits || !tokens.some(unitOf)) return null;
 
   const parts = tokens.map(partWriter);
-  return (days) => {
+  const write = (days) => {
     const elapsed = Math.round(days * milliseconds.d);
     const date = new Date(dayZero(days, from1904) + elapsed);
 
     const isDate = days >= 0 && date.getUTCFullYear() <= 9999;
-    return isDate ? parts.map((write) => write(date, elapsed)).join('') : String(days);
+    return isDate ? parts.map((part) => part(date, elapsed)).join('') : String(days);
   };
+  return Object.assign(write, {hasDay: tokens.some((token) => /^(?:[yd]|mmm)/i.test(token))});
 }

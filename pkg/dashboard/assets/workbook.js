@@ -1,15 +1,8 @@
-// Reads the sheets of an .xlsx workbook as text with tabs. This module does not use the DOM.
-import {mostBytes, pacer} from './annotate-file.js';
-import {quoted} from './spreadsheet.js';
+// Reads the sheets of an .xlsx workbook as text with tabs, and keeps their cells for saving. This module does not use the DOM.
+import {cutLines, mostBytes, pacer} from './annotate-file.js';
+import {mostColumns, mostRows, printsAsNumber, quoted} from './spreadsheet.js';
 import {builtInFormat, dateWriter, daysOf} from './workbook-dates.js';
 import {check, entriesOf, readXML} from './workbook-zip.js';
-
-// These are the limits of Excel.
-const mostRows = 2 ** 20;
-const mostColumns = 2 ** 14;
-
-// A header and the captions above it have at most this many rows.
-const mostHeaderRows = 6;
 
 const isTrue = (value) => value === '1' || value === 'true';
 
@@ -69,41 +62,71 @@ async function readStrings(entry, signal) {
   return strings;
 }
 
-// readStyles returns the result of dateWriter for each style of cells.
+// readStyles returns the number format of each style of cells: {id, code, writeDate}. A built-in one has no code.
 async function readStyles(entry, from1904, signal) {
-  const formats = new Map();
-  const writers = [];
+  const codes = new Map();
+  const formats = [];
   let isOfCells = false; // named styles have elements xf too
-  if (!entry) return writers;
+  if (!entry) return formats;
 
   await readXML(entry, signal, {
-    numFmt: ({numFmtId, formatCode}) => formats.set(numFmtId, formatCode),
+    numFmt: ({numFmtId, formatCode}) => codes.set(numFmtId, formatCode),
     cellXfs: () => (isOfCells = true),
     '/cellXfs': () => (isOfCells = false),
-    xf({numFmtId}) {
-      if (isOfCells) writers.push(dateWriter(formats.get(numFmtId) ?? builtInFormat(numFmtId), from1904));
+    xf({numFmtId: id}) {
+      const code = codes.get(id);
+      if (isOfCells)
+        formats.push({id: Number(id) || 0, code, writeDate: dateWriter(code ?? builtInFormat(id), from1904)});
     },
   });
-  return writers;
+  return formats;
 }
 
-function cellText({type, style, value, hasResult, formula}, {strings, dateWriters, from1904}) {
-  if (type === 'str' && hasResult) return withControls(value);
+const textCell = (text) => ({text, type: 's', value: text});
+
+// typedCell returns the text that the page reads of a cell, and the type and value that a workbook stores.
+function typedCell({type, style, value, hasResult, formula}, {strings, formats, from1904}) {
+  if (type === 'str' && hasResult) return textCell(withControls(value));
 
   // A script may write a formula without its result. An empty cell would hide that.
-  if (value === '') return formula;
+  if (value === '') return textCell(formula);
 
-  const writeDate = dateWriters[style];
-  if (type === 's') return strings[Number(value)];
-  if (type === 'b') return isTrue(value) ? 'TRUE' : 'FALSE';
-  if (type !== 'n' && type !== 'd') return value;
+  if (type === 's') return textCell(strings[Number(value)]);
+  if (type === 'b') return {text: isTrue(value) ? 'TRUE' : 'FALSE', type, value: isTrue(value) ? '1' : '0'};
+  if (type === 'e') return {text: value, type, value};
 
-  const number = type === 'd' ? daysOf(value, from1904) : Number(value);
-  if (Number.isNaN(number)) return value;
-  if (writeDate) return writeDate(number);
+  const number = {n: Number, d: daysOf}[type]?.(value, from1904);
+  if (!Number.isFinite(number)) return textCell(value);
+
+  const writeDate = formats[style]?.writeDate;
+  if (writeDate) return {text: writeDate(number), type: 'n', value: String(number)};
+  if (type === 'd') return textCell(value);
 
   // Excel stores 0.07 as 7.0000000000000007E-2. A whole number stays, because it may have more digits than a Number.
-  return type === 'd' || /^\d+$/.test(value) ? value : String(number);
+  const text = /^\d+$/.test(value) ? value : String(number);
+  return {text, type, value: text};
+}
+
+// cellOf returns a cell for workbook-write.js. To save memory, that is only its text if the text tells all.
+function cellOf(read, workbook) {
+  const cell = typedCell(read, workbook);
+  const hasFormat = workbook.formats[read.style]?.id > 0;
+  if (cell.text === '') return '';
+  if (hasFormat) return {...cell, style: Number(read.style) + 1};
+
+  return cell.type === (printsAsNumber(cell.text) ? 'n' : 's') ? cell.text : cell;
+}
+
+const textOf = (cell) => cell.text ?? cell;
+
+// plainText returns a cell for a saved text. Its format may hide the year of a date, or add the zeros of an ID.
+function plainText(cell, {formats, writeDay, writeMoment}) {
+  if (cell.type !== 'n' || !cell.style) return textOf(cell);
+
+  const {code = '', writeDate} = formats[cell.style - 1];
+  const number = Number(cell.value);
+  if (writeDate?.hasDay) return (Number.isInteger(number) ? writeDay : writeMoment)(number);
+  return /^0+$/.test(code) && /^\d+$/.test(cell.text) ? cell.text.padStart(code.length, '0') : cell.text;
 }
 
 // columnOf returns the column of a reference such as AB12, from 0.
@@ -113,43 +136,24 @@ function columnOf(reference) {
   return column - 1;
 }
 
-// repeatTitles writes a title that is merged over the rows of a header into each of them. The lowest row then has
-// the title of every column. top has {index, cells} of the sheet's first rows, and merges the ranges that begin there.
-function repeatTitles(top, merges) {
-  const upper = top.find(({index}) => merges.some(({first}) => first === index));
-  if (!upper) return;
+// fillMerged copies the value of a range such as B2:B3 to its further rows, because it belongs to each of them.
+// It reports whether the range has several columns.
+function fillMerged(rows, range) {
+  const [, left, top, right, bottom] = /^([A-Z]{1,3})(\d+):([A-Z]{1,3})(\d+)$/.exec(range) ?? [];
+  if (!left) return false;
 
-  // Unlike merged rows of values, the lower rows of a header have titles where the upper one has a group.
-  const hasSubtitles = (cells) => cells.some((_, column) => !upper.cells[column]);
-  const lower = top.filter(({index, cells}) => index > upper.index && hasSubtitles(cells));
-
-  for (const {column, first, last} of merges) {
-    if (first !== upper.index || !upper.cells[column]) continue;
-
-    for (const {index, cells} of lower) {
-      if (index <= last) cells[column] ??= upper.cells[column];
-    }
-  }
+  const column = columnOf(left);
+  const cell = rows[top - 1]?.cells[column];
+  if (cell) rows.slice(top, bottom).forEach(({cells}) => (cells[column] ??= cell));
+  return left !== right;
 }
 
-// mergedColumn returns the column and the first and last row of a range such as B1:B2, or null for another shape.
-function mergedColumn(range) {
-  const [, letters, first, last] = /^([A-Z]{1,3})(\d+):\1(\d+)$/.exec(range) ?? [];
-  return letters ? {column: columnOf(letters), first: first - 1, last: last - 1} : null;
-}
-
-const rowOf = (cells) => ({text: cells.join('\t'), width: cells.length});
-
-// readRows returns rows, with {text, width} at the index of each that has a value, and the number of the hidden ones.
+// readRows returns rows, with {cells, isHidden} at the index of each that has a value, and the merges across columns.
 async function readRows(entry, workbook, signal) {
   const rows = [];
-  let row = -1;
-  let size = 0; // many cells can refer to one long string
-  let hiddenRows = 0;
-  let cells, column, cell, isHidden;
-
-  const top = [];
   const merges = [];
+  let row = -1;
+  let cells, column, cell, isHidden;
 
   await readXML(entry, signal, {
     row({r: number, hidden}) {
@@ -166,56 +170,69 @@ async function readRows(entry, workbook, signal) {
     ...textHandlers('is', (text) => (cell.value = text)),
 
     '/c'() {
-      const text = cellText(cell, workbook);
-      check(column >= 0 && column < mostColumns);
-
-      size += text.length;
-      checkSize(size);
-      if (text === '') return;
+      const kept = cellOf(cell, workbook);
+      check(column >= 0 && column < mostColumns && typeof textOf(kept) === 'string');
+      if (kept === '') return;
 
       check(!cells[column]);
-      cells[column] = quoted(text);
+      cells[column] = kept;
     },
     '/row'() {
       if (cells.length === 0) return;
       check(Number.isInteger(row) && row >= 0 && row < mostRows);
       check(!rows[row]);
-
-      size += cells.length;
-      rows[row] = rowOf(cells);
-      if (isHidden) hiddenRows++;
-      if (top.length < mostHeaderRows) top.push({index: row, cells});
+      rows[row] = {cells, isHidden};
     },
     mergeCell({ref}) {
-      const merge = mergedColumn(ref);
-      const isAtTop = top.some(({index}) => index === merge?.first);
-      if (isAtTop) merges.push(merge);
+      const isWide = fillMerged(rows, ref);
+      if (isWide) merges.push(ref);
     },
   });
-
-  repeatTitles(top, merges);
-  for (const {index, cells} of top) rows[index] = rowOf(cells);
-  return {rows, hiddenRows};
+  return {rows, merges};
 }
 
 // readSheet gives all rows the same width, as in CSV. Otherwise a short row of titles would suggest R's row names.
-async function readSheet(entry, workbook, signal) {
-  const {rows, hiddenRows} = await readRows(entry, workbook, signal);
-  if (rows.length === 0) throw new Refusal('This sheet is empty.');
+async function readSheet({name, entry}, workbook, signal, readsHidden = false) {
+  const {rows: filled, merges} = await readRows(entry, workbook, signal);
+  if (filled.length === 0) throw new Refusal('This sheet is empty.');
 
-  const width = rows.reduce((most, row) => Math.max(most, row.width), 0);
-  checkSize(rows.reduce((sum, row) => sum + row.text.length + width - row.width, 0));
+  const rows = Array.from(filled, (row) => row ?? {cells: []});
+  const width = rows.reduce((most, {cells}) => Math.max(most, cells.length), 0);
+  let size = 0; // many cells can refer to one long string
+  let lastLine = 0;
 
-  const lineOf = (row) => (row ? `${row.text}${'\t'.repeat(width - row.width)}\n` : '\n');
+  // A row that is not read is an empty line, so that the lines have the numbers of the rows.
+  function lineOf(row) {
+    const {cells, isHidden} = row;
+    const isRead = cells.length > 0 && (readsHidden || !isHidden);
+    const text = isRead ? cells.map((cell) => quoted(textOf(cell))).join('\t') + '\t'.repeat(width - cells.length) : '';
+    size += text.length;
+    checkSize(size);
+
+    const lines = cutLines(text, false);
+    lastLine += lines.length;
+    row.lastLine = lastLine;
+    return `${lines.join('\n')}\n`;
+  }
+
   const rowsPerPart = 2000;
   const pace = pacer(signal);
   const parts = [];
-
   for (let at = 0; at < rows.length; at += rowsPerPart) {
-    parts.push(new Blob([Array.from(rows.slice(at, at + rowsPerPart), lineOf).join('')]));
+    parts.push(
+      new Blob([
+        rows
+          .slice(at, at + rowsPerPart)
+          .map(lineOf)
+          .join(''),
+      ]),
+    );
     await pace();
   }
-  return Object.assign(new Blob(parts), {hiddenRows});
+
+  const {formats, from1904} = workbook;
+  const sheet = {name, rows, width, merges, formats, from1904, plainText: (cell) => plainText(cell, workbook)};
+  return Object.assign(new Blob(parts), {sheet, readsHidden, hiddenRows: rows.filter((row) => row.isHidden).length});
 }
 
 async function openArchive(blob) {
@@ -247,19 +264,21 @@ async function listSheets(blob, signal) {
       if (state !== 'visible') return;
 
       const {type, entry} = byID.get(id);
-      const read = (signal) => readSheet(entry, workbook, signal).catch(explain);
+      const read = (signal, readsHidden) => readSheet({name, entry}, workbook, signal, readsHidden).catch(explain);
       if (type === 'worksheet') sheets.push({name, read}); // a chart may be a sheet too
     },
   });
   if (sheets.length === 0) throw otherType;
 
   workbook.strings = await readStrings(ofType(links, 'sharedStrings')?.entry, signal);
-  workbook.dateWriters = await readStyles(ofType(links, 'styles')?.entry, workbook.from1904, signal);
+  workbook.formats = await readStyles(ofType(links, 'styles')?.entry, workbook.from1904, signal);
+  workbook.writeDay = dateWriter('yyyy-mm-dd', workbook.from1904);
+  workbook.writeMoment = dateWriter('yyyy-mm-dd hh:mm:ss', workbook.from1904);
   return sheets;
 }
 
 /**
- * readWorkbook resolves to {name, read} for each visible sheet. read(signal) resolves to a Blob of its text. The Blob's
- * hiddenRows counts the rows of that text that a filter or the user has hidden.
+ * readWorkbook resolves to {name, read} for each visible sheet. read(signal, readsHidden) resolves to a Blob of its
+ * text. The Blob's hiddenRows counts the rows that a filter or the user has hidden, and its sheet has the typed cells.
  */
 export const readWorkbook = (blob, signal) => listSheets(blob, signal).catch(explain);

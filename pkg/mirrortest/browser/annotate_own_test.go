@@ -45,6 +45,7 @@ func testRemarksBesideVariants(p annotatePage) {
 		p.annotated("variants")
 		p.until("no doubt is raised", `document.querySelector('#job').hidden`)
 
+		eval[bool](p.page, `(document.querySelector('#format').value = 'tsv', true)`)
 		eval[bool](p.page, `(window.savedBlob = null, document.querySelector('#save-own').click(), true)`)
 		p.until("the table is saved", `Boolean(savedBlob)`)
 		if err := table.Check(eval[string](p.page, `savedBlob.text()`)); err != nil {
@@ -64,9 +65,8 @@ func testSheetsWithoutChoice(p annotatePage) {
 	p.annotated("of 2 variants")
 	p.review("annotate-vcf-sheet")
 
-	file := p.downloadTable("#save-own", "calls.annotated.tsv")
-	sameLines(p.T, "the table", cellsBelow(file, "#CHROM", "S1", "Strain", "vep_SYMBOL"),
-		[]string{"7-0/1-SECRET-BRAF", "7-0/1-wild SECRET-BRAF"})
+	sameLines(p.T, "the table", p.downloadSheet("#save-own", "calls.annotated.xlsx").below("#CHROM", "S1", "Strain", "vep_SYMBOL"),
+		[]string{"7-0/1-SECRET-BRAF", "7-0/1-wild\nSECRET-BRAF"})
 
 	p.reveal("#save-vcf")
 	vcf := p.downloadTable("#save-vcf", "calls.annotated.vcf")
@@ -77,7 +77,7 @@ func testSheetsWithoutChoice(p annotatePage) {
 
 	p.upload("list.xlsx", workbookOf("Variant\n7-43810-C-A\n7-43810-C-T\n"))
 	p.shows("#table", "7-43810-C-T")
-	file = p.downloadTable("#save-own", "list.annotated.tsv")
-	sameLines(p.T, "the list", cellsBelow(file, "Variant", "vep_ALT"), []string{"7-43810-C-A-A", "7-43810-C-T-T"})
+	sameLines(p.T, "the list", p.downloadSheet("#save-own", "list.annotated.xlsx").below("Variant", "vep_ALT"),
+		[]string{"7-43810-C-A-A", "7-43810-C-T-T"})
 	p.checkNoMarkerWasSent()
 }

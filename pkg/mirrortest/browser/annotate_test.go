@@ -366,8 +366,8 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 		t.Errorf("a refused file was sent: %.100s", sent)
 	}
 
-	// The first request asks where the variants would go.
-	eval[bool](p.page, `(window.breakAt = 3, window.holdAt = 5, true)`)
+	// The first request asks where the variants would go, and the second for the verdict on their assembly.
+	eval[bool](p.page, `(window.breakAt = 4, window.holdAt = 6, true)`)
 	p.upload("lost.vcf", []byte(vcf))
 	p.shows("#job", "The connection to the server was lost. The results below are incomplete.")
 	p.shows("h1", "Stopped after 2,000 of 4,500")
@@ -398,7 +398,7 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 		p.upload(name, []byte(other))
 		p.shows("#job", "probably of another assembly than")
 		p.shows("#job", "origin load --chain")
-		p.shows("h1", "2,000 of 4,500")
+		p.shows("h1", "No variant could be annotated")
 		p.review("lift-unloaded")
 
 		p.upload("empty.vcf", nil)

@@ -123,7 +123,6 @@ func (p *page) checkSavedVariants(selector, interval string) {
 
 	var got []string
 	for _, line := range p.downloadTable(selector, strings.Replace(interval, ":", "_", 1)+"_variants.tsv") {
-		line = strings.Replace(line, "\t'-/", "\t-/", 1) // the guard of cells is tested elsewhere
 		got = append(got, strings.Join(strings.Split(line, "\t")[:6], "\t"))
 	}
 	want := append(p.overlapRows(interval), "Variant\tChromosome\tStart\tEnd\tStrand\tAlleles")

@@ -50,7 +50,7 @@ func annotateOwnTable(tab *page) {
 	p := annotatePage{page: tab}
 	p.recordBodies()
 	p.drop("SECRET.csv", "SECRET cases,,,,,\nSECRET,Chr,Pos,Ref,Var,note\n"+
-		"<b>SECRET,7,43810,C,A,\"=SECRET,\n1\"\nSECRET,7,none,C,A,-inf\nSECRET,7,43810,C,.,+\nSECRET,7,43810,C,A\n")
+		"<b>SECRET,7,43810,C,A,\"=SECRET, 1\"\nSECRET,7,none,C,A,-inf\nSECRET,7,43810,C,.,+\nSECRET,7,43810,C,A\n")
 	p.shows("h1", "Which column holds the ALT allele?")
 	p.until("nothing can be sent", `document.querySelector('#annotate-rows').disabled && bodies.length === 0`)
 
@@ -92,7 +92,7 @@ func convertOwnTable(tab *page) {
 		[]string{"SECRET001-'+1+1-symbol-BRAF", "SECRET002--1.5-several-BRAF|BRCA2", "SECRET003--not_found-"})
 
 	p.choose("#format", "tsv-raw")
-	sameLines(p.T, "the table for programs", cellsBelow(save(), "last"), []string{"+1+1", "-1.5", ""})
+	sameLines(p.T, "the raw table", cellsBelow(save(), "last"), []string{"+1+1", "-1.5", ""})
 
 	p.upload("cases.csv", []byte("Gene,Patient\nBRAF,\"SECRET, A\"\n"))
 	p.click("#convert")
@@ -391,6 +391,8 @@ func (p annotatePage) annotateManyRows() {
 		p.until("the next batch is sent", fmt.Sprintf("bodies.length > %d", request+1))
 	}
 	p.annotated("variants")
+	p.reveal("#format")
+	p.choose("#format", "tsv")
 	p.checkManyRows(p.downloadTable("#save-own", "many.annotated.tsv"), "vep_SYMBOL", "UPK3A", "", "RIBC2")
 }
 

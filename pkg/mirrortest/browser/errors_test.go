@@ -1,15 +1,19 @@
 package browser
 
 import (
+	"context"
 	"fmt"
 	"net/url"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/network"
+	devpage "github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/runtime"
+	"github.com/chromedp/chromedp"
 )
 
 // listen records the tab's requests and errors.
@@ -37,6 +41,11 @@ func (p *page) listen(event any) {
 		if !e.Canceled {
 			p.faults = append(p.faults, fmt.Sprintf("%s %s failed: %s %s", r.method, r.url, e.ErrorText, e.BlockedReason))
 		}
+	case *devpage.EventJavascriptDialogOpening:
+		if e.Type == devpage.DialogTypeBeforeunload {
+			p.leavings++
+			go p.confirmDialog()
+		}
 	case *runtime.EventConsoleAPICalled:
 		if e.Type == runtime.ConsoleAPICalledTypeError || e.Type == runtime.ConsoleAPICalledTypeAssert {
 			p.faults = append(p.faults, fmt.Sprintf("console: %s", consoleText(e.Args)))
@@ -53,6 +62,13 @@ func (p *page) listen(event any) {
 			p.faults = append(p.faults, fmt.Sprintf("%s: %s %s", e.Entry.Source, e.Entry.Text, e.Entry.URL))
 		}
 	}
+}
+
+// confirmDialog ignores its error, because the tab may have closed.
+func (p *page) confirmDialog() {
+	chromedp.Run(p.ctx, func(ctx context.Context, t *chromedp.Target) (cdp.Empty, error) {
+		return cdp.Call(ctx, t, devpage.HandleJavaScriptDialog, devpage.HandleJavaScriptDialogParams{Accept: true})
+	})
 }
 
 func (p *page) find(id network.RequestID) *request {

@@ -111,6 +111,7 @@ type page struct {
 	expected []*regexp.Regexp
 	hosts    map[string]bool
 	requests []*request
+	leavings int // how often the page has asked before it was left
 }
 
 // request is a request that the page sent.

@@ -46,7 +46,7 @@ func (p annotatePage) checkNothingWasSent() {
 
 func testOwnCells(annotate, tables annotatePage) {
 	cells := []string{"1/1", "1/2", "1|1", "-/A", "+/fl", "03/04", "SEPT2", "=1/1", " padded "}
-	guarded := []string{"1/1", "1/2", "1|1", "-/A", "+/fl", "'03/04", "'SEPT2", "'=1/1", "padded"}
+	guarded := []string{"1/1", "1/2", "1|1", "-/A", "+/fl", "03/04", "SEPT2", "'=1/1", " padded "}
 
 	table := "Gene\tChr\tPos\tRef\tAlt\tGT\n"
 	for _, cell := range cells {
@@ -58,16 +58,16 @@ func testOwnCells(annotate, tables annotatePage) {
 		p.click(start)
 		p.shows("main tbody", "BRAF")
 
-		sameLines(p.T, "the table for spreadsheets", cellsBelow(p.downloadTable(save, file), "GT"), guarded)
-		p.shows(status, "3 cells got an apostrophe")
+		sameLines(p.T, "the table", cellsBelow(p.downloadTable(save, file), "GT"), guarded)
+		p.shows(status, "1 cell got an apostrophe")
 		p.review("apostrophes-" + start[1:])
 
 		p.reveal("#format")
 		p.focusOn("#format")
 		p.keys(kb.ArrowDown)
-		sameLines(p.T, "the table for programs", cellsBelow(p.downloadTable(save, file), "GT"), cells)
+		sameLines(p.T, "the raw table", cellsBelow(p.downloadTable(save, file), "GT"), cells)
 		if text := p.text(status); strings.Contains(text, "apostrophe") {
-			p.Errorf("the page says %q of a table for programs", text)
+			p.Errorf("the page says %q of a raw table", text)
 		}
 	}
 	check(annotate, "#annotate-rows", "#save-own", "own.annotated.tsv", "#save-status")
@@ -75,7 +75,7 @@ func testOwnCells(annotate, tables annotatePage) {
 
 	// The server writes the file of a list.
 	tables.choose("#format", "tsv")
-	tables.upload("list.txt", []byte("BRAF\nSEPT2\n"))
+	tables.upload("list.txt", []byte("BRAF\n=SEPT2\n"))
 	tables.shows("#answer", "of 2 IDs")
 	tables.downloadTable("#download-list", genesFile)
 	tables.shows("#download-status", "1 cell got an apostrophe")

@@ -59,24 +59,24 @@ func testOddRowsOfIDs(t *testing.T, c *chromium) {
 	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae"))
 	p.shows("#lead", "The first 50 rows")
 
-	p.paste("#ids", "clone\tgene\nA1\tACT1\n#2\tGAL4\n#3\tGAL1\nB4\t\"CDC28\nTUB1\"\n")
+	p.paste("#ids", "clone\tgene\nA1\tACT1\n#2\tGAL4\n#3\tGAL1\n# checked twice\nB4\t\"CDC28\nTUB1\"\n")
 	p.convertColumn("2")
-	p.shows("#answer", "Found 3 of 3")
-	p.shows("#hidden-rows", "2 lines as comments, because they begin with #")
+	p.shows("#answer", "Found 5 of 5")
+	p.shows("#comments", "1 line as a comment")
 	if lead := p.text("#lead"); strings.Contains(lead, "row for row") {
-		t.Errorf("two rows are left out, but the page says %q", lead)
+		t.Errorf("a line is left out, but the page says %q", lead)
 	}
 	p.review("tables-comments")
 
 	file := strings.Join(p.downloadTable("#download-list", "saccharomyces_cerevisiae.genes.tsv"), "\n")
-	if !strings.Contains(file, "B4\tCDC28 TUB1\t") || !strings.Contains(file, "YBR160W|YML085C") {
+	if !strings.Contains(file, "B4\t\"CDC28\nTUB1\"\t") || !strings.Contains(file, "YBR160W|YML085C") {
 		t.Errorf("the file is %q, want one row with both genes of the cell", file)
 	}
 
 	p.paste("#ids", "clone\tgene\nA1\tACT1\n2\tGAL4\n")
 	p.convertColumn("2")
 	p.shows("#lead", "row for row")
-	p.until("the warning is gone", `!document.querySelector('#hidden-rows').textContent`)
+	p.until("the warning is gone", `!document.querySelector('#comments').textContent`)
 }
 
 // testTablesOnAPhone checks that the first result is on the first screen, and that keys reach the folded settings.
@@ -351,10 +351,9 @@ func testFilesOfIDs(t *testing.T, c *chromium) {
 	zipper.Close()
 
 	for name, content := range map[string]string{
-		"bom.csv":     "\ufeff" + list,
-		"utf16.txt":   "\xff\xfe" + strings.Join(strings.Split(list, ""), "\x00") + "\x00",
-		"windows.txt": "# caf\xe9\r\n" + list,
-		"list.gz":     packed.String(),
+		"bom.csv":   "\ufeff" + list,
+		"utf16.txt": "\xff\xfe" + strings.Join(strings.Split(list, ""), "\x00") + "\x00",
+		"list.gz":   packed.String(),
 	} {
 		open(name, []byte(content))
 		p.shows("#answer", "Found 1 of 2 distinct IDs")

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp/kb"
-
 	"mirrornet/pkg/internal/testkit/madetable"
 )
 
@@ -17,6 +15,7 @@ func testTitlesStayAboveColumns(p annotatePage) {
 		seeds = 12
 	}
 
+	p.choose("#format", "tsv")
 	for seed := range seeds {
 		table := madetable.Draw(seed)
 		name, file := fmt.Sprint(seed, ".txt"), []byte(table.Text)
@@ -60,13 +59,14 @@ func testMergedTitles(annotate, tables annotatePage) {
 	tables.click("#convert")
 	tables.shows("#answer", "Found 1 of 1")
 
-	saved := tables.downloadTable("#download-list", genesFile)
-	sameLines(tables.T, "the table", cellsBelow(saved, "Gene", "Variant", "Note", "ensembl_gene_name"),
-		[]string{"Gene-Chr-Note-ensembl_gene_name", "BRAF-7-SECRET1-BRAF", "-7-SECRET2-"})
+	saved := tables.downloadSheet("#download-list", genesWorkbook)
+	sameLines(tables.T, "the table", saved.below("Gene", "Variant", "Note", "ensembl_gene_name"),
+		[]string{"Gene-Chr-Note-ensembl_gene_name", "BRAF-7-SECRET1-BRAF", "BRAF-7-SECRET2-BRAF"})
 	tables.checkNoMarkerWasSent()
 }
 
-// The count is that of the chosen sheet. A hidden row without values is not read, and so not counted.
+// The count is that of the chosen sheet. A hidden row without values is not counted. One that is not read is saved
+// without results.
 func testHiddenRows(annotate, tables annotatePage) {
 	const row = "BRAF\t7\t43810\tC\tA\n"
 	hidden := func(value, table string) string {
@@ -79,20 +79,40 @@ func testHiddenRows(annotate, tables annotatePage) {
 
 	tables.upload("calls.xlsx", file)
 	tables.shows("#hidden-rows", "2 hidden rows")
+	tables.shows("#file-name", "1 row")
 	tables.review("tables-hidden-rows")
-	tables.tabTo("#convert")
-	tables.keys(kb.Enter)
-	tables.shows("#answer", "Found 1 of 1")
-	tables.shows("#hidden-rows", "2 hidden rows")
+
+	check := func(p annotatePage, start, save, file, title string, want ...string) {
+		p.click(start)
+		p.shows("main tbody", "BRAF")
+
+		saved := p.downloadSheet(save, file)
+		sameLines(p.T, "the table", saved.below("Gene", title), want)
+		if !saved.Rows[2].Hidden || saved.Rows[1].Hidden {
+			p.Errorf("other rows are hidden: %v", saved.Rows)
+		}
+	}
+	check(tables, "#convert", "#download-list", genesWorkbook, "ensembl_gene_name", "BRAF-BRAF", "BRAF-", "-", "BRAF-")
+
+	tables.focusOn("#read-hidden")
+	tables.keys(" ")
+	tables.shows("#file-name", "3 rows")
+	check(tables, "#convert", "#download-list", genesWorkbook, "ensembl_gene_name",
+		"BRAF-BRAF", "BRAF-BRAF", "-", "BRAF-BRAF")
 
 	tables.nextSheet()
 	tables.shows("#file-name", "1 row")
-	tables.until("no row is hidden", `document.querySelector('#hidden-rows').textContent === ''`)
+	tables.until("no row is hidden", `document.querySelector('#hidden-rows').hidden`)
 
 	annotate.upload("calls.xlsx", file)
+	annotate.shows("#annotate-rows", "1 row")
+	annotate.shows("#hidden-rows", "2 hidden rows")
+	check(annotate, "#annotate-rows", "#save-own", "calls.annotated.xlsx", "vep_ALT", "BRAF-A", "BRAF-", "-", "BRAF-")
+
+	annotate.focusOn("#read-hidden")
+	annotate.keys(" ")
 	annotate.shows("#annotate-rows", "3 rows")
 	annotate.click("#annotate-rows")
 	annotate.annotated("of 3 variants")
-	annotate.until("the hidden rows are counted", `document.querySelector('main').textContent.includes('2 hidden rows')`)
 	annotate.review("annotate-hidden-rows")
 }

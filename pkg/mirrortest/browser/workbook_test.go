@@ -106,6 +106,13 @@ func (p annotatePage) nextSheet() {
 	p.keys(kb.ArrowDown)
 }
 
+// withISODates returns the saved lines of cases.csv with the dates that its workbooks store.
+func withISODates(lines []string) []string {
+	dates := strings.NewReplacer("\t29.02.2024", "\t2024-02-29", "01 2:05 PM\t", "01 14:05:00\t",
+		"\n2-Sep", "\n2020-09-02", "\nMarch 1, 2020", "\n2020-03-01")
+	return strings.Split(dates.Replace(strings.Join(lines, "\n")), "\n")
+}
+
 func testAnnotateWorkbooks(p annotatePage) {
 	save := func(stem string) []string {
 		p.click("#annotate-rows")
@@ -116,7 +123,7 @@ func testAnnotateWorkbooks(p annotatePage) {
 	}
 
 	p.upload("cases.csv", workbookFile(p.T, "cases.csv"))
-	want := save("cases")
+	want := withISODates(save("cases"))
 
 	// INPUT repeats the line of an unreadable row, and a sheet has no commas between its cells.
 	last := len(want) - 1
@@ -151,7 +158,7 @@ func testConvertWorkbooks(p annotatePage) {
 
 	p.choose("#format", "tsv-raw")
 	p.upload("cases.csv", workbookFile(p.T, "cases.csv"))
-	want := save()
+	want := withISODates(save())
 
 	for _, writer := range writers {
 		p.upload(writer+".xlsx", workbookFile(p.T, writer+".xlsx"))
@@ -234,6 +241,7 @@ func testLongWorkbook(t *testing.T, c *chromium) {
 		"ARSA\t22\t45287423\tG\tC", "nosuch1\t22\tNA\tG\tC", "TYMP\t22\t45426029\tC\tT"))
 
 	p := openTables(t, c)
+	p.choose("#format", "tsv")
 	log := p.watchTasks()
 	p.upload("many.xlsx", file)
 	p.shows("#file-name", "200,000 rows")

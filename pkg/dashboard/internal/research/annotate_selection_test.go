@@ -27,7 +27,7 @@ const selectionScript = `Promise.all(JSON.parse(input[0]).map(async ({Alt, Rows,
 
 	const filters = {chosenTerms: new Set(), chosenImpacts: new Set(Tile ? [Tile] : []), text: Text};
 	const selection = new Selection(results, {...filters, transcripts: 'one'});
-	const saved = await (await tableFile(selection, selection.entries, new Guard())).text();
+	const saved = await (await tableFile(selection, selection.entries, {guard: new Guard()})).text();
 	return [...selection.byWorst.keys()].map(({terms}) => terms[0]).concat(saved.match(/\bt\d/g) ?? []).join(' ');
 }))`
 
