@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/biogo/hts/bgzf"
@@ -20,18 +21,11 @@ type File struct {
 	name    string
 	data    io.ReaderAt
 	size    int64
-	idle    chan *reader
 	modTime time.Time // modification time at Open
-}
 
-// reader decodes blocks into its buffer.
-type reader struct {
-	*bgzf.Reader
-	buffer []byte
+	mu   sync.Mutex
+	idle []*inflated // the blocks that were read last, oldest first
 }
-
-// maxIdle limits the pooled readers. Each holds 250 KB, including its last block.
-const maxIdle = 8
 
 // Open opens a bgzip file.
 func Open(name string) (*File, error) {
@@ -54,12 +48,12 @@ func Open(name string) (*File, error) {
 }
 
 func newFile(name string, data io.ReaderAt, size int64) (*File, error) {
-	f := &File{name: name, data: data, size: size, idle: make(chan *reader, maxIdle)}
-	r, err := f.reader()
+	f := &File{name: name, data: data, size: size}
+	first, err := f.take(0)
 	if err != nil {
-		return nil, err
+		return nil, f.explain(err)
 	}
-	f.idle <- r
+	f.release(first)
 	return f, nil
 }
 
@@ -72,26 +66,12 @@ func (f *File) Name() string { return f.name }
 // Size returns the compressed size.
 func (f *File) Size() int64 { return f.size }
 
-func (f *File) reader() (*reader, error) {
-	select {
-	case r := <-f.idle:
-		return r, nil
-	default:
-	}
-	r, err := bgzf.NewReader(io.NewSectionReader(f.data, 0, f.size), 1)
-	if err != nil {
-		return nil, f.explain(err)
-	}
-	r.Blocked = true
-	return &reader{r, make([]byte, bgzf.MaxBlockSize)}, nil
-}
-
 // explain adds the file name and a remedy to err.
 func (f *File) explain(err error) error {
 	switch {
 	case errors.Is(err, os.ErrClosed):
 		return fmt.Errorf("%s: %w", f.name, err)
-	case errors.Is(err, bgzf.ErrNoBlockSize):
+	case errors.Is(err, errPlainGzip):
 		return fmt.Errorf("%s is plain gzip: decompress it and compress it with bgzip", f.name)
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
 		return fmt.Errorf("%s is truncated: copy or download it again", f.name)
@@ -121,42 +101,30 @@ func (f *File) Read(from Offset, to *Offset, each func(at Offset, data []byte) (
 		return err
 	}
 
-	r, err := f.reader()
-	if err != nil {
-		return err
-	}
-	if err := r.Seek(from); err != nil {
-		return f.explain(err)
-	}
-
-	for more := true; more; {
-		n, err := r.Read(r.buffer)
-		if n == 0 && err == io.EOF { // the end of the file, not of a block
+	for at := from; ; {
+		isPast := to != nil && (at.File > to.File || (at.File == to.File && at.Block >= to.Block))
+		if isPast {
 			return nil
 		}
-		if err != nil && err != io.EOF {
+
+		b, err := f.take(at.File)
+		if err != nil {
 			return f.explain(err)
 		}
-
-		data, at := r.buffer[:n], r.LastChunk().Begin
-		if to != nil && at.File >= to.File {
-			if at.File > to.File || at.Block >= to.Block {
-				break
-			}
-			data = data[:min(n, int(to.Block-at.Block))]
-			more = false
+		data := b.data
+		if to != nil && at.File == to.File {
+			data = data[:min(len(data), int(to.Block))]
 		}
 
-		again, err := each(at, data)
-		if err != nil {
+		more := true
+		if int(at.Block) < len(data) {
+			more, err = each(at, data[at.Block:])
+		}
+		at = Offset{File: b.next}
+		f.release(b)
+
+		if err != nil || !more || at.File == f.size {
 			return err
 		}
-		more = more && again
 	}
-
-	select {
-	case f.idle <- r:
-	default:
-	}
-	return nil
 }

@@ -3,6 +3,7 @@ package bgzip
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"os"
@@ -118,7 +119,7 @@ func TestPeek(t *testing.T) {
 			}
 			return len(data) >= want
 		})
-		if err != nil || most < want || most > want+chunk+1<<15 || want == 8 && most > chunk {
+		if err != nil || most < want || (want == 8 && most > 4<<10) {
 			t.Errorf("%d bytes decompressed to %d, %v", want, most, err)
 		}
 	}
@@ -153,6 +154,34 @@ func TestErrors(t *testing.T) {
 			t.Errorf("%s: %v, want the file's name and %q", what, err, c.want)
 		}
 	}
+}
+
+// Whichever bit of a file is wrong, a read gives an error or the right data.
+func TestDamage(t *testing.T) {
+	name, plain := pack(t, 20)
+	one, _ := os.ReadFile(name)
+	whole, plain := bytes.Repeat(one, 3), bytes.Repeat(plain, 3)
+
+	check := func(what string, damaged []byte) {
+		var got []byte
+		f, err := newFile("f", bytes.NewReader(damaged), int64(len(damaged)))
+		if err == nil {
+			_, err = f.MakeIndex(func(data []byte) error { got = append(got, data...); return nil })
+		}
+		if err == nil && !bytes.Equal(got, plain) {
+			t.Errorf("%s: read %q", what, got)
+		}
+	}
+
+	for bit := range 8 * len(whole) {
+		damaged := bytes.Clone(whole)
+		damaged[bit/8] ^= 1 << (bit % 8)
+		check(fmt.Sprint("bit ", bit), damaged)
+	}
+
+	damaged := bytes.Clone(whole)
+	binary.LittleEndian.PutUint16(damaged[16:], uint16(2*len(one)-1))
+	check("the first block's length includes the next ones", damaged)
 }
 
 func FuzzReadIndex(f *testing.F) {

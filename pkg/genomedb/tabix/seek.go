@@ -5,6 +5,7 @@ import (
 	"context"
 	"sort"
 	"strconv"
+	"sync"
 )
 
 // EachFrom is like [File.Each], but visits only the lines that start in the interval. It is faster on dense tables,
@@ -14,69 +15,121 @@ func (f *File) EachFrom(ctx context.Context, sequence string, start, end int, ea
 		first, err = f.index.Columns.begin(line)
 		return first, first, err
 	}
-	from := func(k chunk) uint64 { return f.skip(k, sequence, start) }
-	return f.scan(ctx, sequence, start, end, begin, from, each)
+	return f.scan(ctx, sequence, start, end, begin, true, each)
 }
 
 // maxSkip limits the number of blocks that skip searches in one chunk.
 const maxSkip = 4096
 
-// skipResult caches a result of skip: a search for a position in (after, upto] can start at offset at.
-type skipResult struct {
-	sequence    string
-	at          uint64
-	after, upto int
+// keptLists limits the lists that a file keeps. For a table like CADD's, they take 4 MB and cover 60 Mb.
+const keptLists = 4096
+
+// blockList has the blocks of a chunk after its first. It is kept, because variants are often close together.
+type blockList struct {
+	chunk  chunk
+	blocks []blockStart
 }
 
-// skip returns the offset of the first complete line in the last block of k where that line starts before start. It
-// ignores read errors, which the following scan reports. It caches the result, because consecutive variants are often
-// close together.
-func (f *File) skip(k chunk, sequence string, start int) uint64 {
-	last := f.last.Load()
-	coversStart := last != nil && last.sequence == sequence && last.after < start && start <= last.upto
-	if coversStart && k.from <= last.at && last.at < k.to {
-		return last.at
+// blockStart tells where the first complete line of a block lies. It is read when a search needs it.
+type blockStart struct {
+	block int64
+
+	once     sync.Once
+	line     uint64 // a virtual offset; 0 if the block has no such line in the chunk
+	position int
+}
+
+// blocksOf lists the blocks of a chunk. It ignores read errors, which the following scan reports.
+func (f *File) blocksOf(k chunk) []blockStart {
+	first, last := int64(k.from>>16), int64((k.to-1)>>16)
+	if first == last {
+		return nil
 	}
 
-	var blocks []int64
-	for at := int64(k.from >> 16); len(blocks) < maxSkip; {
+	slot := &f.recent[uint64(first+last)%uint64(len(f.recent))]
+	kept := slot.Load()
+	if kept != nil && kept.chunk == k {
+		return kept.blocks
+	}
+
+	list := &blockList{chunk: k}
+	for at := first; at < last && len(list.blocks) < maxSkip; {
 		next, err := f.table.Next(at)
-		if err != nil || next >= int64(k.to>>16) {
+		if err != nil || next > last {
 			break
 		}
-		blocks, at = append(blocks, next), next
+		list.blocks, at = append(list.blocks, blockStart{block: next}), next
 	}
+	slot.Store(list)
+	return list.blocks
+}
 
-	lines := make([]int, len(blocks)) // offset of the first complete line in each block
-	places := make([]int, len(blocks))
+// skip returns the offset of the first complete line in the last block of k where that line starts before start.
+//
+// The starts of blocks are read without their checksums. Damage there cannot hide a line: it makes the scan begin
+// too early, or in the damaged block, which is then checked.
+func (f *File) skip(k chunk, sequence string, start int) uint64 {
+	blocks := f.blocksOf(k)
+
 	i := sort.Search(len(blocks), func(i int) bool {
-		before := false
-		err := f.table.Peek(blocks[i], func(data []byte) bool {
-			end := bytes.IndexByte(data, '\n') + 1
-			line, _, whole := bytes.Cut(data[end:], []byte("\n"))
-			if end == 0 || !whole {
-				return false
-			}
-			at, err := f.index.begin(line)
-			if err == nil && string(cut(line, f.index.Sequence)) == sequence {
-				before = at < start
-				lines[i] = end
-				places[i] = at
-			}
-			return true
-		})
-		return err != nil || !before
+		b := &blocks[i]
+		b.once.Do(func() { f.readStart(b, k, sequence) })
+		return b.line == 0 || b.position >= start
 	})
+	if i == 0 {
+		return k.from
+	}
+	return blocks[i-1].line
+}
 
-	l := &skipResult{sequence: sequence, at: k.from, after: start - 1, upto: start}
-	if i > 0 {
-		l.at, l.after = uint64(blocks[i-1])<<16|uint64(lines[i-1]), places[i-1]
+// readStart finds the first complete line of a block. It ignores read errors, which the following scan reports.
+func (f *File) readStart(b *blockStart, k chunk, sequence string) {
+	_ = f.table.Peek(b.block, func(data []byte) bool {
+		from, line, whole := lineAfter(data, 0)
+		if !whole {
+			return false
+		}
+
+		at := uint64(b.block)<<16 | uint64(from)
+		position, ok := f.index.beginOn(line, sequence)
+		if ok && at < k.to {
+			b.line, b.position = at, position
+		}
+		return true
+	})
+}
+
+// skipLines drops lines that begin before start from sorted data, by bisection. It may leave some of them.
+func (c Columns) skipLines(data []byte, sequence string, start int) []byte {
+	low, high := 0, len(data) // low is the offset of a line
+	for low < high {
+		middle := (low + high) / 2
+		from, line, whole := lineAfter(data, middle)
+		position, ok := c.beginOn(line, sequence)
+
+		if whole && ok && position < start {
+			low = from
+		} else {
+			high = middle
+		}
 	}
-	if i < len(blocks) {
-		l.upto = max(start, places[i])
+	return data[low:]
+}
+
+// lineAfter returns the first line that starts after an offset in data, and whether it ends there too.
+func lineAfter(data []byte, offset int) (from int, line []byte, whole bool) {
+	_, rest, _ := bytes.Cut(data[offset:], []byte("\n"))
+	line, _, whole = bytes.Cut(rest, []byte("\n"))
+	return len(data) - len(rest), bytes.TrimSuffix(line, []byte("\r")), whole
+}
+
+// beginOn returns the start position of a line, if it is a row of a sequence.
+func (c Columns) beginOn(line []byte, sequence string) (position int, ok bool) {
+	if len(line) == 0 || line[0] == c.Comment || string(cut(line, c.Sequence)) != sequence {
+		return 0, false
 	}
-	f.last.Store(l)
-	return l.at
+	position, err := c.begin(line)
+	return position, err == nil
 }
 
 // begin returns the 1-based start position of a line.

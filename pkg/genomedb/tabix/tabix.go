@@ -22,7 +22,8 @@ import (
 type File struct {
 	table *bgzip.File
 	index *index
-	last  atomic.Pointer[skipResult]
+
+	recent [keptLists]atomic.Pointer[blockList] // by a hash of the chunk
 }
 
 // maxIndex limits a decompressed index; the index of all human variants takes 3 MB. maxLine limits a line.
@@ -164,13 +165,13 @@ func (f *File) Each(ctx context.Context, sequence string, start, end int, each f
 	if start > end { // an insertion: use both flanking bases
 		start, end = end, start
 	}
-	return f.scan(ctx, sequence, start, end, f.index.Columns.place, func(k chunk) uint64 { return k.from }, each)
+	return f.scan(ctx, sequence, start, end, f.index.Columns.place, false, each)
 }
 
-// scan calls each for the lines whose interval, as returned by place, overlaps start to end. from returns the offset at
-// which to start reading a chunk.
+// scan calls each for the lines whose interval, as returned by place, overlaps start to end. If seek is set, it passes
+// over the lines that begin before start without reading them.
 func (f *File) scan(ctx context.Context, sequence string, start, end int,
-	place func(line []byte) (first, last int, err error), from func(chunk) uint64, each func(line []byte) error) error {
+	place func(line []byte) (first, last int, err error), seek bool, each func(line []byte) error) error {
 	c := f.index.Columns
 	s := splitter{each: func(line []byte) (bool, error) {
 		if len(line) == 0 || line[0] == c.Comment || string(cut(line, c.Sequence)) != sequence {
@@ -185,12 +186,19 @@ func (f *File) scan(ctx context.Context, sequence string, start, end int,
 		}
 		return true, each(line)
 	}}
+	if seek {
+		s.skip = func(data []byte) []byte { return c.skipLines(data, sequence, start) }
+	}
+
 	for _, k := range f.index.chunks(sequence, start-1, end) {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		to := offset(k.to)
-		if err := s.read(f.table, from(k), &to); err != nil || s.done {
+		from, to := k.from, offset(k.to)
+		if seek {
+			from = f.skip(k, sequence, start)
+		}
+		if err := s.read(f.table, from, &to); err != nil || s.done {
 			return err
 		}
 	}
@@ -230,13 +238,18 @@ func (c Columns) noPlace(column int, line []byte) error {
 // splitter splits blocks into lines.
 type splitter struct {
 	each func(line []byte) (more bool, err error)
-	rest []byte // a line that continues in the next block
-	done bool   // each returned false
+	skip func(data []byte) []byte // if not nil, it drops unwanted lines from the first block
+	rest []byte                   // a line that continues in the next block
+	done bool                     // each returned false
 }
 
 func (s *splitter) read(f *bgzip.File, from uint64, to *bgzip.Offset) error {
 	s.rest = s.rest[:0]
-	err := f.Read(offset(from), to, func(_ bgzip.Offset, data []byte) (bool, error) {
+	err := f.Read(offset(from), to, func(at bgzip.Offset, data []byte) (bool, error) {
+		if s.skip != nil && at == offset(from) {
+			data = s.skip(data)
+		}
+
 		for !s.done {
 			line, after, whole := bytes.Cut(data, []byte("\n"))
 			if !whole {

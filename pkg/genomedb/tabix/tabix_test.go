@@ -184,6 +184,78 @@ func TestDenseTableSkipsBlocks(t *testing.T) {
 	}
 }
 
+// Seeking finds what reading every line does, also where one position or one line fills several blocks. After damage,
+// it finds the same or fails.
+func TestSeekingInADenseTable(t *testing.T) {
+	r := rand.New(rand.NewPCG(5, 6))
+	var text strings.Builder
+	const last = 40_000
+	rows := make([][]string, last+2)
+
+	for at := 1; at <= last; at++ {
+		count, width := r.IntN(4), r.IntN(20)
+		switch r.IntN(8000) {
+		case 0:
+			count = 8000
+		case 1:
+			width = 70_000
+		}
+		for range count {
+			row := fmt.Sprintf("7\t%d\t%0*d", at, width, r.IntN(1000))
+			rows[at] = append(rows[at], row)
+			text.WriteString(row + "\n")
+		}
+	}
+	name := filepath.Join(t.TempDir(), "dense.gz")
+	write(t, name, text.String(), 2)
+
+	search := func(times int) (failures int) {
+		f, err := Open(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer f.Close()
+
+		for at := 1; at <= last; at++ {
+			isLong := len(rows[at]) > 1000 || (len(rows[at]) > 0 && len(rows[at][0]) > 1000)
+			if !isLong && r.IntN(last) >= times {
+				continue
+			}
+
+			var got []string
+			err := f.EachFrom(t.Context(), "7", at-1, at+1, func(line []byte) error {
+				got = append(got, string(line))
+				return nil
+			})
+			if err != nil {
+				failures++
+			} else if want := slices.Concat(rows[at-1], rows[at], rows[at+1]); !slices.Equal(got, want) {
+				t.Fatalf("around %d begin %d lines, want %d", at, len(got), len(want))
+			}
+		}
+		return failures
+	}
+	if failures := search(1000); failures > 0 {
+		t.Fatalf("%d searches failed", failures)
+	}
+
+	// Each round damages the start of one block, which a seek reads without the checksum.
+	whole, _ := os.ReadFile(name)
+	length := func(block int) int { return int(whole[block+16]) + int(whole[block+17])<<8 + 1 }
+	failures := 0
+	for block := length(0); block < len(whole)/2; block += length(block) {
+		damaged := slices.Clone(whole)
+		damaged[block+16+r.IntN(100)] ^= 1 << r.IntN(8)
+		if err := os.WriteFile(name, damaged, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		failures += search(50)
+	}
+	if failures == 0 {
+		t.Error("no search met the damage")
+	}
+}
+
 // These files were indexed by the tabix program.
 func TestReferenceFiles(t *testing.T) {
 	folder := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata")

@@ -206,6 +206,7 @@ internal/genomics/edit: effect genome
 
 genomedb/memory: collapse
 FORMATS: FORMATS advice effect textfile writefile github.com/biogo/hts modernc.org/sqlite golang.org/x/sys
+	github.com/klauspost/compress
 DATABASE: DATABASE FORMATS internal/genomics/coregroup advice genomedb/memory internal/genomics/sqlwatch writefile
 	modernc.org/sqlite github.com/go-sql-driver/mysql github.com/go-json-experiment/json
 READERS: READERS FORMATS internal/genomics/coregroup advice genomedb genomedb/memory cigar effect genome linkage
@@ -329,6 +330,7 @@ bench/release/...: bench/internal/dumps bench/internal/genemodel effect genome g
 	genomedb/folder golang.org/x/sync golang.org/x/sys golang.org/x/time bench/internal/harness
 	internal/testkit/testproc
 bench/mirror: bench/internal/generated mirrortest/standin bench/internal/harness internal/testkit/testproc
+bench/dense: bench/internal/genemodel bench/internal/harness internal/testkit/testproc
 bench/idle: bench/internal/harness internal/testkit/testproc
 bench/proxy: bench/internal/generated bench/internal/harness internal/testkit/testproc
 bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample

@@ -33,8 +33,7 @@ func TestReadFindsHiddenChange(t *testing.T) {
 	}
 	defer f.Close()
 
-	// Reading past the end discards the reader that holds the old block.
-	part := Part{Length: len(loaded) + 1, CRC: crc32.ChecksumIEEE(loaded)}
+	part := Part{Length: len(loaded), CRC: crc32.ChecksumIEEE(loaded)}
 	if _, err := f.Read(part); err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +46,9 @@ func TestReadFindsHiddenChange(t *testing.T) {
 		t.Fatalf("after Release: %v", err)
 	}
 
+	// Release discards the old block. The size and the time are the same, so the digest is not compared again.
 	write([]byte("1\t5\tC\n"))
+	f.Release()
 	text, err := f.Read(part)
 	if !errors.Is(err, ErrChanged) {
 		t.Errorf("got %q, %v", text, err)
