@@ -65,6 +65,7 @@ type recent struct {
 	regulatory partReader[*features[*annotation.Regulatory]]
 	motifs     partReader[*features[featureRow]]
 	fromVCF    partReader[*features[*annotation.Known]]
+	vcfChunks  partReader[*features[vcfstore.Place]]
 }
 
 // namedSequence is a sequence with the name by which it was found.
@@ -103,6 +104,7 @@ func (s *shared) newSource(of annotation.Collection, d Details) *Source {
 	r.regulatory.init(s, s.regulation(), regulatory, sorted(s.loadRegulatory))
 	r.motifs.init(s, s.regulation(), motifs, sorted(s.loadMotifs))
 	r.fromVCF.init(s, s.known, known, sorted(s.loadFromVCF))
+	r.vcfChunks.init(s, s.known, knownChunks, sorted(s.loadChunks))
 
 	return &Source{shared: s, collection: of, details: d, recent: r}
 }

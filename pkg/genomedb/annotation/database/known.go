@@ -24,11 +24,7 @@ func (s *Source) Known(ctx context.Context, sequence string, start, end int) (li
 		return nil, nil
 	}
 	if vcfstore.Holds(s.known) {
-		found, err := readTouching(ctx, s, &s.recent.fromVCF, sequence, start, end)
-		for _, k := range found {
-			list = append(list, *k)
-		}
-		return list, err
+		return s.knownInVCF(ctx, sequence, start, end)
 	}
 
 	on, err := s.assembly.Find(ctx, sequence, nil)

@@ -18,6 +18,7 @@ const (
 	regulatory
 	motifs
 	known
+	knownChunks
 	plainGenes
 	mergedGenes
 	storedIndexes
@@ -29,7 +30,7 @@ const (
 
 // bits holds the log2 of the length of a cached interval for each kind that is read by interval. Such an interval takes
 // hardly longer to read than one position.
-var bits = [...]int{bases: 11, regulatory: 14, motifs: 9, known: 12}
+var bits = [...]int{bases: 11, regulatory: 14, motifs: 9, known: 12, knownChunks: 12}
 
 // key identifies a cache entry, either by sequence and number or by text.
 type key struct {

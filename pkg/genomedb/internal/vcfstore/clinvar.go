@@ -38,21 +38,14 @@ func findSuccessors(files []File) {
 	}
 }
 
-// readCurrent returns the wanted variants of a chunk, except those that a later ClinVar has too.
-func (s *Store) readCurrent(ctx context.Context, chunk int64, isWanted func(*Variant) bool) ([]*Variant, error) {
-	all, err := s.read(ctx, chunk)
+// current returns the wanted variants of a chunk, except those that a later ClinVar has too.
+func (s *Store) current(ctx context.Context, c *chunk, f filter) ([]*Variant, error) {
+	wanted, err := c.variants(f)
 	if err != nil {
 		return nil, err
 	}
 
-	var wanted []*Variant
-	for i := range all {
-		if isWanted(&all[i]) {
-			wanted = append(wanted, &all[i])
-		}
-	}
-
-	if len(wanted) == 0 || len(wanted[0].File.successors) == 0 {
+	if len(wanted) == 0 || len(c.file.successors) == 0 {
 		return wanted, nil
 	}
 	return s.dropSuperseded(ctx, wanted)
@@ -87,7 +80,7 @@ func (s *Store) dropSuperseded(ctx context.Context, variants []*Variant) ([]*Var
 		first = min(first, v.Start, v.End)
 		last = max(last, v.Start)
 	}
-	nearby, err := s.chunksOn(ctx, variants[0].On, first, last)
+	nearby, err := s.ChunksOn(ctx, variants[0].On, first, last)
 	if err != nil {
 		return nil, err
 	}
@@ -100,18 +93,22 @@ func (s *Store) dropSuperseded(ctx context.Context, variants []*Variant) ([]*Var
 	for _, successor := range variants[0].File.successors {
 		for _, chunk := range nearby {
 			// The chunk of an excerpt can span thousands of a whole file's, so only those at its variants are read.
-			isThere := func(v *Variant) bool { return v.touches(chunk.first, chunk.last) }
-			if fileAmong(files, chunk.id) != successor || !slices.ContainsFunc(variants, isThere) {
+			isThere := func(v *Variant) bool { return v.touches(chunk.First, chunk.Last) }
+			if fileAmong(files, chunk.ID) != successor || !slices.ContainsFunc(variants, isThere) {
 				continue
 			}
 
-			later, err := s.read(ctx, chunk.id)
+			c, err := s.cached(ctx, chunk.ID)
 			if err != nil {
 				return nil, err
 			}
-			for i := range later {
-				for _, c := range later[i].changes() {
-					inLater[c] = true
+			later, err := c.variants(touching(first, last))
+			if err != nil {
+				return nil, err
+			}
+			for _, v := range later {
+				for _, allele := range v.changes() {
+					inLater[allele] = true
 				}
 			}
 		}

@@ -17,6 +17,9 @@
 //
 // A tabix index is not used. The loader reads every record anyway, and chunks give what that index lacks: checksums,
 // the ends of variants that have only SVLEN, and one way to read files of any compression and order.
+//
+// A search parses only the records that it may want, because annotation needs about one in a hundred of dbSNP's. It
+// still inflates whole chunks, because a checksum covers no less.
 package vcfstore
 
 import (

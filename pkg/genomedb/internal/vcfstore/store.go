@@ -1,21 +1,16 @@
 package vcfstore
 
 import (
-	"bytes"
 	"cmp"
-	"compress/flate"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/linked"
-	"mirrornet/pkg/genomedb/vcf"
-	"mirrornet/pkg/internal/collection/lists"
 	"mirrornet/pkg/words"
 )
 
@@ -137,11 +132,11 @@ func (s *Store) unusable(source linked.Source, err error) error {
 	return fmt.Errorf("%w: %w", err, refuse("it is damaged or unreadable")) // the message may end with a command
 }
 
-// place is the interval of a chunk.
-type place struct{ id, first, last int64 }
+// Place is the interval that the variants of a chunk touch.
+type Place struct{ ID, First, Last int64 }
 
-// chunksOn returns the chunks that touch an interval, ordered by start.
-func (s *Store) chunksOn(ctx context.Context, on *assembly.Sequence, start, end int64) (chunks []place, err error) {
+// ChunksOn returns the chunks that touch an interval, ordered by start.
+func (s *Store) ChunksOn(ctx context.Context, on *assembly.Sequence, start, end int64) (chunks []Place, err error) {
 	if err := s.Check(ctx); err != nil {
 		return nil, err
 	}
@@ -149,19 +144,19 @@ func (s *Store) chunksOn(ctx context.Context, on *assembly.Sequence, start, end 
 	err = s.db.Each(ctx, `SELECT c.chunk_id, c.first_base, c.last_base FROM `+widths+` w CROSS JOIN {vcf_chunk} c
 		WHERE c.seq_region_id = ? AND c.width = w.column1 AND c.first_base BETWEEN ? - w.column1 AND ?
 		AND c.last_base >= ?`, []any{on.ID, start, end, start}, func(scan func(...any) error) error {
-		var chunk place
-		err := scan(&chunk.id, &chunk.first, &chunk.last)
+		var chunk Place
+		err := scan(&chunk.ID, &chunk.First, &chunk.Last)
 		chunks = append(chunks, chunk)
 		return err
 	})
-	slices.SortFunc(chunks, func(a, b place) int { return cmp.Compare(a.first, b.first) })
+	slices.SortFunc(chunks, func(a, b Place) int { return cmp.Compare(a.First, b.First) })
 	return chunks, err
 }
 
 // Each calls each for the variants that touch an interval, ordered by start. An insertion touches both flanking
 // bases. No query is open during a call.
 func (s *Store) Each(ctx context.Context, on *assembly.Sequence, start, end int64, each func(*Variant) error) error {
-	chunks, err := s.chunksOn(ctx, on, start, end)
+	chunks, err := s.ChunksOn(ctx, on, start, end)
 	if err != nil {
 		return err
 	}
@@ -169,18 +164,22 @@ func (s *Store) Each(ctx context.Context, on *assembly.Sequence, start, end int6
 	// Chunks overlap, so a variant waits until no later chunk can have one that precedes it.
 	var waiting []*Variant
 	for i, chunk := range chunks {
-		touching, err := s.readCurrent(ctx, chunk.id, func(v *Variant) bool { return v.touches(start, end) })
+		c, err := s.load(ctx, chunk.ID)
+		if err != nil {
+			return err
+		}
+		found, err := s.current(ctx, c, touching(start, end))
 		if err != nil {
 			return err
 		}
 
-		waiting = append(waiting, touching...)
+		waiting = append(waiting, found...)
 		slices.SortFunc(waiting, func(a, b *Variant) int {
 			return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.ID, b.ID))
 		})
 
 		isLast := i == len(chunks)-1
-		for len(waiting) > 0 && (isLast || waiting[0].Start < chunks[i+1].first) {
+		for len(waiting) > 0 && (isLast || waiting[0].Start < chunks[i+1].First) {
 			if err := each(waiting[0]); err != nil {
 				return err
 			}
@@ -188,6 +187,19 @@ func (s *Store) Each(ctx context.Context, on *assembly.Sequence, start, end int6
 		}
 	}
 	return nil
+}
+
+// Short returns the short variants of a chunk that touch an interval. It suits many calls with short intervals,
+// because it keeps the chunk for the next one.
+func (s *Store) Short(ctx context.Context, chunk Place, start, end int64) ([]*Variant, error) {
+	c, err := s.cached(ctx, chunk.ID)
+	if err != nil {
+		return nil, err
+	}
+
+	wanted := touching(start, end)
+	wanted.onlyShort = true
+	return s.current(ctx, c, wanted)
 }
 
 // maxPlaces limits the records that share an ID. Some files have a constant in that column.
@@ -202,7 +214,11 @@ func (s *Store) Named(ctx context.Context, name string) (found []Variant, err er
 	}
 
 	for _, chunk := range chunks {
-		named, err := s.readCurrent(ctx, chunk, func(v *Variant) bool { return lists.ContainsFold(v.Names, name) })
+		c, err := s.cached(ctx, chunk)
+		if err != nil {
+			return nil, err
+		}
+		named, err := s.current(ctx, c, withName(name))
 		if err != nil {
 			return nil, err
 		}
@@ -240,12 +256,15 @@ const chunkVariants = 2 * ChunkLines
 func (s *Store) WithIDs(ctx context.Context, ids []int64) (found []Variant, err error) {
 	var all []*Variant
 	current := int64(0)
-	every := func(*Variant) bool { return true }
 
 	for _, id := range ids {
 		if id/chunkVariants != current {
 			current = id / chunkVariants
-			if all, err = s.readCurrent(ctx, current, every); err != nil {
+			c, err := s.load(ctx, current)
+			if err != nil {
+				return nil, err
+			}
+			if all, err = s.current(ctx, c, everything); err != nil {
 				return nil, err
 			}
 		}
@@ -272,73 +291,4 @@ func (s *Store) chunks(ctx context.Context, query string, args ...any) (ids []in
 	})
 	slices.Sort(ids)
 	return ids, err
-}
-
-// lines returns the text of a chunk, with its file and the ID of its sequence.
-func (s *Store) lines(ctx context.Context, chunk int64) (text []byte, file *File, sequence int64, err error) {
-	var part linked.Part
-	var deflated []byte
-	err = s.db.QueryRow(ctx, `SELECT seq_region_id, file_offset, bytes, crc, deflated FROM {vcf_chunk}
-		WHERE chunk_id = ?`, chunk).Scan(&sequence, &part.Offset, &part.Length, &part.CRC, &deflated)
-	if err != nil {
-		return nil, nil, 0, err
-	}
-
-	file, err = s.fileOf(ctx, chunk)
-	if err != nil {
-		return nil, nil, 0, err
-	}
-	text, err = s.text(ctx, file.Source, part, deflated)
-	return text, file, sequence, err
-}
-
-// read returns the variants of a chunk.
-func (s *Store) read(ctx context.Context, chunk int64) ([]Variant, error) {
-	text, file, sequence, err := s.lines(ctx, chunk)
-	if err != nil {
-		return nil, err
-	}
-	on, err := s.assembly.Sequence(ctx, sequence)
-	if err != nil {
-		return nil, err
-	}
-
-	all := make([]Variant, 0, ChunkLines)
-	var record vcf.Record
-	for line := range bytes.Lines(text) {
-		if err := record.Parse(bytes.TrimRight(line, "\r\n")); err != nil {
-			return nil, err
-		}
-		if all, err = Append(all, &record, on); err != nil {
-			return nil, err
-		}
-	}
-
-	for i := range all {
-		all[i].ID, all[i].File = chunk*chunkVariants+int64(i), file
-	}
-	if file.project != "" {
-		NameByRS(all)
-	}
-	if file.traits.EarlyInsertions {
-		MoveInsertions(all)
-	}
-	return all, nil
-}
-
-func (s *Store) text(ctx context.Context, from linked.Source, part linked.Part, deflated []byte) ([]byte, error) {
-	if from.File == nil {
-		text := make([]byte, part.Length)
-		_, err := io.ReadFull(flate.NewReader(bytes.NewReader(deflated)), text)
-		return text, err
-	}
-
-	if err := from.File.Check(ctx); err != nil {
-		return nil, cmp.Or(ctx.Err(), s.unusable(from, err))
-	}
-	text, err := from.File.Read(part)
-	if err != nil {
-		return nil, s.unusable(from, err)
-	}
-	return text, nil
 }

@@ -11,20 +11,20 @@ import (
 // CountWithin counts the short variants that passed their filters, and neither start before an interval nor end after
 // it.
 func (s *Store) CountWithin(ctx context.Context, on *assembly.Sequence, start, end int64) (count int, err error) {
-	chunks, err := s.chunksOn(ctx, on, start, end)
+	chunks, err := s.ChunksOn(ctx, on, start, end)
 	if err != nil {
 		return 0, err
 	}
 
 	for _, chunk := range chunks {
-		file, err := s.fileOf(ctx, chunk.id)
+		file, err := s.fileOf(ctx, chunk.ID)
 		if err != nil {
 			return 0, err
 		}
 
-		allCount := chunk.first > start && chunk.last < end && len(file.successors) == 0
+		allCount := chunk.First > start && chunk.Last < end && len(file.successors) == 0
 		if allCount { // no record needs parsing
-			text, _, _, err := s.lines(ctx, chunk.id)
+			text, _, _, err := s.lines(ctx, chunk.ID)
 			if err != nil {
 				return 0, err
 			}
@@ -32,10 +32,13 @@ func (s *Store) CountWithin(ctx context.Context, on *assembly.Sequence, start, e
 			continue
 		}
 
-		counted, err := s.readCurrent(ctx, chunk.id, func(v *Variant) bool {
-			inside := v.Start >= start && v.End <= end
-			return inside && !v.Structural() && v.Failed == ""
-		})
+		c, err := s.load(ctx, chunk.ID)
+		if err != nil {
+			return 0, err
+		}
+		counted, err := s.current(ctx, c, filter{start: start, end: end, onlyShort: true, keep: func(v *Variant) bool {
+			return v.Start >= start && v.End <= end && v.Failed == ""
+		}})
 		if err != nil {
 			return 0, err
 		}
@@ -93,8 +96,8 @@ func (s *Store) Sample(ctx context.Context, count int64, each func(*Variant)) er
 			if err != nil {
 				return err
 			}
-			for i := range all {
-				each(&all[i])
+			for _, v := range all {
+				each(v)
 			}
 		}
 		before = f.lastChunk
