@@ -1,7 +1,7 @@
 ## Measure; BENCH=-h explains a benchmark and its flags
 
 # Each of these is a program in the folder of its name below pkg/bench.
-BENCHMARKS = $(addprefix bench-,genome idle mirror release vep)
+BENCHMARKS = $(addprefix bench-,dense genome idle mirror release vep)
 
 .PHONY: bench-distance bench bench-origin bench-batch bench-purge bench-gene-page bench-run $(BENCHMARKS)
 
@@ -26,6 +26,7 @@ bench-origin: build ## the origin over SQLite and MariaDB, and its loads (PEER=U
 # a whole load and whole-genome queries, beside the programs of a release that make compat builds.
 bench-release: ## the origin on generated data of a release's size; needs about 45 GB
 bench-vep: ## consequences of variants, beside bcftools csq and SnpEff
+bench-dense: ## annotation with files like dbSNP, gnomAD and CADD, beside bcftools annotate
 bench-genome: ## loading GFF3 and GTF, beside gffread
 bench-mirror: ## 200 jobs through a mirror, beside asking its server directly
 bench-idle: ## a node's bytes, CPU and memory without clients, at 3, 10 and 30 nodes; 6 minutes

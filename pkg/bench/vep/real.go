@@ -8,13 +8,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"time"
 
+	"mirrornet/pkg/bench/internal/genemodel"
 	"mirrornet/pkg/bench/internal/harness"
 )
 
@@ -129,7 +127,7 @@ func (r *rig) prepareReal(ctx context.Context) (variants int, err error) {
 
 	err = errors.Join(
 		os.WriteFile(r.file("real.vcf"), repeated.Bytes(), 0o644),
-		file(r.dir, "real.gff3", func(w *bufio.Writer) { writeAsGFF3(w, string(gtf)) }))
+		file(r.dir, "real.gff3", func(w *bufio.Writer) { genemodel.WriteAsGFF3(w, string(gtf)) }))
 	if err != nil {
 		return 0, err
 	}
@@ -142,40 +140,4 @@ func (r *rig) prepareReal(ctx context.Context) (variants int, err error) {
 	_, err = r.run(ctx, os.DevNull, loader, "load", "--annotation", "real.gtf", "--fasta", "real.fa", "--species",
 		"homo_sapiens", "--assembly", "GRCh38", "--db", "real.db/")
 	return variants, err
-}
-
-var gtfAttribute = regexp.MustCompile(`(\w+) "([^"]*)"`)
-
-// writeAsGFF3 converts Ensembl's GTF to the layout of its GFF3, which is the only one that bcftools reads.
-func writeAsGFF3(out io.Writer, gtf string) {
-	fmt.Fprintln(out, "##gff-version 3")
-
-	for line := range strings.Lines(gtf) {
-		columns := strings.Split(line, "\t")
-		if len(columns) != 9 {
-			continue
-		}
-
-		has := map[string]string{}
-		for _, m := range gtfAttribute.FindAllStringSubmatch(columns[8], -1) {
-			has[m[1]] = m[2]
-		}
-
-		attributes := "Parent=transcript:" + has["transcript_id"]
-		switch columns[2] {
-		case "gene":
-			attributes = fmt.Sprintf("ID=gene:%s;Name=%s;biotype=%s", has["gene_id"], has["gene_name"], has["gene_biotype"])
-		case "transcript":
-			attributes = fmt.Sprintf("ID=transcript:%s;Parent=gene:%s;biotype=%s", has["transcript_id"], has["gene_id"],
-				has["transcript_biotype"])
-		case "stop_codon": // in GFF3, it is a part of the CDS
-			columns[2] = "CDS"
-		case "five_prime_utr", "three_prime_utr":
-			columns[2] = strings.Replace(columns[2], "utr", "UTR", 1)
-		case "exon", "CDS":
-		default:
-			continue
-		}
-		fmt.Fprintf(out, "%s\t%s\n", strings.Join(columns[:8], "\t"), attributes)
-	}
 }
