@@ -17,8 +17,8 @@ import (
 	"mirrornet/cmd/edge/internal/edgetest"
 	"mirrornet/cmd/edge/internal/gossipkeys"
 	"mirrornet/pkg/keyfile"
-	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/rollout"
 )
 
 var firstGossipKey = bytes.Repeat([]byte("first key"), 4)[:32]
@@ -100,7 +100,9 @@ func (r *testNode) expectHeldUp(node, cause string) {
 
 // expectNoRefusal purges a tag. Each of three nodes must confirm that, or be too slow for the receipt.
 func (r *testNode) expectNoRefusal() {
-	refuses := func(n purge.NodeResult) bool { return n.State != purge.Confirmed && n.Detail != "no response in time" }
+	refuses := func(n rollout.NodeResult) bool {
+		return n.State != rollout.Confirmed && n.Detail != "no response in time"
+	}
 
 	if results := r.purge(); len(results) != 3 || slices.ContainsFunc(results, refuses) {
 		r.t.Errorf("a purge got %+v, want three nodes to accept it", results)

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/status"
 )
 
@@ -43,13 +43,13 @@ func (r *testNode) expectAlive(count int) {
 }
 
 // purge purges a tag, and returns each node's result.
-func (r *testNode) purge() []purge.NodeResult {
+func (r *testNode) purge() []rollout.NodeResult {
 	r.t.Helper()
 	response, err := r.post("/purge", `{"tags":["x"]}`)
 	must(r.t, err)
 	defer response.Body.Close()
 
-	var receipt purge.Receipt
+	var receipt rollout.Receipt
 	must(r.t, json.NewDecoder(response.Body).Decode(&receipt))
 	return receipt.Nodes
 }

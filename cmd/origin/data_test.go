@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/manifest"
 )
 
 // folderOfSpecies returns a data folder with an empty core database for each species.
@@ -77,7 +78,7 @@ func TestCommandsOfADataFolder(t *testing.T) {
 
 	run("data verify", 2, "…data verify requires --db…")
 	run("data list --db $SOURCE/none", 1, "…there is no folder…")
-	run("data verify --db $SOURCE/"+folder.ManifestName, 1, "…is not a folder…")
+	run("data verify --db $SOURCE/"+manifest.Name, 1, "…is not a folder…")
 	run("data list --db $SOURCE", 0, "DATABASE KIND OWNER RELEASE ASSEMBLY SIZE $HUMAN core homo_sapiens 115 - … "+
 		"$MOUSE core mus_musculus 115 - … $TWO in all")
 
@@ -106,7 +107,7 @@ func TestCommandsOfADataFolder(t *testing.T) {
 	run("data list --db $SOURCE", 0, "… in all the load of yeti is unfinished")
 
 	human.Assembly, human.Meta, human.VCF = "GRCh38", map[string][]string{genomedb.ReleaseKey: {"7"}}, "a.vcf.gz"
-	human.Linked = &folder.Linked{Relative: "../a.vcf.gz", Absolute: source + "/a.vcf.gz", Size: 5000, Digest: "d"}
+	human.Linked = &manifest.Linked{Relative: "../a.vcf.gz", Absolute: source + "/a.vcf.gz", Size: 5000, Digest: "d"}
 	putDatabase(t, source, human)
 	run("data list --db $SOURCE", 0, "… core homo_sapiens 7 GRCh38 … $HUMAN reads $SOURCE/a.vcf.gz in place (5.0 kB) …")
 	run("data verify --db $SOURCE", 1, "…or load homo_sapiens again …missing or damaged: 1 of 3 files")
@@ -114,7 +115,7 @@ func TestCommandsOfADataFolder(t *testing.T) {
 	run("data list --db "+t.TempDir(), 1, "…no data has been loaded…")
 }
 
-func putDatabase(t *testing.T, dir string, d folder.Database) {
+func putDatabase(t *testing.T, dir string, d manifest.Database) {
 	w, err := folder.Lock(dir)
 	must(t, err)
 	defer w.Close()

@@ -16,24 +16,16 @@ import (
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/redact"
+	"mirrornet/pkg/reqguard"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/status"
 )
 
 // Config configures [New]. A route whose field is nil is not served, unless noted otherwise.
 type Config struct {
-	// Hosts lists extra names and addresses, without port, that are allowed in the Host header. localhost, loopback
-	// addresses and the connection's local address are always allowed. This check prevents DNS rebinding.
-	Hosts []string
-	// Token returns the token that all methods except GET and HEAD need, as "Authorization: Bearer …". It is called for
-	// each such request. If it is nil or fails, the request is refused.
-	Token func() (string, error)
-	// TokenFile is the file that holds the token. A refusal names it.
-	TokenFile string
-	// GuardReads requires Token for GET and HEAD too, except on /livez and /readyz. For reads only, browsers may send
-	// it as a Basic password.
-	GuardReads bool
-	Metrics    http.Handler // at /metrics
-	Ready      func() error // at /readyz; nil means always ready
+	Guard   reqguard.Guard
+	Metrics http.Handler // at /metrics
+	Ready   func() error // at /readyz; nil means always ready
 	// Warnings, if not nil, returns the warnings shown at /readyz?verbose.
 	Warnings func() []string
 	Status   func() any                           // at /status.json
@@ -54,7 +46,7 @@ type Config struct {
 	// Reopen, if not nil, resumes a region that has no drain. It reports whether the region had closed entrances.
 	Reopen func(region string) (bool, error)
 	// Purge executes a valid request to POST /purge.
-	Purge func(*http.Request, purge.Request) (purge.Receipt, error)
+	Purge func(*http.Request, purge.Request) (rollout.Receipt, error)
 	// Promote executes a valid request to POST /promote.
 	Promote func(r *http.Request, origin int) (status.Promotion, error)
 	// PromoteDataset replaces Promote for a request that names a dataset. If it is nil, such a request is refused.
@@ -64,7 +56,7 @@ type Config struct {
 // New returns the admin listener's handler.
 func New(c Config) http.Handler {
 	r := chi.NewRouter()
-	r.Use(c.Guard)
+	r.Use(c.Guard.Wrap)
 
 	get := func(path string, h http.HandlerFunc) {
 		r.Get(path, h)

@@ -9,6 +9,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/reqguard"
 )
 
 func fixed(token string) func() (string, error) {
@@ -18,7 +20,7 @@ func fixed(token string) func() (string, error) {
 func TestGuard(t *testing.T) {
 	reloads := 0
 	h := func(token string) http.Handler {
-		return New(Config{Hosts: []string{"198.51.100.7"}, Token: fixed(token),
+		return New(Config{Guard: reqguard.Guard{Hosts: []string{"198.51.100.7"}, Token: fixed(token)},
 			Reload: func() error { reloads++; return nil },
 			Ready:  func() error { return errors.New("draining") }, Status: func() any { return map[string]int{"nodes": 3} }})
 	}
@@ -76,7 +78,7 @@ func TestGuard(t *testing.T) {
 
 // A listener on 0.0.0.0 accepts the connection's local address as Host, but no other address.
 func TestOwnAddress(t *testing.T) {
-	h := New(Config{Hosts: []string{"0.0.0.0"}, Status: func() any { return "fine" }})
+	h := New(Config{Guard: reqguard.Guard{Hosts: []string{"0.0.0.0"}}, Status: func() any { return "fine" }})
 	for _, c := range []struct {
 		local  net.Addr
 		host   string
@@ -114,7 +116,7 @@ func TestPages(t *testing.T) {
 		return func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, what) }
 	}
 	h := New(Config{
-		Token:   fixed("a long random text"),
+		Guard:   reqguard.Guard{Token: fixed("a long random text")},
 		Status:  func() any { return "the status" },
 		Explain: respondWith("an explanation"),
 		Network: respondWith("the page"),
@@ -157,8 +159,8 @@ func TestPages(t *testing.T) {
 
 func TestRefusalNamesTheFile(t *testing.T) {
 	for name, c := range map[string]Config{
-		"a missing token": {Token: fixed("s3cret"), TokenFile: "/state/admin.token"},
-		"a deleted file":  {Token: func() (string, error) { return "", errors.New("/state/admin.token is gone") }},
+		"a missing token": {Guard: reqguard.Guard{Token: fixed("s3cret"), TokenFile: "/state/admin.token"}},
+		"a deleted file":  {Guard: reqguard.Guard{Token: func() (string, error) { return "", errors.New("/state/admin.token is gone") }}},
 	} {
 		w := httptest.NewRecorder()
 		New(c).ServeHTTP(w, httptest.NewRequest("POST", "http://localhost/reload", nil))

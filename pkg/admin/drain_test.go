@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/drain"
+	"mirrornet/pkg/reqguard"
 )
 
 func TestDrains(t *testing.T) {
@@ -15,7 +16,7 @@ func TestDrains(t *testing.T) {
 		t.Fatal(err)
 	}
 	const token = "a long random text"
-	h := New(Config{Token: fixed(token), Drains: d})
+	h := New(Config{Guard: reqguard.Guard{Token: fixed(token)}, Drains: d})
 	for _, step := range []struct {
 		method, path, body, token, site string
 		status                          int

@@ -8,11 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/pkg/reqguard"
 	"mirrornet/pkg/status"
 )
 
 func TestPromote(t *testing.T) {
-	h := New(Config{Token: fixed("ours"), Promote: func(_ *http.Request, origin int) (status.Promotion, error) {
+	h := New(Config{Guard: reqguard.Guard{Token: fixed("ours")}, Promote: func(_ *http.Request, origin int) (status.Promotion, error) {
 		if origin > 2 {
 			return status.Promotion{}, errors.New("no such origin")
 		}
@@ -49,7 +50,7 @@ func FuzzPromote(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, body string) {
 		promoted := false
-		h := New(Config{Token: fixed("ours"), Promote: func(*http.Request, int) (status.Promotion, error) {
+		h := New(Config{Guard: reqguard.Guard{Token: fixed("ours")}, Promote: func(*http.Request, int) (status.Promotion, error) {
 			promoted = true
 			return status.Promotion{}, nil
 		}})

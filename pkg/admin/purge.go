@@ -9,6 +9,7 @@ import (
 	"net/http"
 
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/textfile"
 )
 
@@ -17,7 +18,7 @@ const maxPurgeBody = 4 * purge.MaxBytes
 
 // servePurge handles POST /purge. An incomplete receipt also has status 200, because the purge is in force.
 func (c Config) servePurge(w http.ResponseWriter, r *http.Request) {
-	var receipt purge.Receipt
+	var receipt rollout.Receipt
 	request, err := readPurge(r.Body)
 	if err == nil {
 		receipt, err = c.Purge(r, request)

@@ -7,15 +7,17 @@ import (
 	"testing"
 
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/reqguard"
+	"mirrornet/pkg/rollout"
 )
 
 func postPurge(t *testing.T, authorization, body string) *httptest.ResponseRecorder {
 	r, w := httptest.NewRequest("POST", "http://localhost/purge", strings.NewReader(body)), httptest.NewRecorder()
 	r.Header.Set("Authorization", authorization)
 	purged := false
-	New(Config{Token: fixed("ours"), Purge: func(_ *http.Request, request purge.Request) (purge.Receipt, error) {
+	New(Config{Guard: reqguard.Guard{Token: fixed("ours")}, Purge: func(_ *http.Request, request purge.Request) (rollout.Receipt, error) {
 		purged = true
-		return purge.Receipt{ID: strings.Join(request.Tags, "+")}, request.Validate()
+		return rollout.Receipt{ID: strings.Join(request.Tags, "+")}, request.Validate()
 	}}).ServeHTTP(w, r)
 	if purged != (w.Code == http.StatusOK) {
 		t.Errorf("%.80q: status %d, purged %v", body, w.Code, purged)

@@ -5,17 +5,18 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/reqguard"
 )
 
 func TestGuardReads(t *testing.T) {
 	const token = "a long random text"
 	h := New(Config{
-		Token:      fixed(token),
-		GuardReads: true,
-		Status:     func() any { return "addresses" },
-		Reload:     func() error { return nil },
-		Metrics:    http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Write([]byte("figures")) }),
-		Warnings:   func() []string { return []string{"clients cannot be placed"} },
+		Guard:    reqguard.Guard{Token: fixed(token), Reads: true},
+		Status:   func() any { return "addresses" },
+		Reload:   func() error { return nil },
+		Metrics:  http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Write([]byte("figures")) }),
+		Warnings: func() []string { return []string{"clients cannot be placed"} },
 	})
 	bearer := func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+token) }
 	basic := func(r *http.Request) { r.SetBasicAuth("operator", token) }

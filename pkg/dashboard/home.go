@@ -3,9 +3,9 @@ package dashboard
 import (
 	"net/http"
 
+	"mirrornet/pkg/apidoc"
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/dashboard/internal/research"
-	"mirrornet/pkg/internal/page/offer"
 	"mirrornet/pkg/status"
 )
 
@@ -30,10 +30,10 @@ func (p *Pages) serveHome(w http.ResponseWriter, r *http.Request, v *status.Visi
 	upstream, localData := display.Mirrored(v)
 	view := homeView{
 		View:        l.Research,
-		Data:        offer.Data(v.Catalogue, upstream, localData),
+		Data:        apidoc.DescribeData(v.Catalogue, upstream, localData),
 		Address:     display.ForPrograms(display.CanonicalURL(v)),
-		ExamplePath: offer.ExamplePath(v.Catalogue),
-		Endpoints:   offer.Count(v.Catalogue),
+		ExamplePath: apidoc.ExamplePath(v.Catalogue),
+		Endpoints:   apidoc.CountEndpoints(v.Catalogue),
 	}
 
 	view.Rows = min(len(v.Catalogue.Species), speciesRows)

@@ -3,14 +3,13 @@ package dashboard
 import (
 	"testing"
 
-	"mirrornet/pkg/internal/transport/madeup"
 	"mirrornet/pkg/status"
 )
 
 // Only the node's own database makes the page call the traffic made up.
 func TestMadeUpTraffic(t *testing.T) {
 	const note = "The traffic is made up"
-	figures := &status.Figures{GeoIP: &status.GeoIP{Type: madeup.GeoIPType}}
+	figures := &status.Figures{GeoIP: &status.GeoIP{Type: status.DemoGeoIPType}}
 
 	v := world()
 	v.Report.Nodes[0].Figures = figures // a peer

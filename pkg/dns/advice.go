@@ -1,7 +1,6 @@
 package dns
 
 import (
-	"mirrornet/pkg/internal/transport/reach"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )
@@ -16,7 +15,7 @@ const (
 // advise returns a warning for each serving region that loses clients because it lacks an address. A region that is
 // down keeps its old warning.
 func advise(w route.World, addresses map[region.Name][]Address, old map[region.Name]string) map[region.Name]string {
-	hasIPv6 := func(list []Address) bool { return len(inFamily(list, reach.IPv6)) > 0 }
+	hasIPv6 := func(list []Address) bool { return len(inFamily(list, route.IPv6)) > 0 }
 	others := false
 	for _, list := range addresses {
 		others = others || hasIPv6(list)

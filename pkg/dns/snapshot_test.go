@@ -10,7 +10,6 @@ import (
 	"github.com/miekg/dns"
 
 	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/transport/reach"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )
@@ -56,7 +55,7 @@ func TestRegionThatTakesNoClientsIsInNoResponse(t *testing.T) {
 		w := eastAndHome(t, test.state, test.status)
 		w.Isolated = test.isolated
 
-		f := compileFamily(route.Compile(w), w, addresses, nil, reach.IPv4)
+		f := compileFamily(route.Compile(w), w, addresses, nil, route.IPv4)
 		canonical := f.choose(resolver, japan)
 		regional, _ := f.forRegionalName("east", &family{}, resolver, japan)
 		if fmt.Sprint(canonical) != test.want || fmt.Sprint(regional) != test.want {

@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/status"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/tracing"
@@ -128,7 +129,7 @@ type Config struct {
 	// Purges replicates purges; the caller runs it. The default keeps them in this process only.
 	Purges *purge.Network
 	// Relatives is [purge.Relatives.Processes], or nil. The caller serves [Edge.RelativeHandler] at their URLs.
-	Relatives func() (self string, others []purge.Peer)
+	Relatives func() (self string, others []rollout.Peer)
 	// PrivateClients also measures round-trip times of private and loopback addresses.
 	PrivateClients bool
 	// Aliases is the table of the fast path; see [Edge.Lane]. Nil disables the fast path.
@@ -188,7 +189,7 @@ func (c *Config) setDefaults() {
 	c.BodyTimeout = s.BodyTimeout
 	c.unset = s.unset
 	if c.Purges == nil {
-		c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: c.Node, Region: string(c.Region)}})
+		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: c.Node, Region: string(c.Region)}})
 	}
 	if c.Now == nil {
 		c.Now = time.Now

@@ -16,24 +16,25 @@ import (
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // maxMissingSegments is the largest number of path parameters that may follow a prefix with an alias.
 const maxMissingSegments = 4
 
-// Purge invalidates responses on all nodes and waits for their confirmations, at most [purge.ReceiptTimeout].
+// Purge invalidates responses on all nodes and waits for their confirmations, at most [rollout.ReceiptTimeout].
 // An invalid request gets a [*purge.RequestError]. After any error, nothing was purged. The receipt warns of items that
 // may match no response. A purge that would leave a mirror's old answers gets an error, or is not confirmed.
 //
 // A URL or a prefix may select its dataset as a request does. Other items belong to r.Dataset.
-func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error) {
+func (e *Edge) Purge(ctx context.Context, r purge.Request) (rollout.Receipt, error) {
 	if err := r.Validate(); err != nil {
-		return purge.Receipt{}, err
+		return rollout.Receipt{}, err
 	}
 
 	parts, err := newPurgeParts(e.datasets.table.Load(), r)
 	if err != nil {
-		return purge.Receipt{}, err
+		return rollout.Receipt{}, err
 	}
 	if r.All {
 		receipt := e.Purges.Purge(ctx, r)
@@ -43,10 +44,10 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 
 	var warnings purgeWarnings
 	if err := e.addURLs(parts, r.URLs, &warnings); err != nil {
-		return purge.Receipt{}, err
+		return rollout.Receipt{}, err
 	}
 	if err := e.addPrefixes(parts, r.Prefixes, &warnings); err != nil {
-		return purge.Receipt{}, err
+		return rollout.Receipt{}, err
 	}
 
 	if len(r.Tags) > 0 {
@@ -56,14 +57,14 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 	// Only the catalogue tells how responses are stored, and whether the origin is a mirror.
 	for ds := range parts.parts {
 		if e.hasCatalogue(ds) && ds.keeper.Current() == nil {
-			return purge.Receipt{}, errNoCatalogue(ds)
+			return rollout.Receipt{}, errNoCatalogue(ds)
 		}
 	}
 
 	ds := parts.implied()
 	if ds.hasMirror() {
 		if err := ds.checkMirrorTags(r.Tags); err != nil {
-			return purge.Receipt{}, err
+			return rollout.Receipt{}, err
 		}
 	}
 	parts.of(ds).Tags = e.planner.resolvePurgeTags(ctx, ds, r.Tags, &warnings)
@@ -175,7 +176,7 @@ func (c *Config) observePeers() {
 	view := c.Health.View()
 	for _, m := range c.Members.Members() {
 		if probe, ok := view.Status[topology.NodeID(m.Node)]; ok && !m.Self && m.State != "left" {
-			c.Purges.Observe(purge.Peer{Node: m.Node, Region: string(m.Region), URL: m.Advertise},
+			c.Purges.Observe(rollout.Peer{Node: m.Node, Region: string(m.Region), URL: m.Advertise},
 				probe.State == health.Serving)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // handlesPurge reports whether r is a PURGE for this node. Any other PURGE goes to the origin.
@@ -25,7 +26,7 @@ func (e *Edge) servePurgeMethod(w http.ResponseWriter, r *http.Request) {
 		writePurgeResult(w, http.StatusForbidden, map[string]string{"error": err.Error()})
 		return
 	}
-	var receipt purge.Receipt
+	var receipt rollout.Receipt
 	request, err := parsePurgeMethod(r, e.planner.target(r, r.URL.RawQuery))
 	if err == nil {
 		request.Dataset = exchangeOf(r).dataset.namespace

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // This file fails a purge that would leave a mirror's old answers. The mirror keeps its answers, and only the edges'
@@ -59,7 +60,7 @@ func (ds *dataset) checkMirrorTags(tags []string) error {
 
 // judgeMirrorPurge withdraws this node's confirmation if a purge of some datasets leaves a mirror's old answers, now or
 // after a restart. The purge stays in force, because it does all that it can.
-func (e *Edge) judgeMirrorPurge(receipt *purge.Receipt, r purge.Request, purged []*dataset) {
+func (e *Edge) judgeMirrorPurge(receipt *rollout.Receipt, r purge.Request, purged []*dataset) {
 	warn := func(text string) { receipt.Warnings = append(receipt.Warnings, text) }
 
 	if slices.ContainsFunc(purged, (*dataset).hasMirror) && !e.Purges.IsSaved() {

@@ -3,8 +3,8 @@ package ensembl
 import (
 	"sync"
 
+	"mirrornet/pkg/apidoc"
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/page/docpages"
 )
 
 // Documented is an endpoint that the Ensembl REST API documents, whether it is
@@ -18,7 +18,7 @@ type Documented struct {
 // AllDocumented returns the endpoints of the Ensembl REST API. Older page names follow at the end, as additional
 // entries.
 var AllDocumented = sync.OnceValue(func() (list []Documented) {
-	for _, d := range docpages.All() {
+	for _, d := range apidoc.Pages() {
 		list = append(list, Documented(d))
 	}
 	return list
@@ -26,4 +26,4 @@ var AllDocumented = sync.OnceValue(func() (list []Documented) {
 
 // PageName returns the name of an endpoint's documentation page. It uses Ensembl's name, so that existing links work.
 // If Ensembl lacks the endpoint, it returns the ID.
-func PageName(e *apispec.Endpoint) string { return docpages.Name(e) }
+func PageName(e *apispec.Endpoint) string { return apidoc.PageName(e) }

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/linked"
 	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/genomedb/internal/sqlitepool"
+	"mirrornet/pkg/manifest"
 )
 
 // dataFolder is the source for a folder with a file for each database. It opens none of them.
@@ -26,7 +27,7 @@ type dataFolder struct {
 // folderFile is the file of one database in a folder.
 type folderFile struct {
 	file
-	summary folder.Database
+	summary manifest.Database
 	dir     string // the data folder
 	path    string
 	info    os.FileInfo // nil if a replica lacks the file
@@ -58,7 +59,7 @@ func (f *dataFolder) list(_ context.Context, logger *slog.Logger) ([]*Database, 
 }
 
 // database returns a Database that has not been opened. It needs no closing before its first query.
-func (f *dataFolder) database(s folder.Database, logger *slog.Logger) (*Database, error) {
+func (f *dataFolder) database(s manifest.Database, logger *slog.Logger) (*Database, error) {
 	d := &Database{Name: s.Name, Kind: s.Kind, Owner: s.Owner, SchemaVersion: s.SchemaVersion,
 		meta: s.Meta, content: s.Fingerprint, assembly: s.Assembly, position: s.Position, skipped: s.Skipped,
 		deferred: s.Deferred, missing: s.Meta[missingKey], ensemblLacks: s.Meta[loadlog.LacksKey]}
@@ -68,7 +69,7 @@ func (f *dataFolder) database(s folder.Database, logger *slog.Logger) (*Database
 
 	path := f.snapshot.Path(s.File)
 	d.inFolder = &folderFile{file: file{f.pool.Add(path, s.File.Size, d.forget)}, summary: s, path: path,
-		dir: filepath.Dir(f.snapshot.Path(folder.File{Path: folder.ManifestName}))}
+		dir: filepath.Dir(f.snapshot.Path(manifest.File{Path: manifest.Name}))}
 	d.engine = d.inFolder.file
 
 	if !f.snapshot.Holds(s.Name) {

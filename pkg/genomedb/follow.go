@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/sqlitepool"
+	"mirrornet/pkg/manifest"
 )
 
 // FollowConfig configures a [Follower].
@@ -106,7 +107,7 @@ func (f *Follower) Close() error {
 func (f *Follower) statWatchedFile() os.FileInfo {
 	info, err := os.Stat(f.SQLite)
 	if err == nil && info.IsDir() {
-		info, err = os.Stat(filepath.Join(f.SQLite, folder.ManifestName))
+		info, err = os.Stat(filepath.Join(f.SQLite, manifest.Name))
 	}
 
 	if err != nil {
@@ -179,13 +180,13 @@ func (f *Follower) signatureChanged() bool {
 		return false
 	}
 
-	now, _ := os.Stat(filepath.Join(f.SQLite, folder.SignatureName)) // nil if there is none
+	now, _ := os.Stat(filepath.Join(f.SQLite, manifest.SignatureName)) // nil if there is none
 	if sameFile(now, f.signature) {
 		return false
 	}
 
 	// Without a free file descriptor, the manifest would seem unsigned. The next check then looks again.
-	if now != nil && !canOpen(filepath.Join(f.SQLite, folder.SignatureName)) {
+	if now != nil && !canOpen(filepath.Join(f.SQLite, manifest.SignatureName)) {
 		return false
 	}
 	f.signature = now

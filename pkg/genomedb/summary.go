@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/sqlitepool"
+	"mirrornet/pkg/manifest"
 )
 
 // summaryKeys are the meta keys that a folder's manifest holds: those that start-up reads, and those of responses that
@@ -29,29 +29,29 @@ var summaryKeys = map[string]bool{
 
 // Describe reads a finished file with one database, and returns its entry for a folder's manifest. The caller sets
 // File. If the file does not say where a linked VCF file is, the caller also sets those paths.
-func Describe(ctx context.Context, path string) (_ folder.Database, err error) {
+func Describe(ctx context.Context, path string) (_ manifest.Database, err error) {
 	pool := sqlitepool.New(1)
 	defer func() { err = errors.Join(err, pool.Close()) }()
 
 	f, err := openFile(pool, path, 1)
 	if err != nil {
-		return folder.Database{}, err
+		return manifest.Database{}, err
 	}
 	defer func() { err = errors.Join(err, f.close()) }()
 
 	list, err := f.readDatabases(ctx, slog.New(slog.DiscardHandler))
 	if err != nil {
-		return folder.Database{}, fmt.Errorf("genomedb: %s: %w", path, err)
+		return manifest.Database{}, fmt.Errorf("genomedb: %s: %w", path, err)
 	}
 	if len(list) != 1 {
-		return folder.Database{}, fmt.Errorf("genomedb: %s holds %d databases instead of one", path, len(list))
+		return manifest.Database{}, fmt.Errorf("genomedb: %s holds %d databases instead of one", path, len(list))
 	}
 	return list[0].summarize(ctx)
 }
 
-func (d *Database) summarize(ctx context.Context) (s folder.Database, err error) {
+func (d *Database) summarize(ctx context.Context) (s manifest.Database, err error) {
 	d.applySchemaVersion()
-	s = folder.Database{Name: d.Name, Owner: d.Owner, Kind: d.Kind, SchemaVersion: d.SchemaVersion,
+	s = manifest.Database{Name: d.Name, Owner: d.Owner, Kind: d.Kind, SchemaVersion: d.SchemaVersion,
 		Fingerprint: d.Fingerprint(), Assembly: d.assembly, Meta: map[string][]string{}, Skipped: d.skipped,
 		Deferred: d.deferred}
 

@@ -8,28 +8,28 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 // Totals returns the facts that lists of genomes state about a core or funcgen database. A missing table leaves its
 // fact at zero. In a folder, the manifest has them. If the load left tables out, the error is an [ErrSkipped].
-func (d *Database) Totals(ctx context.Context) (folder.Totals, error) {
+func (d *Database) Totals(ctx context.Context) (manifest.Totals, error) {
 	if len(d.skipped) > 0 { // HasAlignments is unknown
-		return folder.Totals{}, d.CheckLoaded(d.skipped[0])
+		return manifest.Totals{}, d.CheckLoaded(d.skipped[0])
 	}
 	if d.inFolder != nil {
 		return d.inFolder.summary.Totals, nil
 	}
 
 	type key struct{}
-	return Cached(ctx, d, key{}, func(ctx context.Context) (folder.Totals, int64, error) {
+	return Cached(ctx, d, key{}, func(ctx context.Context) (manifest.Totals, int64, error) {
 		const size = 64
 		totals, err := d.readTotals(ctx)
 		return totals, size, err
 	})
 }
 
-func (d *Database) readTotals(ctx context.Context) (t folder.Totals, err error) {
+func (d *Database) readTotals(ctx context.Context) (t manifest.Totals, err error) {
 	read := func(field any, query string) {
 		if err == nil {
 			err = d.eachOptional(ctx, query, func(scan func(...any) error) error { return scan(field) })
@@ -67,7 +67,7 @@ func (d *Database) MayHaveSequence(from, to string) bool {
 	}
 
 	from, to = lowerASCII(from), lowerASCII(to)
-	return slices.ContainsFunc(d.inFolder.summary.SequenceNames, func(r folder.NameRange) bool {
+	return slices.ContainsFunc(d.inFolder.summary.SequenceNames, func(r manifest.NameRange) bool {
 		return r[0] <= to && from <= r[1]
 	})
 }
@@ -94,14 +94,14 @@ const (
 // prefixes, they get shorter.
 type nameRanges struct {
 	letters  int // of a prefix, at most
-	byPrefix map[string]folder.NameRange
+	byPrefix map[string]manifest.NameRange
 }
 
 func newNameRanges(letters int) *nameRanges {
-	return &nameRanges{letters: letters, byPrefix: map[string]folder.NameRange{}}
+	return &nameRanges{letters: letters, byPrefix: map[string]manifest.NameRange{}}
 }
 
-func (n *nameRanges) add(r folder.NameRange) {
+func (n *nameRanges) add(r manifest.NameRange) {
 	prefix := r[0][:min(n.letters, len(r[0]))]
 	digit := strings.IndexAny(prefix, "0123456789")
 	if digit >= 0 {
@@ -110,7 +110,7 @@ func (n *nameRanges) add(r folder.NameRange) {
 
 	known, ok := n.byPrefix[prefix]
 	if ok {
-		r = folder.NameRange{min(r[0], known[0]), max(r[1], known[1])}
+		r = manifest.NameRange{min(r[0], known[0]), max(r[1], known[1])}
 	}
 	n.byPrefix[prefix] = r
 
@@ -123,14 +123,14 @@ func (n *nameRanges) add(r folder.NameRange) {
 	}
 }
 
-func (n *nameRanges) sorted() []folder.NameRange {
-	return slices.SortedFunc(maps.Values(n.byPrefix), func(a, b folder.NameRange) int {
+func (n *nameRanges) sorted() []manifest.NameRange {
+	return slices.SortedFunc(maps.Values(n.byPrefix), func(a, b manifest.NameRange) int {
 		return slices.Compare(a[:], b[:])
 	})
 }
 
 // readSequenceNames returns ranges that cover the names and synonyms of all sequences, or nil if it cannot.
-func (d *Database) readSequenceNames(ctx context.Context) ([]folder.NameRange, error) {
+func (d *Database) readSequenceNames(ctx context.Context) ([]manifest.NameRange, error) {
 	ranges := newNameRanges(maxNamePrefix)
 	allText := true // JSON holds only UTF-8
 
@@ -144,7 +144,7 @@ func (d *Database) readSequenceNames(ctx context.Context) ([]folder.NameRange, e
 
 			name = lowerASCII(name)
 			allText = allText && utf8.ValidString(name)
-			ranges.add(folder.NameRange{name, name})
+			ranges.add(manifest.NameRange{name, name})
 			return err
 		})
 		if err != nil {

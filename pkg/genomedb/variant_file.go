@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"mirrornet/pkg/advice"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/linked"
+	"mirrornet/pkg/manifest"
 )
 
 // variantFileFormat is the latest version of the tables that package vcfstore describes.
@@ -36,15 +36,15 @@ func (d *Database) AdviceForLostVariantFile() string {
 }
 
 // readVariantFiles returns the VCF files of a database.
-func (d *Database) readVariantFiles(ctx context.Context) (files []folder.VCF, err error) {
-	var links []*folder.Linked
+func (d *Database) readVariantFiles(ctx context.Context) (files []manifest.VCF, err error) {
+	var links []*manifest.Linked
 
 	err = d.scan(ctx, "vcf_file", "format", `SELECT format, name, in_place, bytes, digest FROM {vcf_file}`,
 		func(scan func(...any) error) error {
 			var format int
 			var inPlace bool
-			var file folder.VCF
-			var link folder.Linked
+			var file manifest.VCF
+			var link manifest.Linked
 			if err := scan(&format, &file.Name, &inPlace, &link.Size, &link.Digest); err != nil {
 				return err
 			}

@@ -6,9 +6,9 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
+	"mirrornet/pkg/apidoc"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/page/docpages"
 	"mirrornet/pkg/internal/page/frame"
 	"mirrornet/pkg/origin/internal/describe"
 	"mirrornet/pkg/origin/internal/render"
@@ -36,7 +36,7 @@ func (h *Handler) described(r *http.Request, s *state) describe.Server {
 // endpoint is not served here, the page says so.
 func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 	s := h.documented()
-	served, unserved := docpages.Find(s.catalogue, chi.URLParam(r, "name"))
+	served, unserved := apidoc.FindPage(s.catalogue, chi.URLParam(r, "name"))
 
 	switch {
 	case served != nil:

@@ -11,14 +11,14 @@ import (
 	"testing/synctest"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/manifest"
 )
 
 func TestSingleFilePublishesNothing(t *testing.T) {
 	h := newHandler(t, func(cfg *Config) { cfg.Offer = true })
 
-	if w := request(h, http.MethodGet, offerPrefix+folder.SignatureName, ""); w.Code != http.StatusNotFound {
+	if w := request(h, http.MethodGet, offerPrefix+manifest.SignatureName, ""); w.Code != http.StatusNotFound {
 		t.Errorf("%d %s", w.Code, w.Body)
 	}
 }
@@ -51,10 +51,10 @@ func offering(t *testing.T, lengths map[string]int) *Handler {
 
 func TestOnlySignaturesOfAPublicationChange(t *testing.T) {
 	const file, signature = "published/0123456789abcdef.zst", "published/manifest.0123456789abcdef.json.minisig"
-	h := offering(t, map[string]int{file: 100, signature: 100, folder.SignatureName: 100})
+	h := offering(t, map[string]int{file: 100, signature: 100, manifest.SignatureName: 100})
 
 	for path, immutable := range map[string]bool{
-		file: true, signature: false, folder.SignatureName: false, "published/ffffffffffffffff.zst": false,
+		file: true, signature: false, manifest.SignatureName: false, "published/ffffffffffffffff.zst": false,
 	} {
 		got := request(h, http.MethodGet, offerPrefix+path, "").Header().Get("Cache-Control")
 		if strings.Contains(got, "immutable") != immutable || strings.Contains(got, "no-store") == immutable {
@@ -65,7 +65,7 @@ func TestOnlySignaturesOfAPublicationChange(t *testing.T) {
 
 func TestPausedDownloadsLeaveRoom(t *testing.T) {
 	const file = "published/0123456789abcdef.zst"
-	h := offering(t, map[string]int{file: 100 << 10, folder.SignatureName: 300})
+	h := offering(t, map[string]int{file: 100 << 10, manifest.SignatureName: 300})
 
 	synctest.Test(t, func(t *testing.T) {
 		take := make(chan bool)
@@ -85,7 +85,7 @@ func TestPausedDownloadsLeaveRoom(t *testing.T) {
 			status       int
 		}{
 			{"192.0.2.1", offerPrefix + file, http.StatusServiceUnavailable},
-			{"192.0.2.1", offerPrefix + folder.SignatureName, http.StatusOK},
+			{"192.0.2.1", offerPrefix + manifest.SignatureName, http.StatusOK},
 			{"192.0.2.1", "/thing/a", http.StatusOK},
 			{"192.0.2.2", offerPrefix + file, http.StatusOK},
 		} {

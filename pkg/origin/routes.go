@@ -9,7 +9,6 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"mirrornet/pkg/admin"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/genomics/datakind"
@@ -19,6 +18,7 @@ import (
 	"mirrornet/pkg/internal/transport/urlpath"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/redact"
+	"mirrornet/pkg/reqguard"
 )
 
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -65,7 +65,7 @@ func (h *Handler) routes() http.Handler {
 // the given hosts as Host, and rejects cross-site requests.
 func (h *Handler) Admin(hosts ...string) http.Handler {
 	r := chi.NewRouter()
-	r.Use(admin.Config{Hosts: hosts}.Guard)
+	r.Use(reqguard.Guard{Hosts: hosts}.Wrap)
 	r.Get("/livez", serveAlive)
 	r.Get("/readyz", h.serveReady)
 	r.Get("/status.json", h.serveAdminStatus)

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
+
+	"mirrornet/pkg/rollout"
 )
 
 // Status returns the HTTP status for the error of a purge.
@@ -18,19 +20,9 @@ func Status(err error) int {
 	return http.StatusBadRequest
 }
 
-// Missing returns the names of the nodes that have not confirmed.
-func (r Receipt) Missing() (nodes []string) {
-	for _, n := range r.Nodes {
-		if n.State != Confirmed {
-			nodes = append(nodes, n.Node)
-		}
-	}
-	return nodes
-}
-
 // Audit logs a purge with its client, the interface that the client used, and the length of each list. The items are
 // left out, because a purge may be meant to erase the very variant that it names.
-func Audit(logger *slog.Logger, client, via string, r Request, receipt Receipt) {
+func Audit(logger *slog.Logger, client, via string, r Request, receipt rollout.Receipt) {
 	items, _ := r.size()
 	if r.Dataset != "" {
 		logger = logger.With("dataset", r.Dataset)

@@ -7,13 +7,14 @@ import (
 	"testing"
 
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 func TestOnlyAConfirmationCompletesAReceipt(t *testing.T) {
-	for state, missing := range map[purge.State][]string{
-		purge.Confirmed: nil, purge.Unconfirmed: {"b"},
+	for state, missing := range map[rollout.State][]string{
+		rollout.Confirmed: nil, rollout.Unconfirmed: {"b"},
 	} {
-		r := purge.Receipt{Nodes: []purge.NodeResult{{Node: "a", State: purge.Confirmed}, {Node: "b", State: state}}}
+		r := rollout.Receipt{Nodes: []rollout.NodeResult{{Node: "a", State: rollout.Confirmed}, {Node: "b", State: state}}}
 		if r.Complete() != (missing == nil) || !slices.Equal(r.Missing(), missing) {
 			t.Errorf("%s: complete is %t, and %q are missing", state, r.Complete(), r.Missing())
 		}
@@ -23,7 +24,7 @@ func TestOnlyAConfirmationCompletesAReceipt(t *testing.T) {
 func TestAuditCountsTheItemsAndNamesNone(t *testing.T) {
 	request := purge.Request{URLs: []string{"/a"}, Tags: strings.Fields("0 1 2 3 4 5 6 7 8 9 10"),
 		Prefixes: []string{"/p"}, Soft: true, Dataset: "old"}
-	receipt := purge.Receipt{ID: "x-1", Nodes: []purge.NodeResult{{Node: "a"}}, Warnings: []string{"w"}}
+	receipt := rollout.Receipt{ID: "x-1", Nodes: []rollout.NodeResult{{Node: "a"}}, Warnings: []string{"w"}}
 
 	var line strings.Builder
 	purge.Audit(slog.New(slog.NewTextHandler(&line, nil)), "192.0.2.1", "admin", request, receipt)
@@ -36,7 +37,7 @@ func TestAuditCountsTheItemsAndNamesNone(t *testing.T) {
 }
 
 func TestReceiptNamesTheRegion(t *testing.T) {
-	receipt := purge.New(purge.Config{Self: purge.Peer{Node: "a", Region: "asia"}}).Purge(t.Context(), tags("a"))
+	receipt := purge.New(purge.Config{Self: rollout.Peer{Node: "a", Region: "asia"}}).Purge(t.Context(), tags("a"))
 
 	if got := receipt.Nodes[0]; receipt.Issuer != "a" || got.Node != "a" || got.Region != "asia" {
 		t.Errorf("got %+v", receipt)

@@ -5,6 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/rollout"
 )
 
 const (
@@ -125,7 +127,7 @@ func (n *Network) catchUpWithAll(lastTick time.Time) {
 }
 
 // Observe takes the result of a health probe. If a lost node has become reachable, requests wait for its purges.
-func (n *Network) Observe(p Peer, reachable bool) {
+func (n *Network) Observe(p rollout.Peer, reachable bool) {
 	n.mu.Lock()
 	l := n.linkLocked(p)
 	returned := reachable && !l.reachable && n.lostLocked(l)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 const oneWay = 100 * time.Millisecond
@@ -38,19 +39,19 @@ func (w *wires) RoundTrip(r *http.Request) (*http.Response, error) {
 	return reply.Result(), nil
 }
 
-func peer(name string) purge.Peer { return purge.Peer{Node: name, URL: "http://" + name} }
+func peer(name string) rollout.Peer { return rollout.Peer{Node: name, URL: "http://" + name} }
 
 func (w *wires) add(name, key string, others ...string) *purge.Network {
 	var keys [][]byte
 	for k := range strings.FieldsSeq(key) {
 		keys = append(keys, []byte(k))
 	}
-	var peers []purge.Peer
+	var peers []rollout.Peer
 	for _, other := range others {
 		peers = append(peers, peer(other))
 	}
 	n := purge.New(purge.Config{Self: peer(name), Transport: w, Log: purge.NewLog(purge.LogConfig{Bytes: 500_000}),
-		Keys: func() [][]byte { return keys }, Peers: func() []purge.Peer { return peers }})
+		Keys: func() [][]byte { return keys }, Peers: func() []rollout.Peer { return peers }})
 	w.nodes[name] = n
 	return n
 }
@@ -90,7 +91,7 @@ func TestPurgeArrivesAfterOneWayDelay(t *testing.T) {
 		w := newWires()
 		a, b := w.add("a", "key", "b"), w.add("b", "key", "a")
 		run(t, a, b)
-		receipt := make(chan purge.Receipt)
+		receipt := make(chan rollout.Receipt)
 		go func() { receipt <- a.Purge(t.Context(), manyTags(10_000)) }()
 		time.Sleep(oneWay + time.Millisecond)
 		expect(t, b, "", "id:9999", purge.Hard)
@@ -229,7 +230,7 @@ func TestAbsentNodeDelaysNothing(t *testing.T) {
 		silent.Absence, unlisted.Absence = "it stopped", "it is dead"
 		a := purge.New(purge.Config{Self: peer("a"), Transport: w,
 			Keys:    func() [][]byte { return [][]byte{[]byte("key")} },
-			Peers:   func() []purge.Peer { return []purge.Peer{peer("b"), silent, unlisted} },
+			Peers:   func() []rollout.Peer { return []rollout.Peer{peer("b"), silent, unlisted} },
 			Warning: func() string { return "take care" }})
 
 		began := time.Now()
@@ -258,10 +259,10 @@ func TestRemovedNodeLeavesReceiptsAtOnce(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWires()
 			w.add("b", "key")
-			peers := []purge.Peer{peer("b")}
+			peers := []rollout.Peer{peer("b")}
 			a := purge.New(purge.Config{Self: peer("a"), Transport: w,
 				Keys:  func() [][]byte { return [][]byte{[]byte("key")} },
-				Peers: func() []purge.Peer { return peers }})
+				Peers: func() []rollout.Peer { return peers }})
 			a.Purge(t.Context(), tags("x"))
 
 			w.cut.Store(true)

@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/internal/limit/wake"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // probedPair is a node that probes another. No push reaches it, so it must find each purge itself.
@@ -38,9 +39,9 @@ func startProbing(t *testing.T, summary func(*purge.Network) string) *probedPair
 		}
 	})
 
-	p.prober = purge.New(purge.Config{Self: purge.Peer{Node: "a"}, Transport: p.wires,
+	p.prober = purge.New(purge.Config{Self: rollout.Peer{Node: "a"}, Transport: p.wires,
 		Keys:   func() [][]byte { return [][]byte{[]byte("key")} },
-		Peers:  func() []purge.Peer { return []purge.Peer{peer("b")} },
+		Peers:  func() []rollout.Peer { return []rollout.Peer{peer("b")} },
 		Probed: func(string) purge.Probe { return *last.Load() }})
 	run(t, p.prober)
 	time.Sleep(2 * time.Second)

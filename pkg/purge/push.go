@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/rollout"
 )
 
 // This file delivers a new purge to the other nodes, and makes its receipt.
@@ -17,9 +19,6 @@ import (
 // "nodes" are the processes of one node.
 
 const (
-	// ReceiptTimeout is the longest wait for another node's confirmation. A receipt can take longer, because this limit
-	// covers neither [Config.Unlisted] nor saving the purge on the issuer.
-	ReceiptTimeout = 3 * time.Second
 	// A node that fails, and has sent nothing for unresponsiveAfter, gets only unresponsiveTimeout.
 	unresponsiveAfter   = 10 * time.Second
 	unresponsiveTimeout = time.Second
@@ -32,17 +31,19 @@ var errCatchingUp = errors.New("the node is still catching up")
 
 // Purge applies r on this node, pushes it to all others and waits for their confirmations. r must be valid, and its
 // URLs must have only a path and query. The purge spreads even if ctx ends.
-func (n *Network) Purge(ctx context.Context, r Request) Receipt { return n.PurgeTogether(ctx, r) }
+func (n *Network) Purge(ctx context.Context, r Request) rollout.Receipt {
+	return n.PurgeTogether(ctx, r)
+}
 
 // PurgeTogether is [Network.Purge] for requests with different datasets. They make one purge with one receipt. It is
 // soft only if all of them are.
-func (n *Network) PurgeTogether(ctx context.Context, parts ...Request) Receipt {
+func (n *Network) PurgeTogether(ctx context.Context, parts ...Request) rollout.Receipt {
 	began := time.Now()
 	ctx = context.WithoutCancel(ctx)
-	receipt := Receipt{ID: n.log.issue(record{Request: combine(parts)}), Issuer: n.config.Self.Node}
+	receipt := rollout.Receipt{ID: n.log.issue(record{Request: combine(parts)}), Issuer: n.config.Self.Node}
 
 	// Saving the purge here must not delay its way to the other nodes.
-	ownLine := make(chan NodeResult, 1)
+	ownLine := make(chan rollout.NodeResult, 1)
 	go func() { ownLine <- n.confirmOwn(ctx, began) }()
 
 	// Config.Unlisted tells why this node may not know all others. It may wait to learn of them, so it is called before
@@ -54,11 +55,11 @@ func (n *Network) PurgeTogether(ctx context.Context, parts ...Request) Receipt {
 	others := n.pushToAll(ctx, began)
 
 	receipt.Nodes = append(others, <-ownLine)
-	slices.SortFunc(receipt.Nodes, func(a, b NodeResult) int { return strings.Compare(a.Node, b.Node) })
+	slices.SortFunc(receipt.Nodes, func(a, b rollout.NodeResult) int { return strings.Compare(a.Node, b.Node) })
 	receipt.NoteUnlisted(whyNodesMayBeMissing)
 
 	for _, result := range receipt.Nodes {
-		if result.State != Confirmed {
+		if result.State != rollout.Confirmed {
 			n.unconfirmed.Add(1)
 		}
 	}
@@ -66,7 +67,7 @@ func (n *Network) PurgeTogether(ctx context.Context, parts ...Request) Receipt {
 }
 
 // confirmOwn commits the purges on this node, and returns this node's line of the receipt.
-func (n *Network) confirmOwn(ctx context.Context, began time.Time) NodeResult {
+func (n *Network) confirmOwn(ctx context.Context, began time.Time) rollout.NodeResult {
 	warning, err := n.commit(ctx)
 
 	// A line has room for one warning, and that about the purge itself comes first.
@@ -119,10 +120,10 @@ func (n *Network) commit(ctx context.Context) (warning string, err error) {
 }
 
 // pushToAll pushes this node's purges to all other nodes at once, and returns their lines of the receipt.
-func (n *Network) pushToAll(ctx context.Context, began time.Time) []NodeResult {
+func (n *Network) pushToAll(ctx context.Context, began time.Time) []rollout.NodeResult {
 	wanted, links := n.log.Position().version, n.currentLinks()
 
-	results := make([]NodeResult, len(links)) // a node that has left the network keeps the zero value
+	results := make([]rollout.NodeResult, len(links)) // a node that has left the network keeps the zero value
 	var pushes sync.WaitGroup
 	for i, l := range links {
 		pushes.Go(func() {
@@ -143,7 +144,7 @@ func (n *Network) pushToAll(ctx context.Context, began time.Time) []NodeResult {
 	}
 	pushes.Wait()
 
-	return slices.DeleteFunc(results, func(r NodeResult) bool { return r.State == "" })
+	return slices.DeleteFunc(results, func(r rollout.NodeResult) bool { return r.State == "" })
 }
 
 // hasLeft reports whether the node is no longer a part of the network. pushErr is the result of a push to it.
@@ -174,7 +175,7 @@ func (n *Network) getConfirmation(ctx context.Context, l *link, wanted version) 
 	}
 
 	// A node that has long been unresponsive will hardly confirm, and would delay every receipt by the whole timeout.
-	timeout := ReceiptTimeout
+	timeout := rollout.ReceiptTimeout
 	if before.failed && time.Since(before.heard) > unresponsiveAfter {
 		timeout = unresponsiveTimeout
 	}
@@ -261,15 +262,15 @@ func (n *Network) pushOnce(ctx context.Context, l *link, request message) error 
 }
 
 // resultOf returns a node's line of the receipt. err is nil if the node has confirmed.
-func resultOf(p Peer, began time.Time, warning string, err error) NodeResult {
-	r := NodeResult{Node: p.Node, Region: p.Region, State: Confirmed, Detail: warning,
+func resultOf(p rollout.Peer, began time.Time, warning string, err error) rollout.NodeResult {
+	r := rollout.NodeResult{Node: p.Node, Region: p.Region, State: rollout.Confirmed, Detail: warning,
 		Milliseconds: float64(time.Since(began).Microseconds()) / 1000}
 
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		r.State, r.Detail = Unconfirmed, "no response in time"
+		r.State, r.Detail = rollout.Unconfirmed, "no response in time"
 	case err != nil:
-		r.State, r.Detail = Unconfirmed, err.Error()
+		r.State, r.Detail = rollout.Unconfirmed, err.Error()
 	}
 	return r
 }

@@ -13,25 +13,27 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/rollout"
 )
 
 // pushRig is the node "a", whose messages all go to one function. That acts as the node "b".
 type pushRig struct {
 	*Network
-	b        Peer
+	b        rollout.Peer
 	unlisted bool
 	respond  func(context.Context, message) (*message, error) // a nil message is the reply of a foreign server
 	messages atomic.Int32
 }
 
 func newPushRig(respond func(context.Context, message) (*message, error)) *pushRig {
-	rig := &pushRig{b: Peer{Node: "b", URL: "http://b"}, respond: respond}
-	rig.Network = New(Config{Self: Peer{Node: "a"}, Transport: rig, Keys: func() [][]byte { return nil },
-		Peers: func() []Peer {
+	rig := &pushRig{b: rollout.Peer{Node: "b", URL: "http://b"}, respond: respond}
+	rig.Network = New(Config{Self: rollout.Peer{Node: "a"}, Transport: rig, Keys: func() [][]byte { return nil },
+		Peers: func() []rollout.Peer {
 			if rig.unlisted {
 				return nil
 			}
-			return []Peer{rig.b}
+			return []rollout.Peer{rig.b}
 		}})
 	return rig
 }
@@ -50,7 +52,7 @@ func (rig *pushRig) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	w := httptest.NewRecorder()
 	if reply != nil {
-		reply.From = Peer{Node: "b", URL: "http://b"}
+		reply.From = rollout.Peer{Node: "b", URL: "http://b"}
 		w.Write(seal(nil, w.Header(), *reply, ""))
 	}
 	return w.Result(), nil
@@ -66,7 +68,7 @@ func (rig *pushRig) know(heardAgo time.Duration, failed bool) *link {
 	return l
 }
 
-func (rig *pushRig) purge(t *testing.T) Receipt {
+func (rig *pushRig) purge(t *testing.T) rollout.Receipt {
 	return rig.Purge(t.Context(), Request{Tags: []string{"x"}})
 }
 
@@ -96,20 +98,20 @@ func TestHowOftenAndHowLongANodeIsPushed(t *testing.T) {
 
 		messages int32
 		took     time.Duration
-		state    State
+		state    rollout.State
 		detail   string
 	}{
-		"it confirms":        {respond: confirms, messages: 1, state: Confirmed},
+		"it confirms":        {respond: confirms, messages: 1, state: rollout.Confirmed},
 		"it lags behind":     {respond: repliesWith(message{}), messages: maxRounds, detail: errCatchingUp.Error()},
 		"it cannot commit":   {respond: repliesWith(message{Failure: "full"}), messages: maxRounds, detail: "full"},
 		"it breaks off":      {respond: failsWith(io.EOF), messages: maxRounds, detail: io.EOF.Error()},
 		"its process ended":  {respond: failsWith(syscall.ECONNREFUSED), messages: 1, detail: "refused"},
 		"it is no node":      {respond: failsWith(nil), messages: maxRounds, detail: "advertise"},
-		"it hangs":           {respond: hangs, heardAgo: time.Hour, messages: 1, took: ReceiptTimeout},
-		"it has just failed": {respond: hangs, failed: true, messages: 1, took: ReceiptTimeout},
+		"it hangs":           {respond: hangs, heardAgo: time.Hour, messages: 1, took: rollout.ReceiptTimeout},
+		"it has just failed": {respond: hangs, failed: true, messages: 1, took: rollout.ReceiptTimeout},
 		"it has long failed": {respond: hangs, failed: true, heardAgo: time.Hour, messages: 1, took: time.Second},
 		"it is away":         {respond: hangs, failed: true, absence: "stopped", detail: "stopped"},
-		"it turns out away": {respond: hangs, absence: "stopped", messages: 1, took: ReceiptTimeout,
+		"it turns out away": {respond: hangs, absence: "stopped", messages: 1, took: rollout.ReceiptTimeout,
 			detail: "stopped"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -118,7 +120,7 @@ func TestHowOftenAndHowLongANodeIsPushed(t *testing.T) {
 			rig.know(c.heardAgo, c.failed)
 			rig.stop() // no exchanges in the background
 			if c.state == "" {
-				c.state = Unconfirmed
+				c.state = rollout.Unconfirmed
 			}
 
 			began := time.Now()
@@ -203,14 +205,14 @@ func TestPurgeThatIsSavedNowhere(t *testing.T) {
 
 		// The other node would give the purge back after a restart.
 		got := withArchive().purge(t).Nodes[0]
-		if got.State != Confirmed || !strings.Contains(got.Detail, "read-only") {
+		if got.State != rollout.Confirmed || !strings.Contains(got.Detail, "read-only") {
 			t.Errorf("with another node: got %+v, want a confirmation with the archive's warning", got)
 		}
 
 		rig, handover := withArchive(), newPushRig(failsWith(io.EOF))
 		handover.log = rig.log
 		rig.config.Relatives = &Relatives{network: handover.Network}
-		if got := rig.purge(t).Nodes[0]; got.State != Unconfirmed {
+		if got := rig.purge(t).Nodes[0]; got.State != rollout.Unconfirmed {
 			t.Errorf("with another process that fails: got %+v, want no confirmation", got)
 		}
 	})

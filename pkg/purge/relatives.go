@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/rollout"
 )
 
 // Relatives connects the processes of one node while a restart makes them overlap. A message for the node reaches only
@@ -27,7 +29,7 @@ type Relatives struct {
 // Invitation lets a new process join the [Relatives] of the old one. It contains a secret.
 type Invitation struct {
 	Key       []byte
-	Processes []Peer
+	Processes []rollout.Peer
 }
 
 // NewRelatives returns the Relatives of a process. The caller must call Close.
@@ -41,11 +43,11 @@ func (r *Relatives) Invite() (*Invitation, error) {
 	}
 
 	_, others := r.Processes()
-	return &Invitation{Key: key, Processes: append([]Peer{n.config.Self}, others...)}, nil
+	return &Invitation{Key: key, Processes: append([]rollout.Peer{n.config.Self}, others...)}, nil
 }
 
 // Processes returns the name of this process, and the others. One that has exited stays listed for some seconds.
-func (r *Relatives) Processes() (self string, others []Peer) {
+func (r *Relatives) Processes() (self string, others []rollout.Peer) {
 	r.mu.Lock()
 	n := r.network
 	r.mu.Unlock()
@@ -109,7 +111,7 @@ func (r *Relatives) listen(key []byte) (*Network, []byte, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("cannot share purges during the restart: %w", err)
 	}
-	n := New(Config{Self: Peer{Node: r.log.issuer, URL: "http://" + socket.Addr().String()}, Log: r.log,
+	n := New(Config{Self: rollout.Peer{Node: r.log.issuer, URL: "http://" + socket.Addr().String()}, Log: r.log,
 		Keys: func() [][]byte { return [][]byte{key} }, Transport: &r.transport})
 	server := &http.Server{Handler: http.HandlerFunc(r.serve), ReadHeaderTimeout: reconcileTimeout}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -137,7 +139,7 @@ func (r *Relatives) push(ctx context.Context) error {
 	r.mu.Lock()
 	n := r.network
 	r.mu.Unlock()
-	if n != nil && !(Receipt{Nodes: n.pushToAll(ctx, time.Now())}).Complete() {
+	if n != nil && !(rollout.Receipt{Nodes: n.pushToAll(ctx, time.Now())}).Complete() {
 		return errors.New("the node is restarting, and one of its processes did not confirm")
 	}
 	return nil

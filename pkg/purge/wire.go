@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/internal/transport/signature"
+	"mirrornet/pkg/rollout"
 )
 
 const (
@@ -32,10 +33,10 @@ var (
 
 // message is a request or a reply between nodes.
 type message struct {
-	From  Peer   `json:"from"`
-	Nonce string `json:"nonce,omitempty"`
-	Stamp Stamp  `json:"stamp,omitempty"`
-	Delta *delta `json:"delta,omitempty"` // nil in a heartbeat
+	From  rollout.Peer `json:"from"`
+	Nonce string       `json:"nonce,omitempty"`
+	Stamp Stamp        `json:"stamp,omitempty"`
+	Delta *delta       `json:"delta,omitempty"` // nil in a heartbeat
 	// Limit is the weight of the records that the reply may have.
 	Limit int `json:"limit,omitempty"`
 	// Confirm makes the receiver commit its log before it replies. Warning and Failure are the result.
@@ -86,7 +87,7 @@ func (n *Network) keys() (signature.Keys, error) {
 }
 
 // send delivers a message and returns the reply.
-func (n *Network) send(ctx context.Context, to Peer, out message) (in message, err error) {
+func (n *Network) send(ctx context.Context, to rollout.Peer, out message) (in message, err error) {
 	keys, err := n.keys()
 	if err != nil {
 		return in, err

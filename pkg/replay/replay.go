@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/transport/reach"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )
@@ -164,11 +163,11 @@ func Replay(c Config, entries iter.Seq[Entry]) Report {
 func newSide(m *region.Map, c Config) *side {
 	w := route.World{Map: m, Self: m.Network().Home, Clients: c.Clients, Status: map[region.Name]route.Status{}}
 	for _, r := range m.Regions() {
-		var addresses []reach.Address
+		var addresses []route.Address
 		for _, a := range c.Addresses(r.Name) {
-			addresses = append(addresses, reach.Address{Addr: a, Serving: true})
+			addresses = append(addresses, route.Address{Addr: a, Serving: true})
 		}
-		w.Status[r.Name] = reach.WithObstacles(route.Status{Serving: true, Nodes: 1}, addresses)
+		w.Status[r.Name] = route.WithObstacles(route.Status{Serving: true, Nodes: 1}, addresses)
 	}
 	return &side{router: route.Compile(w), loads: map[region.Name]*load{}}
 }

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/bench/internal/harness"
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 // transcriptsInSQL selects the default columns of /table/:species/transcripts. It leaves the order to SQLite, which is
@@ -139,7 +140,7 @@ func (b *bench) exportFromShell(ctx context.Context, dir string) (export, error)
 	defer snapshot.Close()
 
 	databases := snapshot.Manifest.Databases
-	i := slices.IndexFunc(databases, func(d folder.Database) bool { return d.Owner == "homo_sapiens" && d.Kind == "core" })
+	i := slices.IndexFunc(databases, func(d manifest.Database) bool { return d.Owner == "homo_sapiens" && d.Kind == "core" })
 	if i < 0 {
 		return export{}, fmt.Errorf("%s has no human core database", dir)
 	}

@@ -20,7 +20,6 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/limit/wake"
-	"mirrornet/pkg/internal/transport/madeup"
 	"mirrornet/pkg/status"
 )
 
@@ -52,7 +51,7 @@ func (d *demo) sendsTraffic() bool { return d.Traffic && d.Upstream == "" }
 // geoContent returns the type and the networks of the GeoIP database.
 func geoContent(traffic bool) (databaseType string, places []located) {
 	if traffic {
-		return madeup.GeoIPType, slices.Concat(demoPlaces, morePlaces)
+		return status.DemoGeoIPType, slices.Concat(demoPlaces, morePlaces)
 	}
 	return "Demo-City", demoPlaces
 }
@@ -62,7 +61,7 @@ func geoContent(traffic bool) (databaseType string, places []located) {
 func (d *demo) edgeOrigin() string {
 	// The database tells of the running demo. The Config of an edge that starts later does not.
 	database, _ := os.ReadFile(filepath.Join(d.Dir, geoFile))
-	if bytes.Contains(database, []byte(madeup.GeoIPType)) {
+	if bytes.Contains(database, []byte(status.DemoGeoIPType)) {
 		return d.origin() + "#health_path=/-/healthz"
 	}
 	return d.origin()

@@ -16,12 +16,12 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/internal/genomics/coregroup"
 	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/sharedtest"
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/origin"
 )
 
@@ -199,10 +199,10 @@ func TestAnyOrderOfGroupsEndsWhole(t *testing.T) {
 				t.Fatalf("%s of %v: the file is damaged: %s %v", group, groups, check, err)
 			}
 
-			manifest, _ := os.ReadFile(filepath.Join(dir, folder.ManifestName))
+			content, _ := os.ReadFile(filepath.Join(dir, manifest.Name))
 			isWhole := len(genome.Incomplete()) == 0
-			if bytes.Contains(manifest, []byte(`"version":4`)) == isWhole {
-				t.Errorf("%s of %v: whole is %t, and the manifest begins %.20q", group, groups, isWhole, manifest)
+			if bytes.Contains(content, []byte(`"version":4`)) == isWhole {
+				t.Errorf("%s of %v: whole is %t, and the manifest begins %.20q", group, groups, isWhole, content)
 			}
 		}
 

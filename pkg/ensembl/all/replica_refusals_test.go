@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/origin"
 )
 
@@ -56,7 +56,7 @@ func carelessModule() ensembl.Module {
 
 func TestReplicaRefusesOrForwardsWhatItLacks(t *testing.T) {
 	source := birdFolder(t, "ab")
-	dir := replicaOf(t, source, func(d folder.Database) bool { return d.Owner == "avis_b" })
+	dir := replicaOf(t, source, func(d manifest.Database) bool { return d.Owner == "avis_b" })
 	cfg := origin.Config{Modules: append(all.Modules(), carelessModule()), Genome: fixture.Open(t, dir)}
 
 	const (

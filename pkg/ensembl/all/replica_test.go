@@ -26,24 +26,25 @@ import (
 	"mirrornet/pkg/internal/genomics/sqlwatch"
 	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/internal/testkit/pools"
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/origin"
 )
 
 // A selection reports whether a replica holds a database.
-type selection func(folder.Database) bool
+type selection func(manifest.Database) bool
 
 func withoutKinds(kinds ...string) selection {
-	return func(d folder.Database) bool { return !slices.Contains(kinds, d.Kind) }
+	return func(d manifest.Database) bool { return !slices.Contains(kinds, d.Kind) }
 }
 
 var selections = map[string]selection{
-	"only core":        func(d folder.Database) bool { return d.Kind == "core" || d.Kind == "stable_ids" },
+	"only core":        func(d manifest.Database) bool { return d.Kind == "core" || d.Kind == "stable_ids" },
 	"no variation":     withoutKinds("variation"),
 	"no optional kind": withoutKinds("funcgen", "otherfeatures"),
 	"no multi-species": withoutKinds("compara", "ontology", "metadata"),
 	"no stable_ids":    withoutKinds("stable_ids"),
-	"only human":       func(d folder.Database) bool { return d.Owner == "homo_sapiens" || d.Owner == "multi" },
-	"no human":         func(d folder.Database) bool { return d.Owner != "homo_sapiens" },
+	"only human":       func(d manifest.Database) bool { return d.Owner == "homo_sapiens" || d.Owner == "multi" },
+	"no human":         func(d manifest.Database) bool { return d.Owner != "homo_sapiens" },
 }
 
 // replicaOf returns a folder with the manifest of source, and with the files of some of its databases.
@@ -60,7 +61,7 @@ func replicaOf(t *testing.T, source string, holds selection) string {
 	check(err)
 	defer snapshot.Close()
 
-	paths, names := []string{folder.ManifestName, snapshot.Manifest.Index.Path}, []string{}
+	paths, names := []string{manifest.Name, snapshot.Manifest.Index.Path}, []string{}
 	for _, d := range snapshot.Manifest.Databases {
 		if holds(d) {
 			paths, names = append(paths, d.File.Path), append(names, d.Name)
@@ -73,13 +74,13 @@ func replicaOf(t *testing.T, source string, holds selection) string {
 		check(os.Link(filepath.Join(source, path), filepath.Join(dir, path)))
 	}
 
-	manifest, err := os.ReadFile(filepath.Join(source, folder.ManifestName))
+	content, err := os.ReadFile(filepath.Join(source, manifest.Name))
 	check(err)
 	list, err := json.Marshal(names)
 	check(err)
 
 	const format = `{"version":1,"states":[{"manifest_sha256":"%x","databases":%s}]}`
-	text := fmt.Appendf(nil, format, sha256.Sum256(manifest), list)
+	text := fmt.Appendf(nil, format, sha256.Sum256(content), list)
 	check(os.WriteFile(filepath.Join(dir, "replica.json"), text, 0o644))
 	return dir
 }

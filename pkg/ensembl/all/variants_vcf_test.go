@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/tabix"
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/origin"
 )
 
@@ -242,7 +243,7 @@ func TestVCFOfAFolder(t *testing.T) {
 	defer snapshot.Close()
 
 	databases := snapshot.Manifest.Databases
-	link := databases[slices.IndexFunc(databases, func(d folder.Database) bool { return d.Linked != nil })].Linked
+	link := databases[slices.IndexFunc(databases, func(d manifest.Database) bool { return d.Linked != nil })].Linked
 	g.must(snapshot.VerifyLinked(t.Context(), link))
 
 	g.must(os.Truncate(inFolder, link.Size-1))

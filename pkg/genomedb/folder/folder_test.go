@@ -12,6 +12,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/manifest"
 )
 
 func must(t testing.TB, err error) {
@@ -45,18 +47,18 @@ func open(t *testing.T, dir string) *Snapshot {
 }
 
 // add moves a file into the folder, and returns its database.
-func add(t *testing.T, w *Writer, name, content string) Database {
+func add(t *testing.T, w *Writer, name, content string) manifest.Database {
 	t.Helper()
 	path := w.join("new")
 	must(t, os.WriteFile(path, []byte(content), 0o600))
 
 	file, err := w.AddDatabase(t.Context(), path, name)
 	must(t, err)
-	return Database{Name: name, Owner: name, Kind: "core", Fingerprint: "f", File: file}
+	return manifest.Database{Name: name, Owner: name, Kind: "core", Fingerprint: "f", File: file}
 }
 
 // put adds a database and commits it.
-func put(t *testing.T, w *Writer, name, content string) File {
+func put(t *testing.T, w *Writer, name, content string) manifest.File {
 	t.Helper()
 	d := add(t, w, name, content)
 
@@ -72,12 +74,12 @@ func wantAfterClean(t *testing.T, w *Writer, wantKept int64, want ...string) {
 	kept, err := w.Clean(t.Context(), 0)
 	must(t, err)
 
-	entries, err := w.list(databasesDir)
+	entries, err := w.list(manifest.DatabasesDir)
 	must(t, err)
 
 	var got []string
 	for _, e := range entries {
-		text, err := os.ReadFile(w.join(databasesDir + "/" + e.Name()))
+		text, err := os.ReadFile(w.join(manifest.DatabasesDir + "/" + e.Name()))
 		must(t, err)
 		got = append(got, string(text))
 	}
@@ -180,7 +182,7 @@ func TestInterruptedChange(t *testing.T) {
 	must(t, w.retire())
 	must(t, w.Close())
 
-	if got := open(t, dir).Manifest.Files(); !slices.Equal(got, []File{committed}) {
+	if got := open(t, dir).Manifest.Files(); !slices.Equal(got, []manifest.File{committed}) {
 		t.Errorf("files %v", got)
 	}
 	wantAfterClean(t, lock(t, dir), 0, "m2")
@@ -195,7 +197,7 @@ func TestWriterRefuses(t *testing.T) {
 		t.Errorf("a second writer: %v", err)
 	}
 
-	_, err := w.AddDatabase(t.Context(), w.join(ManifestName), "../mouse")
+	_, err := w.AddDatabase(t.Context(), w.join(manifest.Name), "../mouse")
 	wantError(t, err, "must not")
 
 	m := w.Manifest()
@@ -204,7 +206,7 @@ func TestWriterRefuses(t *testing.T) {
 	wantError(t, w.Commit(m), "is missing")
 
 	must(t, w.Close())
-	must(t, os.Remove(w.join(ManifestName)))
+	must(t, os.Remove(w.join(manifest.Name)))
 	_, err = Lock(dir)
 	wantError(t, err, "holds databases, but manifest.json is missing")
 }

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/writefile"
 )
 
@@ -18,7 +19,7 @@ func (w *Writer) readOrMend() error {
 	damage := w.readCurrent()
 
 	_, unreadable := errors.AsType[*fs.PathError](damage) // the content may be right
-	if damage == nil || unreadable || errors.Is(damage, errNewer) {
+	if damage == nil || unreadable || errors.Is(damage, manifest.ErrNewer) {
 		return damage
 	}
 
@@ -41,20 +42,20 @@ func (w *Writer) readOrMend() error {
 
 // restoreManifest replaces the manifest with the published copy of the one that a state describes.
 func (w *Writer) restoreManifest(state replicaState) error {
-	entries, err := w.list(publishedDir)
+	entries, err := w.list(manifest.PublishedDir)
 	if err != nil {
 		return err
 	}
 
 	for _, e := range entries {
-		path := publishedDir + "/" + e.Name()
-		if !IsPublishedManifest(path) {
+		path := manifest.PublishedDir + "/" + e.Name()
+		if !manifest.IsPublishedPath(path) {
 			continue
 		}
 
 		text, err := os.ReadFile(w.join(path))
 		if err == nil && fmt.Sprintf("%x", sha256.Sum256(text)) == state.Manifest {
-			return writefile.Replace(w.join(ManifestName), text, 0o644)
+			return writefile.Replace(w.join(manifest.Name), text, 0o644)
 		}
 	}
 	return errors.New("its copy is lost too: pull into an empty folder")
@@ -62,11 +63,11 @@ func (w *Writer) restoreManifest(state replicaState) error {
 
 // restoreHoldings writes a replica.json that lists the databases whose files exist.
 func (w *Writer) restoreHoldings() error {
-	text, err := os.ReadFile(w.join(ManifestName))
+	text, err := os.ReadFile(w.join(manifest.Name))
 	if err != nil {
 		return err
 	}
-	m, err := Decode(text)
+	m, err := manifest.Decode(text)
 	if err != nil {
 		return err
 	}

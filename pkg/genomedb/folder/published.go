@@ -2,7 +2,6 @@ package folder
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
@@ -16,61 +15,14 @@ import (
 	"regexp"
 	"sync"
 
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/writefile"
 )
 
-// SignatureName is the name of the minisign signature of the published manifest. No other published file changes.
-const SignatureName = ManifestName + signatureSuffix
-
-const (
-	signatureSuffix = ".minisig"
-	publishedDir    = "published"
-	linkedDir       = "linked"
-)
-
 var (
-	publishedManifest = regexp.MustCompile(`^published/manifest\.[0-9a-f]{16}\.json$`)
-	publishedFile     = regexp.MustCompile(`^published/(manifest\.[0-9a-f]{16}\.json(\.minisig)?|[0-9a-f]{16}\.zst)$`)
-	unfinishedFile    = regexp.MustCompile(`^published/\.new-\d+$`)
+	publishedFile  = regexp.MustCompile(`^published/(manifest\.[0-9a-f]{16}\.json(\.minisig)?|[0-9a-f]{16}\.zst)$`)
+	unfinishedFile = regexp.MustCompile(`^published/\.new-\d+$`)
 )
-
-// PublishedManifestPath returns the path of the published copy of a manifest. Its signature lies beside it.
-func PublishedManifestPath(text []byte) string {
-	sum := sha256.Sum256(text)
-	return fmt.Sprintf("%s/manifest.%x.json", publishedDir, sum[:hashDigits/2])
-}
-
-// IsPublishedManifest reports whether path has the form of a result of [PublishedManifestPath].
-func IsPublishedManifest(path string) bool { return publishedManifest.MatchString(path) }
-
-// CompressedPath returns the path of the file's compressed copy in a published folder.
-func (f File) CompressedPath() string { return publishedDir + "/" + f.SHA256[:hashDigits] + ".zst" }
-
-// LinkedCopy is like [Database.LinkedCopy] for one of several files.
-func (v VCF) LinkedCopy() (File, bool) { return v.Linked.copy() }
-
-func (l *Linked) copy() (File, bool) {
-	if l == nil || len(l.SHA256) < hashDigits {
-		return File{}, false
-	}
-	return File{Path: linkedPath(l.SHA256), Size: l.Size, SHA256: l.SHA256}, true
-}
-
-func linkedPath(sha256 string) string { return linkedDir + "/" + sha256[:hashDigits] + ".vcf.gz" }
-
-// filesAndCopies is like Files, with a replica's copies of the linked files.
-func (m *Manifest) filesAndCopies() []File {
-	files := m.Files()
-	for i := range m.Databases {
-		for _, v := range m.Databases[i].VariantFiles() {
-			f, ok := v.LinkedCopy()
-			if ok {
-				files = append(files, f)
-			}
-		}
-	}
-	return files
-}
 
 // Signed returns the bytes of the current manifest, and its signature. The signature is nil if that manifest is not
 // published, and both are nil in a new folder.
@@ -79,7 +31,7 @@ func (w *Writer) Signed() (text, signature []byte, err error) {
 		return nil, nil, nil
 	}
 
-	text, err = os.ReadFile(w.join(ManifestName))
+	text, err = os.ReadFile(w.join(manifest.Name))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -88,22 +40,22 @@ func (w *Writer) Signed() (text, signature []byte, err error) {
 
 // signatureOf returns the stored signature of a manifest, or nil.
 func (r root) signatureOf(text []byte) []byte {
-	signature, _ := os.ReadFile(r.join(PublishedManifestPath(text) + signatureSuffix))
+	signature, _ := os.ReadFile(r.join(manifest.PublishedPath(text) + manifest.SignatureSuffix))
 	return signature
 }
 
 // AddCompressed stores the compressed copy of a file, unless the folder has it. fill writes it to an empty file.
-func (w *Writer) AddCompressed(f File, fill func(*os.File) error) error {
+func (w *Writer) AddCompressed(f manifest.File, fill func(*os.File) error) error {
 	target := w.join(f.CompressedPath())
 	if _, err := os.Stat(target); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := os.MkdirAll(w.join(publishedDir), 0o755); err != nil {
+	if err := os.MkdirAll(w.join(manifest.PublishedDir), 0o755); err != nil {
 		return err
 	}
 
 	// The name is fixed, so that a killed process leaves one such file at most.
-	unfinished, err := os.Create(w.join(publishedDir + "/.new-0"))
+	unfinished, err := os.Create(w.join(manifest.PublishedDir + "/.new-0"))
 	if err != nil {
 		return err
 	}
@@ -125,19 +77,19 @@ func (w *Writer) Publish(text, signature []byte) error {
 	if err := w.addSigned(text, signature); err != nil {
 		return err
 	}
-	if err := w.replaceIfChanged(SignatureName, signature); err != nil {
+	if err := w.replaceIfChanged(manifest.SignatureName, signature); err != nil {
 		return err
 	}
 
-	manifest := PublishedManifestPath(text)
-	needed := map[string]bool{manifest: true, manifest + signatureSuffix: true}
-	for _, f := range w.current.filesAndCopies() {
+	published := manifest.PublishedPath(text)
+	needed := map[string]bool{published: true, published + manifest.SignatureSuffix: true}
+	for _, f := range w.current.FilesAndCopies() {
 		needed[f.CompressedPath()] = true
 	}
 
-	entries, err := w.list(publishedDir)
+	entries, err := w.list(manifest.PublishedDir)
 	for _, e := range entries {
-		p := path.Join(publishedDir, e.Name())
+		p := path.Join(manifest.PublishedDir, e.Name())
 		own := publishedFile.MatchString(p) || unfinishedFile.MatchString(p)
 		if own && !needed[p] {
 			err = errors.Join(err, os.Remove(w.join(p)))
@@ -148,11 +100,11 @@ func (w *Writer) Publish(text, signature []byte) error {
 
 // addSigned stores the published copy of a manifest, and its signature.
 func (w *Writer) addSigned(text, signature []byte) error {
-	manifest := PublishedManifestPath(text)
-	if err := w.replaceIfChanged(manifest, text); err != nil {
+	published := manifest.PublishedPath(text)
+	if err := w.replaceIfChanged(published, text); err != nil {
 		return err
 	}
-	return w.replaceIfChanged(manifest+signatureSuffix, signature)
+	return w.replaceIfChanged(published+manifest.SignatureSuffix, signature)
 }
 
 func (w *Writer) replaceIfChanged(path string, content []byte) error {
@@ -164,8 +116,8 @@ func (w *Writer) replaceIfChanged(path string, content []byte) error {
 }
 
 // AddPulled gives the folder a hard link to a verified file. Readers do not see it before CommitPulled.
-func (w *Writer) AddPulled(path string, f File) error {
-	if !ownPath.MatchString(f.Path) || !fs.ValidPath(f.Path) {
+func (w *Writer) AddPulled(path string, f manifest.File) error {
+	if !manifest.OwnPath.MatchString(f.Path) || !fs.ValidPath(f.Path) {
 		return fmt.Errorf("%q is not the path of a folder's file", f.Path)
 	}
 	if err := w.initialize(); err != nil {
@@ -185,7 +137,7 @@ func (w *Writer) AddPulled(path string, f File) error {
 // CommitPulled makes the folder a replica of a signed manifest, atomically and durably. lacks names the databases that
 // it does not hold. Call Publish afterwards.
 func (w *Writer) CommitPulled(text, signature []byte, lacks []string) error {
-	if err := writefile.SyncFolder(w.join(linkedDir)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := writefile.SyncFolder(w.join(manifest.LinkedDir)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if err := w.addSigned(text, signature); err != nil {
@@ -220,7 +172,7 @@ func signerID(signature []byte) string {
 
 // OpenPublished opens a file that a replica may fetch. For any other path, the error matches [fs.ErrNotExist].
 func (s *Snapshot) OpenPublished(path string) (*os.File, error) {
-	public := path == SignatureName || publishedFile.MatchString(path) || s.publishedPlainFiles()[path]
+	public := path == manifest.SignatureName || publishedFile.MatchString(path) || s.publishedPlainFiles()[path]
 	if !public {
 		return nil, &fs.PathError{Op: "open", Path: path, Err: fs.ErrNotExist}
 	}
@@ -241,7 +193,7 @@ func (s *Snapshot) publishedPlainFiles() map[string]bool {
 		}
 
 		s.plain.paths = map[string]bool{}
-		for _, f := range s.Manifest.filesAndCopies() {
+		for _, f := range s.Manifest.FilesAndCopies() {
 			s.plain.paths[f.Path] = true
 		}
 	})

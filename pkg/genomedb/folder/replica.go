@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-json-experiment/json"
 
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/writefile"
 )
 
@@ -67,20 +68,20 @@ func namesIn(states []replicaState) map[string]bool {
 
 // needed returns m without the databases that no reader of m can use. After an interrupted commit, readers of one
 // manifest may have different states.
-func (h *holdings) needed(m *Manifest) *Manifest {
+func (h *holdings) needed(m *manifest.Manifest) *manifest.Manifest {
 	if !h.IsReplica() {
 		return m
 	}
 
 	names := namesIn(h.states)
-	part := m.clone()
-	part.Databases = slices.DeleteFunc(part.Databases, func(d Database) bool { return !names[d.Name] })
+	part := m.Clone()
+	part.Databases = slices.DeleteFunc(part.Databases, func(d manifest.Database) bool { return !names[d.Name] })
 	return part
 }
 
 // readHoldings returns what a folder holds of an open manifest. A manifest that the replica's file does not describe
 // was copied or loaded into the folder, and needs all its files.
-func (r root) readHoldings(manifest *os.File) (holdings, error) {
+func (r root) readHoldings(manifestFile *os.File) (holdings, error) {
 	f, err := os.Open(r.join(replicaName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return holdings{}, nil
@@ -90,13 +91,13 @@ func (r root) readHoldings(manifest *os.File) (holdings, error) {
 	}
 	defer f.Close()
 
-	states, err := decodeReplica(io.LimitReader(f, MaxManifest))
+	states, err := decodeReplica(io.LimitReader(f, manifest.MaxBytes))
 	if err != nil {
 		return holdings{}, fmt.Errorf("%s: %w", f.Name(), err)
 	}
 
 	sum := sha256.New()
-	if _, err := io.Copy(sum, io.NewSectionReader(manifest, 0, math.MaxInt64)); err != nil {
+	if _, err := io.Copy(sum, io.NewSectionReader(manifestFile, 0, math.MaxInt64)); err != nil {
 		return holdings{}, err
 	}
 	digest := hex.EncodeToString(sum.Sum(nil))
@@ -112,7 +113,7 @@ func decodeReplica(r io.Reader) ([]replicaState, error) {
 	switch {
 	case file.Version > replicaVersion:
 		return nil, fmt.Errorf("it has version %d, and this program reads version %d: %w", file.Version,
-			replicaVersion, errNewer)
+			replicaVersion, manifest.ErrNewer)
 	case err == nil && (file.Version != replicaVersion || len(file.States) == 0):
 		err = errors.New("it has no valid version or no state")
 	}
@@ -135,7 +136,7 @@ func (w *Writer) CheckOwn() error {
 // commitReplica makes text the current manifest, byte for byte, atomically and durably. The folder must have the index
 // and all databases except those that lacks names. text may be the current manifest.
 func (w *Writer) commitReplica(text []byte, lacks []string) error {
-	m, err := Decode(text)
+	m, err := manifest.Decode(text)
 	if err != nil {
 		return fmt.Errorf("the new manifest of %s: %w", w.root, err)
 	}
@@ -154,7 +155,7 @@ func (w *Writer) commitReplica(text []byte, lacks []string) error {
 	if err := w.writeReplica(append([]replicaState{state}, w.states...)); err != nil {
 		return err
 	}
-	if err := writefile.Replace(w.join(ManifestName), text, 0o644); err != nil {
+	if err := writefile.Replace(w.join(manifest.Name), text, 0o644); err != nil {
 		return err
 	}
 	w.current, w.holdings = m, next
@@ -164,7 +165,7 @@ func (w *Writer) commitReplica(text []byte, lacks []string) error {
 	return nil
 }
 
-func newReplicaState(text []byte, m *Manifest, lacks []string) replicaState {
+func newReplicaState(text []byte, m *manifest.Manifest, lacks []string) replicaState {
 	digest := sha256.Sum256(text)
 	state := replicaState{Manifest: hex.EncodeToString(digest[:])}
 

@@ -5,17 +5,19 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/manifest"
 )
 
 // sourceText adds databases whose content is their name, and returns the text of a manifest that lists them.
 func sourceText(t *testing.T, w *Writer, serial int64, names ...string) []byte {
 	t.Helper()
-	m := &Manifest{Serial: serial}
+	m := &manifest.Manifest{Serial: serial}
 	for _, name := range names {
 		m.Put(add(t, w, name, name))
 	}
 
-	text, err := encode(m)
+	text, err := manifest.Encode(m)
 	must(t, err)
 	return text
 }
@@ -44,7 +46,7 @@ func TestReplicaKeepsTheManifestAndOnlyItsOwnFiles(t *testing.T) {
 	before := open(t, dir)
 	wantHeld(t, before, "cow rat")
 
-	stored, err := os.ReadFile(w.join(ManifestName))
+	stored, err := os.ReadFile(w.join(manifest.Name))
 	if !bytes.Equal(stored, text) || !before.IsReplica() {
 		t.Errorf("replica: %v, with the manifest %s: %v", before.IsReplica(), stored, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"mirrornet/pkg/genomedb/internal/sharing"
+	"mirrornet/pkg/manifest"
 )
 
 // A removal needs a new manifest, a link to the old one and a directory for that link, before it may delete any file.
@@ -26,7 +27,7 @@ func IsFull(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is
 // KeepReserve sets aside what a later removal needs on a full disk. It takes what it can get, because the folder works
 // without a reserve.
 func (w *Writer) KeepReserve() {
-	manifest, err := os.Stat(w.join(ManifestName))
+	manifest, err := os.Stat(w.join(manifest.Name))
 	if err != nil || w.Manifest().Serial == 0 {
 		return
 	}
@@ -51,23 +52,23 @@ func (w *Writer) KeepReserve() {
 }
 
 // addsDatabase reports whether m has a database file that the current manifest lacks.
-func (w *Writer) addsDatabase(m *Manifest) bool {
-	listed := map[File]bool{}
+func (w *Writer) addsDatabase(m *manifest.Manifest) bool {
+	listed := map[manifest.File]bool{}
 	for _, f := range w.Manifest().Files() {
 		listed[f] = true
 	}
-	return slices.ContainsFunc(m.Databases, func(d Database) bool { return !listed[d.File] })
+	return slices.ContainsFunc(m.Databases, func(d manifest.Database) bool { return !listed[d.File] })
 }
 
 // commitFromReserve frees the reserve, and commits again.
-func (w *Writer) commitFromReserve(m *Manifest) error {
+func (w *Writer) commitFromReserve(m *manifest.Manifest) error {
 	if err := os.RemoveAll(w.join(reserveDir)); err != nil {
 		return err
 	}
 
 	err := w.commit(m)
 	if IsFull(err) {
-		return fmt.Errorf("%w: free enough space for a copy of %s, and try again", err, ManifestName)
+		return fmt.Errorf("%w: free enough space for a copy of %s, and try again", err, manifest.Name)
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"mirrornet/pkg/genomedb/internal/sharing"
+	"mirrornet/pkg/manifest"
 )
 
 // probeName is the name of a link that only tests a right. Clean deletes one that is left.
@@ -19,7 +20,7 @@ func Share(dir string) error { return sharing.Mark(dir) }
 
 // CheckWritable fails if this user lacks a right that Commit needs. A load can then end before it does any work.
 func (w *Writer) CheckWritable() error {
-	for _, dir := range []string{".", databasesDir, retiredDir} {
+	for _, dir := range []string{".", manifest.DatabasesDir, retiredDir} {
 		const writeAndSearch = 0o3
 
 		err := syscall.Access(w.join(dir), writeAndSearch)
@@ -34,7 +35,7 @@ func (w *Writer) CheckWritable() error {
 	// Linux refuses a link to another user's file, unless this user may write that file.
 	probe := w.join(probeName)
 	_ = os.Remove(probe)
-	err := os.Link(w.join(ManifestName), probe)
+	err := os.Link(w.join(manifest.Name), probe)
 	_ = os.Remove(probe)
 
 	// Any other failure, such as a full disk, need not stop a change that frees space.
@@ -44,8 +45,8 @@ func (w *Writer) CheckWritable() error {
 
 	// A file system without hard links gives the same error. It is the cause if this user has the rights.
 	const readAndWrite = 0o6
-	if syscall.Access(w.join(ManifestName), readAndWrite) != nil {
-		err = &fs.PathError{Op: "link", Path: w.join(ManifestName), Err: fs.ErrPermission}
+	if syscall.Access(w.join(manifest.Name), readAndWrite) != nil {
+		err = &fs.PathError{Op: "link", Path: w.join(manifest.Name), Err: fs.ErrPermission}
 	}
 	return fmt.Errorf("cannot keep a hard link to the manifest: %w", err)
 }

@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/genomedb/internal/linked"
 	"mirrornet/pkg/genomedb/internal/nodelock"
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/words"
 )
 
@@ -51,10 +52,10 @@ func resolve(dir string) (root, error) {
 func (r root) join(path string) string { return filepath.Join(string(r), filepath.FromSlash(path)) }
 
 // Path returns the absolute path of a file of the folder.
-func (r root) Path(f File) string { return r.join(f.Path) }
+func (r root) Path(f manifest.File) string { return r.join(f.Path) }
 
 // Stat describes a file of the folder. It fails if the file is missing or has the wrong size.
-func (r root) Stat(f File) (os.FileInfo, error) {
+func (r root) Stat(f manifest.File) (os.FileInfo, error) {
 	path := r.Path(f)
 
 	info, err := os.Stat(path)
@@ -76,7 +77,7 @@ func (r root) Stat(f File) (os.FileInfo, error) {
 type Snapshot struct {
 	root
 	holdings
-	Manifest *Manifest // must not be modified
+	Manifest *manifest.Manifest // must not be modified
 
 	lock  *os.File
 	plain plainFiles
@@ -111,7 +112,7 @@ func Open(dir string) (*Snapshot, error) {
 
 // lockManifest opens the current manifest with a shared lock, and reads what the folder holds of it.
 func (r root) lockManifest() (*os.File, holdings, error) {
-	path := r.join(ManifestName)
+	path := r.join(manifest.Name)
 
 	for {
 		f, err := openShared(path)
@@ -187,10 +188,10 @@ func flock(f *os.File, how int) error {
 func (s *Snapshot) Close() error { return s.lock.Close() }
 
 // LinkedPaths lists where a linked file may be, in the order of preference.
-func (r root) LinkedPaths(l *Linked) []string {
+func (r root) LinkedPaths(l *manifest.Linked) []string {
 	paths := []string{r.join(l.Relative), l.Absolute, r.join(filepath.Base(l.Absolute))}
 
-	pulled, ok := l.copy()
+	pulled, ok := l.Copy()
 	if !ok {
 		return paths
 	}
@@ -198,7 +199,7 @@ func (r root) LinkedPaths(l *Linked) []string {
 }
 
 // FindLinked returns the path of the linked file that a reader would use.
-func (r root) FindLinked(ctx context.Context, l *Linked) (string, error) {
+func (r root) FindLinked(ctx context.Context, l *manifest.Linked) (string, error) {
 	f, err := linked.Open(ctx, linked.Identity{Bytes: l.Size, Digest: l.Digest}, r.LinkedPaths(l))
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", l.Absolute, err)
@@ -209,7 +210,7 @@ func (r root) FindLinked(ctx context.Context, l *Linked) (string, error) {
 }
 
 // HashLinked returns the SHA-256 of that file.
-func (r root) HashLinked(ctx context.Context, l *Linked) (string, error) {
+func (r root) HashLinked(ctx context.Context, l *manifest.Linked) (string, error) {
 	path, err := r.FindLinked(ctx, l)
 	if err != nil {
 		return "", err
@@ -218,7 +219,7 @@ func (r root) HashLinked(ctx context.Context, l *Linked) (string, error) {
 }
 
 // Verify reads a file of the folder, and fails unless it has the listed size and SHA-256.
-func (s *Snapshot) Verify(ctx context.Context, f File) error {
+func (s *Snapshot) Verify(ctx context.Context, f manifest.File) error {
 	if _, err := s.Stat(f); err != nil {
 		return err
 	}
@@ -226,7 +227,7 @@ func (s *Snapshot) Verify(ctx context.Context, f File) error {
 }
 
 // VerifyLinked is like Verify for the file that a reader would use.
-func (s *Snapshot) VerifyLinked(ctx context.Context, l *Linked) error {
+func (s *Snapshot) VerifyLinked(ctx context.Context, l *manifest.Linked) error {
 	path, err := s.FindLinked(ctx, l)
 	if err != nil || l.SHA256 == "" {
 		return err
@@ -257,7 +258,7 @@ func hashAt(ctx context.Context, path string) (string, error) {
 }
 
 // hashFile returns the size and SHA-256 of an open file.
-func hashFile(ctx context.Context, f *os.File) (File, error) {
+func hashFile(ctx context.Context, f *os.File) (manifest.File, error) {
 	sum := sha256.New()
 	buffer := make([]byte, 256<<10)
 
@@ -268,11 +269,11 @@ func hashFile(ctx context.Context, f *os.File) (File, error) {
 		size += int64(n)
 
 		if errors.Is(err, io.EOF) {
-			return File{Size: size, SHA256: hex.EncodeToString(sum.Sum(nil))}, nil
+			return manifest.File{Size: size, SHA256: hex.EncodeToString(sum.Sum(nil))}, nil
 		}
 		if err != nil {
-			return File{}, err
+			return manifest.File{}, err
 		}
 	}
-	return File{}, ctx.Err()
+	return manifest.File{}, ctx.Err()
 }

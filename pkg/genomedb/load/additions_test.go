@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/manifest"
 )
 
 // One folder goes through the usual changes of a genome from an annotation.
@@ -153,7 +153,7 @@ func TestSingleFileOfSeveralGenomes(t *testing.T) {
 	checkPublishesTheSame(t, c.DB, converted)
 
 	databases := tidyManifest(t, converted).Databases
-	i := slices.IndexFunc(databases, func(d folder.Database) bool { return d.Linked != nil })
+	i := slices.IndexFunc(databases, func(d manifest.Database) bool { return d.Linked != nil })
 
 	if i < 0 || databases[i].Linked.Absolute != c.Variants || databases[i].Linked.SHA256 == "" {
 		t.Errorf("the converted folder does not link the VCF file: %+v", databases)

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/chainschema"
+	"mirrornet/pkg/manifest"
 )
 
 const (
@@ -22,13 +22,13 @@ func mixedError(dump string) error {
 		"that genome another --species, or use another --db", dump)
 }
 
-func entryOf(d folder.Database) genomedb.Entry {
+func entryOf(d manifest.Database) genomedb.Entry {
 	return genomedb.Entry{Name: d.Name, Owner: d.Owner, Kind: d.Kind, SchemaVersion: d.SchemaVersion}
 }
 
 // putDatabases adds databases to a manifest, and drops those that they replace or outdate. It applies the rules that
 // adopt applies to a single file.
-func (c *change) putDatabases(m *folder.Manifest, added []folder.Database, note func(string, ...any)) error {
+func (c *change) putDatabases(m *manifest.Manifest, added []manifest.Database, note func(string, ...any)) error {
 	isAdded := map[string]bool{}
 	byOwner := map[string][]genomedb.Entry{}
 	for _, d := range added {
@@ -36,7 +36,7 @@ func (c *change) putDatabases(m *folder.Manifest, added []folder.Database, note 
 		byOwner[d.Owner] = append(byOwner[d.Owner], entryOf(d))
 	}
 
-	m.Databases = slices.DeleteFunc(m.Databases, func(old folder.Database) bool {
+	m.Databases = slices.DeleteFunc(m.Databases, func(old manifest.Database) bool {
 		if isAdded[old.Name] {
 			return false // Put keeps its position
 		}
@@ -62,14 +62,14 @@ func (c *change) putDatabases(m *folder.Manifest, added []folder.Database, note 
 	return checkUnmixed(m)
 }
 
-func vcfNames(d folder.Database) (names []string) {
+func vcfNames(d manifest.Database) (names []string) {
 	for _, file := range d.VariantFiles() {
 		names = append(names, file.Name)
 	}
 	return names
 }
 
-func checkUnmixed(m *folder.Manifest) error {
+func checkUnmixed(m *manifest.Manifest) error {
 	annotated := map[string]bool{}
 	for _, d := range m.Databases {
 		if d.Kind == "core" && len(d.Meta[genomedb.ReleaseKey]) > 0 {
@@ -88,11 +88,11 @@ func checkUnmixed(m *folder.Manifest) error {
 
 // checkPlan fails early if the planned databases cannot join those of the folder.
 func (c *change) checkPlan(planned []plannedDump) error {
-	var added []folder.Database
+	var added []manifest.Database
 	for _, d := range planned {
-		added = append(added, folder.Database{Name: d.entry.Name, Owner: d.entry.Owner, Kind: d.entry.Kind})
+		added = append(added, manifest.Database{Name: d.entry.Name, Owner: d.entry.Owner, Kind: d.entry.Kind})
 	}
 
-	trial := &folder.Manifest{Databases: slices.Clone(c.next.Databases)}
+	trial := &manifest.Manifest{Databases: slices.Clone(c.next.Databases)}
 	return c.putDatabases(trial, added, func(string, ...any) {})
 }

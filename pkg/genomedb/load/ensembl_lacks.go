@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/internal/genomics/knownspecies"
+	"mirrornet/pkg/manifest"
 )
 
 // ensemblLacks holds the kinds of database that Ensembl does not have for a species, by the name of its core database.
@@ -117,7 +117,7 @@ func (l *loader) targetHas(ctx context.Context, name string) bool {
 }
 
 // lacksIn returns the records of a manifest.
-func lacksIn(m *folder.Manifest) ensemblLacks {
+func lacksIn(m *manifest.Manifest) ensemblLacks {
 	e := ensemblLacks{}
 	for _, d := range m.Databases {
 		e[d.Name] = d.Meta[loadlog.LacksKey]
@@ -126,7 +126,7 @@ func lacksIn(m *folder.Manifest) ensemblLacks {
 }
 
 // recordIn sets the records of a manifest's dumps.
-func (e ensemblLacks) recordIn(m *folder.Manifest) {
+func (e ensemblLacks) recordIn(m *manifest.Manifest) {
 	for i, d := range m.Databases {
 		isAnnotation := len(d.Meta[genomedb.ReleaseKey]) > 0
 		if isAnnotation || slices.Equal(d.Meta[loadlog.LacksKey], e[d.Name]) {

@@ -9,11 +9,11 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/genomedb/load/btree"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/internal/genomics/coregroup"
+	"mirrornet/pkg/manifest"
 )
 
 // A linkFilter keeps the rows of genes in the table object_xref. It notes which records the other rows link, so that
@@ -88,7 +88,7 @@ func (f *linkFilter) finish(file *btree.File, state *tableState) error {
 func (c *change) dropKeptFiles() (err error) {
 	kept, _ := os.ReadDir(c.path(keptDir)) // most folders have none
 	for _, dir := range kept {
-		waits := func(d folder.Database) bool {
+		waits := func(d manifest.Database) bool {
 			return d.Name == dir.Name() && slices.Contains(d.Deferred, "object_xref")
 		}
 		if !slices.ContainsFunc(c.next.Databases, waits) {

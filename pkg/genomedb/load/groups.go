@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/internal/collection/lists"
 	"mirrornet/pkg/internal/genomics/coregroup"
+	"mirrornet/pkg/manifest"
 )
 
 // A groupRecord is stored in the file of an incomplete core database. With it, a copy of that file becomes an
@@ -75,7 +76,7 @@ func (l *loader) findEarlier(ctx context.Context, p *plannedDump, present *folde
 	if present == nil || l.replaces {
 		return coregroup.All()
 	}
-	at := slices.IndexFunc(present.Manifest.Databases, func(d folder.Database) bool { return d.Name == p.entry.Name })
+	at := slices.IndexFunc(present.Manifest.Databases, func(d manifest.Database) bool { return d.Name == p.entry.Name })
 	if at < 0 {
 		return coregroup.All()
 	}

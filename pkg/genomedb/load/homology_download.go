@@ -14,8 +14,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/homologystore"
+	"mirrornet/pkg/manifest"
 )
 
 // homologiesFolder has a folder for each species, below that of a release.
@@ -266,7 +266,7 @@ func (l *loader) mayHaveHomologies() bool {
 	return l.partial.state.Base != ""
 }
 
-func isHomologies(d folder.Database) bool { return d.Kind == homologystore.Kind }
+func isHomologies(d manifest.Database) bool { return d.Kind == homologystore.Kind }
 
 // fetchHomologies returns a verified local copy of a file. A download stays until the load is complete.
 func (l *loader) fetchHomologies(ctx context.Context, h homologySource) (HomologyFile, error) {
@@ -321,15 +321,15 @@ func (l *loader) estimateHomologies(disk *Disk, c Config) {
 
 // storedHomologyBytes returns the size of a folder's homologies. It reports no error, because the load will.
 func storedHomologyBytes(dir string) int64 {
-	text, _ := os.ReadFile(filepath.Join(dir, folder.ManifestName))
-	manifest, err := folder.Decode(text)
+	text, _ := os.ReadFile(filepath.Join(dir, manifest.Name))
+	listed, err := manifest.Decode(text)
 	if err != nil {
 		return 0
 	}
 
-	stored := slices.IndexFunc(manifest.Databases, isHomologies)
+	stored := slices.IndexFunc(listed.Databases, isHomologies)
 	if stored < 0 {
 		return 0
 	}
-	return manifest.Databases[stored].File.Size
+	return listed.Databases[stored].File.Size
 }

@@ -13,16 +13,16 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/manifest"
 )
 
 // update is a load that replaces one database of a folder and adds two.
 type update struct {
 	served        string // a folder before the load
 	dumps         string
-	before, after *folder.Manifest
+	before, after *manifest.Manifest
 	steps         int // calls of Progress
 }
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/sharing"
+	"mirrornet/pkg/manifest"
 )
 
 // The variants from VCF files outlast a new core database of their species, because the files may be gone. This file
@@ -33,7 +33,7 @@ type variantFit struct {
 
 // keepVariants enters in c.next the variants of each species that gets new genes and no new variants. added describes
 // the staged files.
-func (c *change) keepVariants(ctx context.Context, added []folder.Database, progress func(doing string)) error {
+func (c *change) keepVariants(ctx context.Context, added []manifest.Database, progress func(doing string)) error {
 	if c.onlyAdds || c.dropsVariants {
 		return nil
 	}
@@ -59,11 +59,11 @@ func (c *change) keepVariants(ctx context.Context, added []folder.Database, prog
 	return nil
 }
 
-func indexOwned(databases []folder.Database, owner, kind string) int {
-	return slices.IndexFunc(databases, func(d folder.Database) bool { return d.Owner == owner && d.Kind == kind })
+func indexOwned(databases []manifest.Database, owner, kind string) int {
+	return slices.IndexFunc(databases, func(d manifest.Database) bool { return d.Owner == owner && d.Kind == kind })
 }
 
-func (c *change) keepVariantsOf(ctx context.Context, old, core folder.Database, coreFile string) error {
+func (c *change) keepVariantsOf(ctx context.Context, old, core manifest.Database, coreFile string) error {
 	// The same genome again may be the repair of a file that cannot be read.
 	earlier := indexOwned(c.next.Databases, old.Owner, "core")
 	if earlier >= 0 && c.next.Databases[earlier].Fingerprint == core.Fingerprint {

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 // RemoveConfig configures [Remove].
@@ -139,7 +140,7 @@ func (c *change) remove(ctx context.Context, selected RemoveReport) error {
 		return nil
 	}
 
-	c.next.Databases = slices.DeleteFunc(c.next.Databases, func(d folder.Database) bool {
+	c.next.Databases = slices.DeleteFunc(c.next.Databases, func(d manifest.Database) bool {
 		return slices.Contains(selected.Databases, d.Name)
 	})
 	return c.commit(ctx, func(string) {})

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 // Select returns the names of the databases of a manifest that some species and kinds select, as in [Config]. It fails
 // if one of the species has no database.
-func Select(m *folder.Manifest, species, kinds []string) (map[string]bool, error) {
+func Select(m *manifest.Manifest, species, kinds []string) (map[string]bool, error) {
 	want, err := newSelection(Config{Species: species, Kinds: kinds})
 	if err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func someNames(all []dumpFolder) string {
 		names = append(names, s.entry.Name)
 	}
 	if len(all) > most {
-		names = append(names, fmt.Sprintf("and %d more in %s", len(all)-most, folder.ManifestName))
+		names = append(names, fmt.Sprintf("and %d more in %s", len(all)-most, manifest.Name))
 	}
 	return strings.Join(names, ", ")
 }

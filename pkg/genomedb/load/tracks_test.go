@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/manifest"
 )
 
 var tracks = []string{"dna_align_feature", "prediction_exon", "prediction_transcript", "protein_align_feature",
@@ -66,9 +66,9 @@ func TestOnlySkippedTracksRaiseTheManifestVersion(t *testing.T) {
 		db := loadDatabase(t, config, "cdna")
 		fingerprints[db.Fingerprint()] = true
 
-		manifest, err := os.ReadFile(filepath.Join(config.DB, folder.ManifestName))
-		if err != nil || !strings.HasPrefix(string(manifest), c.version) {
-			t.Errorf("with SkipTracks %v, the manifest is %.20q, %v; want %s", c.skip, manifest, err, c.version)
+		content, err := os.ReadFile(filepath.Join(config.DB, manifest.Name))
+		if err != nil || !strings.HasPrefix(string(content), c.version) {
+			t.Errorf("with SkipTracks %v, the manifest is %.20q, %v; want %s", c.skip, content, err, c.version)
 		}
 	}
 

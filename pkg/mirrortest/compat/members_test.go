@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/mirrortest"
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/status"
 )
 
@@ -104,7 +104,7 @@ func (m *member) applyNext(v version, flags ...string) (out string, exit error) 
 	m.t.Helper()
 	mirrortest.Within(m.t, time.Minute, "all nodes respond to a revision", func() error {
 		out, exit = m.command(v, append([]string{"regions", "apply", "next", "--yes"}, flags...)...)
-		if strings.Contains(out, string(purge.Unconfirmed)) {
+		if strings.Contains(out, string(rollout.Unconfirmed)) {
 			return fmt.Errorf("the receipt is\n%s", out)
 		}
 		return nil
@@ -118,13 +118,13 @@ func (m *member) apply(v version, title string) string {
 	m.putRegions("next", title)
 	out, err := m.applyNext(v, "--output", "json")
 
-	var receipt purge.Receipt
+	var receipt rollout.Receipt
 	if err != nil || json.Unmarshal([]byte(out), &receipt) != nil {
 		m.t.Fatalf("no receipt: %s (%v)", out, err)
 	}
 
-	want := map[string]purge.State{"europe-1": purge.Confirmed, "asia-1": purge.Confirmed, "useast-1": purge.Confirmed}
-	got := map[string]purge.State{}
+	want := map[string]rollout.State{"europe-1": rollout.Confirmed, "asia-1": rollout.Confirmed, "useast-1": rollout.Confirmed}
+	got := map[string]rollout.State{}
 	for _, n := range receipt.Nodes {
 		got[n.Node] = n.State
 	}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 const (
@@ -100,7 +101,7 @@ func (a *audit) find(is func(sample) bool) (found []sample) {
 func (d *document) byTag() purge.Request { return purge.Request{Tags: []string{d.tag}} }
 
 // sendPurge posts a purge to a node's admin listener.
-func (w *World) sendPurge(issuer *host, request purge.Request) (receipt purge.Receipt, err error) {
+func (w *World) sendPurge(issuer *host, request purge.Request) (receipt rollout.Receipt, err error) {
 	body, err := json.Marshal(request)
 	if err == nil {
 		header := http.Header{"Authorization": {"Bearer " + w.token}, "Content-Type": {"application/json"}}
@@ -113,13 +114,13 @@ func (w *World) sendPurge(issuer *host, request purge.Request) (receipt purge.Re
 }
 
 // purge changes the document and purges it. Each confirmation becomes a promise.
-func (a *audit) purge(issuer *host, request purge.Request) purge.Receipt {
+func (a *audit) purge(issuer *host, request purge.Request) rollout.Receipt {
 	version := a.document.version.Add(1)
 	receipt, err := a.sendPurge(issuer, request)
 	received := time.Now()
 	var listed []string
 	var longest, confirmed time.Duration
-	took := func(n purge.NodeResult) time.Duration {
+	took := func(n rollout.NodeResult) time.Duration {
 		return time.Duration(n.Milliseconds * float64(time.Millisecond))
 	}
 	for _, n := range receipt.Nodes {
@@ -129,7 +130,7 @@ func (a *audit) purge(issuer *host, request purge.Request) purge.Receipt {
 		a.failf("the receipt of %s does not list every node once: %+v (%v)", issuer.name, receipt, err)
 	}
 	for _, n := range receipt.Nodes {
-		if n.State == purge.Confirmed {
+		if n.State == rollout.Confirmed {
 			// Counting back from the receipt's arrival gives the latest possible time of the confirmation.
 			from := received.Add(took(n) - longest)
 			a.promises = append(a.promises, promise{n.Node, "confirmed", from, version, request.Soft})
@@ -149,7 +150,7 @@ func names(hosts []*host) (list []string) {
 }
 
 // wantMissing checks that exactly these nodes have not confirmed.
-func (r *round) wantMissing(receipt purge.Receipt, nodes ...*host) {
+func (r *round) wantMissing(receipt rollout.Receipt, nodes ...*host) {
 	if got := receipt.Missing(); !slices.Equal(got, names(nodes)) {
 		r.failf("%v did not confirm, want %v: %+v", got, names(nodes), receipt)
 	}

@@ -16,7 +16,7 @@ import (
 	"slices"
 	"testing"
 
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // An operatorKey signs revisions. The private half is in no node's folder.
@@ -62,11 +62,11 @@ func (w *World) regionsFolder(changed map[string]string) string {
 }
 
 // revise runs a subcommand of edge regions that makes a revision. It checks the receipt's form and the exit status.
-func (r *round) revise(issuer *host, args ...string) purge.Receipt {
+func (r *round) revise(issuer *host, args ...string) rollout.Receipt {
 	return r.reviseWithKey(issuer, r.signer.privateFile, args...)
 }
 
-func (r *round) reviseWithKey(issuer *host, keyFile string, args ...string) (receipt purge.Receipt) {
+func (r *round) reviseWithKey(issuer *host, keyFile string, args ...string) (receipt rollout.Receipt) {
 	flags := []string{"--yes", "--output", "json", "--operator-key-file", keyFile}
 	out, err := r.command(issuer, slices.Concat([]string{"regions"}, args, flags)...)
 	if json.Unmarshal([]byte(out), &receipt) != nil {
@@ -88,7 +88,7 @@ func (r *round) reviseWithKey(issuer *host, keyFile string, args ...string) (rec
 }
 
 // reviseEverywhere is like revise, and expects a true confirmation from every node but the absent ones.
-func (r *round) reviseEverywhere(issuer *host, absent []*host, args ...string) purge.Receipt {
+func (r *round) reviseEverywhere(issuer *host, absent []*host, args ...string) rollout.Receipt {
 	receipt := r.revise(issuer, args...)
 	r.wantMissing(receipt, absent...)
 	r.wantConfirmedHave(receipt, r.nodes)
@@ -96,7 +96,7 @@ func (r *round) reviseEverywhere(issuer *host, absent []*host, args ...string) p
 }
 
 // wantConfirmedHave checks those of nodes that the receipt calls confirmed. It does not wait for the revision.
-func (r *round) wantConfirmedHave(receipt purge.Receipt, nodes []*host) {
+func (r *round) wantConfirmedHave(receipt rollout.Receipt, nodes []*host) {
 	onAll(nodes, func(_ int, h *host) {
 		if !confirmed(receipt, h) {
 			return
@@ -109,9 +109,9 @@ func (r *round) wantConfirmedHave(receipt purge.Receipt, nodes []*host) {
 	})
 }
 
-func confirmed(receipt purge.Receipt, h *host) bool {
-	return slices.ContainsFunc(receipt.Nodes, func(n purge.NodeResult) bool {
-		return n.Node == h.name && n.State == purge.Confirmed
+func confirmed(receipt rollout.Receipt, h *host) bool {
+	return slices.ContainsFunc(receipt.Nodes, func(n rollout.NodeResult) bool {
+		return n.Node == h.name && n.State == rollout.Confirmed
 	})
 }
 

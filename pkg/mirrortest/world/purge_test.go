@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/status"
 )
 
@@ -154,7 +155,7 @@ func purgeWithMemcachedStopped(r *round) {
 }
 
 // purgeFromEveryNode purges in all ways. Every second purge follows at once, and so meets the fetches of the first.
-func (a *audit) purgeFromEveryNode(check func(purge.Receipt)) {
+func (a *audit) purgeFromEveryNode(check func(rollout.Receipt)) {
 	var urls []string
 	for _, k := range a.document.keys {
 		urls = append(urls, "http://"+canonical+k.target)
@@ -176,7 +177,7 @@ func (a *audit) purgeFromEveryNode(check func(purge.Receipt)) {
 func purgeWithSkewedClocks(r *round) {
 	r.checkClocks()
 	a := r.startAudit()
-	a.purgeFromEveryNode(func(receipt purge.Receipt) { r.wantMissing(receipt) })
+	a.purgeFromEveryNode(func(receipt rollout.Receipt) { r.wantMissing(receipt) })
 	a.finish()
 	r.noFailures("clients failed", r.collect(), anybody)
 }
@@ -186,7 +187,7 @@ func purgeWithLoss(r *round) {
 	a := r.startAudit()
 	defer r.fw.apply(effect{loss: 0.05})()
 	var missing []string
-	a.purgeFromEveryNode(func(receipt purge.Receipt) { missing = append(missing, receipt.Missing()...) })
+	a.purgeFromEveryNode(func(receipt rollout.Receipt) { missing = append(missing, receipt.Missing()...) })
 	lines := len(r.nodes) * len(r.nodes)
 	r.logf("%d of %d confirmations are missing", len(missing), lines)
 	if len(missing) > lines/20 {

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/status"
 )
 
@@ -103,7 +103,7 @@ func (w *World) decision(h *host, client home) (x status.Explanation, err error)
 type conflict struct {
 	*round
 	parent   string // the revision before the partition
-	receipts [2]purge.Receipt
+	receipts [2]rollout.Receipt
 	mend     func() // ends the partition
 }
 

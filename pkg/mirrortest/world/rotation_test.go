@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // A keyKind is an argument of edge keys rotate.
@@ -162,7 +162,7 @@ func (r *round) startRotation(issuer *host, unsteady ...*host) *rotation {
 
 // rotated is the output of edge keys rotate.
 type rotated struct {
-	purge.Receipt
+	rollout.Receipt
 	Finished bool
 }
 

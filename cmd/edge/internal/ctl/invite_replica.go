@@ -20,7 +20,7 @@ import (
 	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cli"
-	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/words"
 )
 
@@ -91,14 +91,14 @@ func (r *replicaFlags) checkAt(ctx context.Context, base string) (*invitedReplic
 			"give the last line that origin publish prints", id, catalogue.Published.Key)
 	}
 
-	manifest, err := fetchManifest(ctx, base+offerPath, r.key)
+	offered, err := fetchManifest(ctx, base+offerPath, r.key)
 	if err != nil {
 		return nil, fmt.Errorf("--replica: %w", err)
 	}
 
 	invited := &invitedReplica{PublicKey: r.key.String()}
 	for _, name := range r.species {
-		owner, err := findSpecies(manifest, name)
+		owner, err := findSpecies(offered, name)
 		if err != nil {
 			return nil, cli.Usagef("--replica: %w", err)
 		}
@@ -107,14 +107,14 @@ func (r *replicaFlags) checkAt(ctx context.Context, base string) (*invitedReplic
 		}
 	}
 
-	invited.Bytes = replicaSize(manifest, invited.Species)
+	invited.Bytes = replicaSize(offered, invited.Species)
 	return invited, nil
 }
 
 // fetchManifest returns the published manifest, if key has signed it.
-func fetchManifest(ctx context.Context, offer string, key minisign.PublicKey) (*folder.Manifest, error) {
+func fetchManifest(ctx context.Context, offer string, key minisign.PublicKey) (*manifest.Manifest, error) {
 	// Edges store the 404 of an origin without --offer. It must meet neither the next attempt nor the replica.
-	signature, err := fetchPublic(ctx, offer+folder.SignatureName+"?attempt="+rand.Text())
+	signature, err := fetchPublic(ctx, offer+manifest.SignatureName+"?attempt="+rand.Text())
 	if errors.Is(err, errNotServed) {
 		return nil, errors.New("the leading origin does not offer its files; start it with --offer, " +
 			"which makes the data public: anyone who reaches an edge can download it")
@@ -122,9 +122,9 @@ func fetchManifest(ctx context.Context, offer string, key minisign.PublicKey) (*
 		return nil, err
 	}
 
-	path := folder.ManifestName
+	path := manifest.Name
 	for field := range strings.FieldsSeq(string(signature)) {
-		if named := strings.TrimPrefix(field, "file:"); folder.IsPublishedManifest(named) {
+		if named := strings.TrimPrefix(field, "file:"); manifest.IsPublishedPath(named) {
 			path = named
 		}
 	}
@@ -136,7 +136,7 @@ func fetchManifest(ctx context.Context, offer string, key minisign.PublicKey) (*
 	if !minisign.Verify(key, text, signature) {
 		return nil, errors.New("--public-key has not signed the offered files; check the key, or publish again")
 	}
-	return folder.Decode(text)
+	return manifest.Decode(text)
 }
 
 var errNotServed = errors.New("not found")
@@ -157,7 +157,7 @@ func fetchPublic(ctx context.Context, url string) ([]byte, error) {
 
 	switch response.StatusCode {
 	case http.StatusOK:
-		return io.ReadAll(io.LimitReader(response.Body, folder.MaxManifest))
+		return io.ReadAll(io.LimitReader(response.Body, manifest.MaxBytes))
 	case http.StatusNotFound:
 		return nil, fmt.Errorf("%s: %w", url, errNotServed)
 	}
@@ -165,7 +165,7 @@ func fetchPublic(ctx context.Context, url string) ([]byte, error) {
 }
 
 // findSpecies returns the production name for a name or an alias.
-func findSpecies(m *folder.Manifest, name string) (string, error) {
+func findSpecies(m *manifest.Manifest, name string) (string, error) {
 	const mostListed = 8
 	isName := func(other string) bool { return strings.EqualFold(strings.ReplaceAll(other, " ", "_"), name) }
 
@@ -196,7 +196,7 @@ func findSpecies(m *folder.Manifest, name string) (string, error) {
 		textIf(len(all) > mostListed, " …"))
 }
 
-func replicaSize(m *folder.Manifest, species []string) (size int64) {
+func replicaSize(m *manifest.Manifest, species []string) (size int64) {
 	if m.Index != nil {
 		size = m.Index.Size
 	}

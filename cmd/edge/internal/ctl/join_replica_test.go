@@ -16,7 +16,7 @@ import (
 	"mirrornet/cmd/edge/internal/invite"
 	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 // smallManifest has databases of 1, 10, 100 and 1,000 bytes.
@@ -35,10 +35,10 @@ func smallManifest() []byte {
 func TestInviteChecksThePublication(t *testing.T) {
 	key, secret, _ := minisign.GenerateKey(nil)
 	_, foreign, _ := minisign.GenerateKey(nil)
-	manifest, signature := smallManifest(), offerPath+folder.SignatureName
-	path := folder.PublishedManifestPath(manifest)
+	text, signature := smallManifest(), offerPath+manifest.SignatureName
+	path := manifest.PublishedPath(text)
 	sign := func(k minisign.PrivateKey) string {
-		return string(minisign.SignWithComments(k, manifest, "file:"+path, ""))
+		return string(minisign.SignWithComments(k, text, "file:"+path, ""))
 	}
 
 	for _, c := range []struct{ species, changed, content, want string }{
@@ -50,7 +50,7 @@ func TestInviteChecksThePublication(t *testing.T) {
 		{"human", signature, "", "--offer"},
 		{"human", signature, sign(foreign), "has not signed"},
 	} {
-		files := map[string]string{signature: sign(secret), offerPath + path: string(manifest),
+		files := map[string]string{signature: sign(secret), offerPath + path: string(text),
 			apispec.WellKnown: fmt.Sprintf(`{"published":{"key":%q}}`, published.KeyID(key.ID()))}
 		files[c.changed] = c.content
 

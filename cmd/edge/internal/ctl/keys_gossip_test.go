@@ -9,23 +9,23 @@ import (
 	"testing"
 
 	"mirrornet/cmd/edge/internal/gossipkeys"
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 func TestOutputOfAGossipRotation(t *testing.T) {
-	step := func(s gossipkeys.Step, state purge.State) gossipkeys.Progress {
-		return gossipkeys.Progress{Step: s, Finished: s == gossipkeys.Retire && state == purge.Confirmed,
+	step := func(s gossipkeys.Step, state rollout.State) gossipkeys.Progress {
+		return gossipkeys.Progress{Step: s, Finished: s == gossipkeys.Retire && state == rollout.Confirmed,
 			Resumed: s != gossipkeys.Add,
-			Receipt: purge.Receipt{ID: "abcd", Nodes: []purge.NodeResult{{Node: "asia-1", Region: "asia", State: state}}}}
+			Receipt: rollout.Receipt{ID: "abcd", Nodes: []rollout.NodeResult{{Node: "asia-1", Region: "asia", State: state}}}}
 	}
-	add, use := step(gossipkeys.Add, purge.Confirmed), step(gossipkeys.Use, purge.Confirmed)
+	add, use := step(gossipkeys.Add, rollout.Confirmed), step(gossipkeys.Use, rollout.Confirmed)
 
 	var got []string
 	for _, steps := range [][]gossipkeys.Progress{
-		{add, use, step(gossipkeys.Retire, purge.Confirmed)},
-		{step(gossipkeys.Retire, purge.Confirmed)},
-		{step(gossipkeys.Add, purge.Unconfirmed)},
-		{use, step(gossipkeys.Retire, purge.Unconfirmed)},
+		{add, use, step(gossipkeys.Retire, rollout.Confirmed)},
+		{step(gossipkeys.Retire, rollout.Confirmed)},
+		{step(gossipkeys.Add, rollout.Unconfirmed)},
+		{use, step(gossipkeys.Retire, rollout.Unconfirmed)},
 		{add}, // the node fails afterwards
 	} {
 		var calls atomic.Int32

@@ -16,7 +16,7 @@ import (
 
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/pkg/cli"
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/writefile"
 )
 
@@ -35,7 +35,7 @@ type operatorRotation struct {
 
 // operatorRotated is the JSON output.
 type operatorRotated struct {
-	purge.Receipt
+	rollout.Receipt
 	OldKey   string `json:"old_key"`
 	NewKey   string `json:"new_key"`
 	KeyFile  string `json:"key_file"` // holds the new private key
@@ -183,7 +183,7 @@ func (r *operatorRotation) checkKeys() error {
 
 // step sends one handover, which starts from what the node has now. A handover lists the node's revisions, so the step
 // is repeated if one has come between.
-func (r *operatorRotation) step(edit func(*revision.KeyChange) error) (receipt purge.Receipt, err error) {
+func (r *operatorRotation) step(edit func(*revision.KeyChange) error) (receipt rollout.Receipt, err error) {
 	r.overview, err = fetchOverview(r.client)
 	if err != nil {
 		return receipt, unfinished(err)

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"mirrornet/cmd/edge/internal/revision"
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // readSigningKey reads the operator's private key. Near the end of a rotation, only the new key beside it can sign.
@@ -73,7 +73,7 @@ func (r *reviser) unknownSigner(err error) error {
 }
 
 // handOver signs a change of keys, and sends it to all nodes.
-func (r *reviser) handOver(change *revision.KeyChange, key ed25519.PrivateKey) (receipt purge.Receipt, err error) {
+func (r *reviser) handOver(change *revision.KeyChange, key ed25519.PrivateKey) (receipt rollout.Receipt, err error) {
 	records := slices.Clone(r.overview.Records)
 	for _, entry := range r.overview.History {
 		var signed revision.Signed

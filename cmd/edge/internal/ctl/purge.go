@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirrornet/pkg/cli"
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/words"
 )
 
@@ -57,7 +57,7 @@ An item that may match no response gets a warning on standard error.`,
 		ctx, cancel := context.WithTimeout(c.Context(), purgeTimeout)
 		defer cancel()
 		c.SetContext(ctx)
-		var receipt purge.Receipt
+		var receipt rollout.Receipt
 		if err := cl.change(c, http.MethodPost, "/purge", request, &receipt); err != nil {
 			return flags.locate(err)
 		}
@@ -87,13 +87,13 @@ An item that may match no response gets a warning on standard error.`,
 }
 
 // unlistedError is the result of a command whose receipt may lack nodes.
-func unlistedError(r purge.Receipt, consequence string) error {
+func unlistedError(r rollout.Receipt, consequence string) error {
 	return fmt.Errorf("%s may not know all nodes, and the others %s; use another node, or find the cause with "+
 		"edge check --live", r.Issuer, consequence)
 }
 
 // printReceipt prints the receipt of a purge or a revision, as subject says.
-func printReceipt(t *tabwriter.Writer, r purge.Receipt, subject string) {
+func printReceipt(t *tabwriter.Writer, r rollout.Receipt, subject string) {
 	fmt.Fprintln(t, "NODE\tREGION\tSTATE\tTIME\tDETAIL")
 	for _, n := range r.Nodes {
 		fmt.Fprintf(t, "%s\t%s\t%s\t%.1f ms\t%s\n", n.Node, n.Region, n.State, n.Milliseconds, cmp.Or(n.Detail, "-"))

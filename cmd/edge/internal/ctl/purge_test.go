@@ -9,18 +9,20 @@ import (
 
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/reqguard"
+	"mirrornet/pkg/rollout"
 )
 
 func TestPurgeCommand(t *testing.T) {
 	// The receipt repeats the request. The node does not confirm a purge of everything.
-	node := httptest.NewServer(admin.New(admin.Config{Token: sharedToken(t),
-		Purge: func(_ *http.Request, r purge.Request) (purge.Receipt, error) {
-			result := purge.NodeResult{Node: "asia-1", Region: "asia", State: purge.Confirmed, Milliseconds: 2}
+	node := httptest.NewServer(admin.New(admin.Config{Guard: reqguard.Guard{Token: sharedToken(t)},
+		Purge: func(_ *http.Request, r purge.Request) (rollout.Receipt, error) {
+			result := rollout.NodeResult{Node: "asia-1", Region: "asia", State: rollout.Confirmed, Milliseconds: 2}
 			if r.All {
-				result.State = purge.Unconfirmed
+				result.State = rollout.Unconfirmed
 			}
-			return purge.Receipt{ID: fmt.Sprint(r.URLs, r.Tags, r.Prefixes, r.Soft) + r.Dataset,
-				Nodes: []purge.NodeResult{result}}, nil
+			return rollout.Receipt{ID: fmt.Sprint(r.URLs, r.Tags, r.Prefixes, r.Soft) + r.Dataset,
+				Nodes: []rollout.NodeResult{result}}, nil
 		}}))
 	defer node.Close()
 	for _, tt := range []struct{ args, stdin, out, err string }{
@@ -53,10 +55,10 @@ func TestPurgeCommand(t *testing.T) {
 }
 
 func TestPurgeWarningsNameTheLine(t *testing.T) {
-	node := httptest.NewServer(admin.New(admin.Config{Token: sharedToken(t),
-		Purge: func(*http.Request, purge.Request) (purge.Receipt, error) {
-			nodes := []purge.NodeResult{{State: purge.Confirmed}}
-			return purge.Receipt{Nodes: nodes, Warnings: []string{"tags[1]: unknown"}}, nil
+	node := httptest.NewServer(admin.New(admin.Config{Guard: reqguard.Guard{Token: sharedToken(t)},
+		Purge: func(*http.Request, purge.Request) (rollout.Receipt, error) {
+			nodes := []rollout.NodeResult{{State: rollout.Confirmed}}
+			return rollout.Receipt{Nodes: nodes, Warnings: []string{"tags[1]: unknown"}}, nil
 		}}))
 	defer node.Close()
 

@@ -18,7 +18,7 @@ import (
 
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/pkg/cli"
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // reviseTimeout covers the transfer of a revision and the node's wait for confirmations.
@@ -95,7 +95,7 @@ func (r *reviser) readKeys() error {
 
 // revised is the JSON output. A dry run has no receipt.
 type revised struct {
-	*purge.Receipt
+	*rollout.Receipt
 	plan
 }
 
@@ -218,7 +218,7 @@ func askToAgree(c *cobra.Command, question string) error {
 	return nil
 }
 
-func (r *reviser) send(records []revision.Signed) (receipt purge.Receipt, err error) {
+func (r *reviser) send(records []revision.Signed) (receipt rollout.Receipt, err error) {
 	ctx, cancel := context.WithTimeout(r.command.Context(), reviseTimeout)
 	defer cancel()
 	r.command.SetContext(ctx)
@@ -230,7 +230,7 @@ func (r *reviser) send(records []revision.Signed) (receipt purge.Receipt, err er
 	return receipt, err
 }
 
-func (r *reviser) report(receipt purge.Receipt, p plan) error {
+func (r *reviser) report(receipt rollout.Receipt, p plan) error {
 	err := r.print(r.command.OutOrStdout(), revised{&receipt, p}, func(t *tabwriter.Writer) {
 		printReceipt(t, receipt, "revision")
 		if r.afterwards != "" {

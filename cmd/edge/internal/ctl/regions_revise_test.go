@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"mirrornet/cmd/edge/internal/revision"
-	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/replay"
+	"mirrornet/pkg/rollout"
 )
 
 func putFiles(t *testing.T, dir string, files map[string]string) {
@@ -50,7 +50,7 @@ func serveRevisions(t *testing.T, dir, state string, publicKey []byte) *httptest
 	if err != nil {
 		t.Fatal(err)
 	}
-	store := revision.Open(revision.Config{Self: purge.Peer{Node: "asia-1", Region: "asia"}, Folder: folder, Dir: dir,
+	store := revision.Open(revision.Config{Self: rollout.Peer{Node: "asia-1", Region: "asia"}, Folder: folder, Dir: dir,
 		Trust: revision.Trust{Network: "mirrornet", Keys: keys}, Frozen: func() error { return nil },
 		OnChange: func() {}, Logger: logger, State: state})
 

@@ -9,14 +9,14 @@ import (
 	"time"
 	"unicode"
 
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // Topic is the gossip topic of the exchanges. Gossip encrypts them.
 const Topic = "gossip-keys"
 
 // Refused is the state of a node that responds, but cannot take a step.
-const Refused purge.State = "refused"
+const Refused rollout.State = "refused"
 
 const (
 	attemptTimeout = 3 * time.Second // a node ignores a request until it knows the sender
@@ -33,11 +33,11 @@ type request struct {
 }
 
 type reply struct {
-	Keys    ring         `json:"keys,omitempty"`
-	Members []purge.Peer `json:"members,omitempty"` // the asking node may not know them all
-	Joining []string     `json:"joining,omitempty"`
-	Refusal string       `json:"refusal,omitempty"`
-	Busy    bool         `json:"busy,omitempty"` // the refusal ends by itself
+	Keys    ring           `json:"keys,omitempty"`
+	Members []rollout.Peer `json:"members,omitempty"` // the asking node may not know them all
+	Joining []string       `json:"joining,omitempty"`
+	Refusal string         `json:"refusal,omitempty"`
+	Busy    bool           `json:"busy,omitempty"` // the refusal ends by itself
 }
 
 // Respond handles the request of another node.
@@ -71,19 +71,19 @@ func (n *Network) respond(in request) reply {
 
 // An outcome is a member's reply, with its line in the receipt.
 type outcome struct {
-	purge.NodeResult
+	rollout.NodeResult
 	reply
 }
 
-func (o outcome) confirmed() bool { return o.State == purge.Confirmed }
+func (o outcome) confirmed() bool { return o.State == rollout.Confirmed }
 
-func unconfirmed(p purge.Peer, detail string) outcome {
-	return outcome{NodeResult: purge.NodeResult{Node: printable(p.Node), Region: printable(p.Region),
-		State: purge.Unconfirmed, Detail: detail}}
+func unconfirmed(p rollout.Peer, detail string) outcome {
+	return outcome{NodeResult: rollout.NodeResult{Node: printable(p.Node), Region: printable(p.Region),
+		State: rollout.Unconfirmed, Detail: detail}}
 }
 
 // ask sends a request to a member, and repeats it while the member is busy or silent.
-func (n *Network) ask(ctx context.Context, p purge.Peer, out request) outcome {
+func (n *Network) ask(ctx context.Context, p rollout.Peer, out request) outcome {
 	o := unconfirmed(p, p.Absence)
 	if p.Absence != "" {
 		return o
@@ -113,7 +113,7 @@ func (n *Network) ask(ctx context.Context, p purge.Peer, out request) outcome {
 	case o.Refusal != "":
 		o.State, o.Detail = Refused, printable(o.Refusal)
 	default:
-		o.State = purge.Confirmed
+		o.State = rollout.Confirmed
 	}
 	return o
 }

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // settleTime lets the messages arrive that were signed before the last step. A later one counts as a lost packet, or as
@@ -18,11 +18,11 @@ const settleTime = time.Second
 
 // Network is a node's part in rotations. All fields are required.
 type Network struct {
-	Self     purge.Peer
+	Self     rollout.Peer
 	Store    *Store
-	Peers    func() []purge.Peer // the other members, including absent ones
-	Joining  func() []string     // the nodes that have got the keys by an invitation, and have not started yet
-	Busy     func() error        // fails while two processes run as this node
+	Peers    func() []rollout.Peer // the other members, including absent ones
+	Joining  func() []string       // the nodes that have got the keys by an invitation, and have not started yet
+	Busy     func() error          // fails while two processes run as this node
 	Exchange func(ctx context.Context, node, topic string, request []byte) ([]byte, error)
 }
 
@@ -34,7 +34,7 @@ type Order struct {
 
 // Progress is the result of [Network.Advance]. The receipt's ID is the fingerprint of the new key.
 type Progress struct {
-	purge.Receipt
+	rollout.Receipt
 	Step     Step `json:"step"`     // the step that the receipt is for
 	Resumed  bool `json:"resumed"`  // an earlier command made the key
 	Finished bool `json:"finished"` // all members have only the new key
@@ -82,7 +82,7 @@ func (n *Network) Advance(ctx context.Context, order Order) (Progress, error) {
 }
 
 // each calls f for all members at once.
-func each(members []purge.Peer, f func(i int)) {
+func each(members []rollout.Peer, f func(i int)) {
 	var calls sync.WaitGroup
 	for i := range members {
 		calls.Go(func() { f(i) })
@@ -106,7 +106,7 @@ func unaskedNodes(outcomes []outcome) (unasked []outcome) {
 	for _, o := range outcomes {
 		listed[o.Node] = true
 	}
-	add := func(p purge.Peer, detail string) {
+	add := func(p rollout.Peer, detail string) {
 		if !listed[p.Node] {
 			listed[p.Node] = true
 			unasked = append(unasked, unconfirmed(p, printable(detail)))
@@ -118,15 +118,15 @@ func unaskedNodes(outcomes []outcome) (unasked []outcome) {
 			add(p, o.Node+" lists it as a member, but the asked node does not yet")
 		}
 		for _, name := range o.Joining {
-			add(purge.Peer{Node: name}, fmt.Sprintf("it has joined, but has not started; "+
+			add(rollout.Peer{Node: name}, fmt.Sprintf("it has joined, but has not started; "+
 				"if it never will, run on %s: edge members forget %s", o.Node, name))
 		}
 	}
 	return unasked
 }
 
-func (n *Network) receipt(target key, outcomes []outcome) purge.Receipt {
-	r := purge.Receipt{ID: target.fingerprint(), Issuer: n.Self.Node}
+func (n *Network) receipt(target key, outcomes []outcome) rollout.Receipt {
+	r := rollout.Receipt{ID: target.fingerprint(), Issuer: n.Self.Node}
 
 	for _, o := range outcomes {
 		switch {
@@ -139,6 +139,6 @@ func (n *Network) receipt(target key, outcomes []outcome) purge.Receipt {
 		r.Nodes = append(r.Nodes, o.NodeResult)
 	}
 
-	slices.SortFunc(r.Nodes, func(a, b purge.NodeResult) int { return cmp.Compare(a.Node, b.Node) })
+	slices.SortFunc(r.Nodes, func(a, b rollout.NodeResult) int { return cmp.Compare(a.Node, b.Node) })
 	return r
 }

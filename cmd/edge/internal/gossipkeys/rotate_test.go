@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/gossip"
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // The test walks all orders in which three rotations can reach three nodes. A step may arrive at any time after all
@@ -83,12 +83,12 @@ type cluster struct {
 
 func newCluster(t *testing.T) *cluster {
 	c := &cluster{machines: map[string]*machine{}, nodes: map[string]*Network{}}
-	all := []purge.Peer{{Node: "n1"}, {Node: "n2"}, {Node: "n3"}}
+	all := []rollout.Peer{{Node: "n1"}, {Node: "n2"}, {Node: "n3"}}
 
 	for i, self := range all {
 		c.machines[self.Node] = newMachine(t, "a")
 		c.nodes[self.Node] = &Network{Self: self, Store: c.machines[self.Node].store, Exchange: c.exchange,
-			Peers:   func() []purge.Peer { return slices.Concat(all[:i], all[i+1:]) },
+			Peers:   func() []rollout.Peer { return slices.Concat(all[:i], all[i+1:]) },
 			Joining: func() []string { return nil },
 			Busy:    func() error { return nil }}
 	}
@@ -124,11 +124,11 @@ func TestMemberIsDeclaredDeadWhileItIsAsked(t *testing.T) {
 		c.fault = func(string) error { return gossip.ErrNotMember }
 
 		start := time.Now()
-		c.nodes["n1"].Peers = func() []purge.Peer {
+		c.nodes["n1"].Peers = func() []rollout.Peer {
 			if time.Since(start) < time.Second {
-				return []purge.Peer{{Node: "n3"}}
+				return []rollout.Peer{{Node: "n3"}}
 			}
-			return []purge.Peer{{Node: "n3", Absence: absence}}
+			return []rollout.Peer{{Node: "n3", Absence: absence}}
 		}
 
 		if got := c.rotate(t, "n1").Nodes[1].Detail; got != absence {
@@ -167,17 +167,17 @@ func TestMemberFailsAtEachRequest(t *testing.T) {
 func TestWhoHoldsARotationUp(t *testing.T) {
 	for name, c := range map[string]struct {
 		arrange func(*cluster)
-		state   purge.State
+		state   rollout.State
 	}{
 		"a member that gives no answer": {func(c *cluster) {
 			c.fault = func(node string) error { return map[string]error{"n3": gossip.ErrNoAnswer}[node] }
-		}, purge.Unconfirmed},
+		}, rollout.Unconfirmed},
 		"a handover that does not end": {func(c *cluster) {
 			c.nodes["n3"].Busy = func() error { return fmt.Errorf("restarting\x1b[2J") }
 		}, Refused},
 		"a member that only another node knows": {func(c *cluster) {
-			c.nodes["n1"].Peers = func() []purge.Peer { return []purge.Peer{{Node: "n2"}} }
-		}, purge.Unconfirmed},
+			c.nodes["n1"].Peers = func() []rollout.Peer { return []rollout.Peer{{Node: "n2"}} }
+		}, rollout.Unconfirmed},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			network := newCluster(t)

@@ -16,7 +16,7 @@ func (n *node) adminRoutes(c admin.Config) http.Handler {
 	routes := http.NewServeMux()
 	routes.Handle("/", admin.New(c))
 
-	add := func(pattern string, h http.Handler) { routes.Handle(pattern, c.Guard(h)) }
+	add := func(pattern string, h http.Handler) { routes.Handle(pattern, c.Guard.Wrap(h)) }
 
 	revisions := revisionRoutes{single: n.config.Regions == "", regions: n.regions, revisions: n.revisions,
 		maps: n.maps, logger: n.logger}

@@ -19,8 +19,8 @@ import (
 	"mirrornet/pkg/announce"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/gossip"
-	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/sockets"
 	"mirrornet/pkg/vouch"
 )
@@ -336,7 +336,7 @@ func (i invitingNode) addRegion(ctx context.Context, name region.Name, grant []b
 	}
 
 	for _, result := range receipt.Nodes {
-		if result.State != purge.Confirmed {
+		if result.State != rollout.Confirmed {
 			warnings = append(warnings,
 				fmt.Sprintf("node %s has not confirmed region %s: %s", result.Node, name, result.Detail))
 		}

@@ -11,7 +11,7 @@ import (
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/observe"
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 const maxOrderBody = 1 << 10
@@ -28,7 +28,7 @@ func newKeyRotation(c settings.Config, logger *slog.Logger, keys *keyring, cl *c
 	inviter *inviter) *keyRotation {
 	k := &keyRotation{keys: keys, cluster: cl, logger: logger}
 	if cl.gossip != nil && keys.store != nil {
-		k.network = &gossipkeys.Network{Self: purge.Peer{Node: c.Node, Region: string(c.Region)}, Store: keys.store,
+		k.network = &gossipkeys.Network{Self: rollout.Peer{Node: c.Node, Region: string(c.Region)}, Store: keys.store,
 			Peers: cl.knownPeers, Joining: inviter.joining, Busy: restarts.handingOver, Exchange: cl.gossip.Exchange}
 	}
 	return k

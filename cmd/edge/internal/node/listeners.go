@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/lane/h2"
 	"mirrornet/pkg/link"
+	"mirrornet/pkg/reqguard"
 	"mirrornet/pkg/sockets"
 )
 
@@ -178,7 +179,7 @@ func adminServer(n *node) *http.Server {
 	host, _, _ := net.SplitHostPort(n.config.Admin)
 	token := openAdminToken(n.config, n.logger)
 	handler := n.adminRoutes(admin.Config{
-		Hosts: []string{host}, Token: token.Current, TokenFile: token.File(), GuardReads: n.config.GuardReads,
+		Guard: reqguard.Guard{Hosts: []string{host}, Token: token.Current, TokenFile: token.File(), Reads: n.config.GuardReads},
 		Ready: n.report.ready, Warnings: n.report.warnings, Status: n.report.adminStatus, Metrics: n.metrics.Handler(),
 		Refresh: n.live.FetchAll,
 		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains, Reopen: n.edge.Reopen,

@@ -11,8 +11,8 @@ import (
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/announce"
 	"mirrornet/pkg/gossip"
-	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/rollout"
 )
 
 const (
@@ -32,7 +32,7 @@ func openRevisions(c settings.Config, logger *slog.Logger, folder *region.Watche
 	}
 
 	config := revision.Config{
-		Self:  purge.Peer{Node: c.Node, Region: string(c.Region)},
+		Self:  rollout.Peer{Node: c.Node, Region: string(c.Region)},
 		Trust: revision.Trust{Network: c.Label, Keys: keys}, KeyError: err,
 		State: c.State, Folder: folder, Dir: c.Regions,
 		Frozen: restarts.drainsFrozen, OnChange: onChange, Logger: logger,
@@ -71,7 +71,7 @@ func (r *reloader) reloadOperatorKeys() error {
 // revisionNetwork adapts gossip to [revision.Network].
 type revisionNetwork struct{ cluster func() *cluster }
 
-func (n revisionNetwork) Peers() []purge.Peer { return n.cluster().knownPeers() }
+func (n revisionNetwork) Peers() []rollout.Peer { return n.cluster().knownPeers() }
 
 func (n revisionNetwork) Unlisted() string { return n.cluster().unlisted() }
 
@@ -130,10 +130,10 @@ func (rr revisionRoutes) find(r *http.Request) (revision.Signed, error) {
 	return signed, nil
 }
 
-func (rr revisionRoutes) handOverOperatorKey(r *http.Request) (purge.Receipt, error) {
+func (rr revisionRoutes) handOverOperatorKey(r *http.Request) (rollout.Receipt, error) {
 	signed, err := readJSON[revision.Signed](r, maxRevisionsBody)
 	if err != nil {
-		return purge.Receipt{}, err
+		return rollout.Receipt{}, err
 	}
 
 	receipt, err := rr.revisions.HandOver(r.Context(), signed)
@@ -147,10 +147,10 @@ func (rr revisionRoutes) handOverOperatorKey(r *http.Request) (purge.Receipt, er
 	return receipt, nil
 }
 
-func (rr revisionRoutes) apply(r *http.Request) (purge.Receipt, error) {
+func (rr revisionRoutes) apply(r *http.Request) (rollout.Receipt, error) {
 	records, err := readJSON[[]revision.Signed](r, maxRevisionsBody)
 	if err != nil {
-		return purge.Receipt{}, err
+		return rollout.Receipt{}, err
 	}
 
 	receipt, err := rr.revisions.Apply(r.Context(), records)

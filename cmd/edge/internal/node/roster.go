@@ -14,7 +14,7 @@ import (
 
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/roster"
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 const (
@@ -59,9 +59,9 @@ func (cl *cluster) rememberedAddrs() (addrs []netip.AddrPort) {
 }
 
 // knownPeers returns the other nodes that a receipt counts.
-func (cl *cluster) knownPeers() (peers []purge.Peer) {
+func (cl *cluster) knownPeers() (peers []rollout.Peer) {
 	for _, m := range cl.remembered() {
-		peers = append(peers, purge.Peer{Node: m.Name, Region: m.Region, URL: m.URL, Absence: m.Absence()})
+		peers = append(peers, rollout.Peer{Node: m.Name, Region: m.Region, URL: m.URL, Absence: m.Absence()})
 	}
 	return peers
 }

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 const (
@@ -30,7 +30,7 @@ const (
 // Network connects a Store to the other nodes.
 type Network interface {
 	// Peers lists all other nodes, including unreachable ones.
-	Peers() []purge.Peer
+	Peers() []rollout.Peer
 	// Digests returns the result of [Store.Digest] on the other reachable nodes, by name.
 	Digests() map[string]string
 	// Unlisted tells why Peers may lack nodes. It is usually empty. It may wait briefly to learn of them.
@@ -49,10 +49,10 @@ type request struct {
 }
 
 type reply struct {
-	Handover *Signed     `json:"handover,omitempty"`
-	Records  []Signed    `json:"records,omitempty"`
-	State    purge.State `json:"state,omitempty"`
-	Detail   string      `json:"detail,omitempty"`
+	Handover *Signed       `json:"handover,omitempty"`
+	Records  []Signed      `json:"records,omitempty"`
+	State    rollout.State `json:"state,omitempty"`
+	Detail   string        `json:"detail,omitempty"`
 }
 
 // Digest summarizes the node's records. It is empty if the node has no key, and so takes no part.
@@ -88,7 +88,7 @@ func (st *Store) receive(node string, in request) reply {
 	defer st.mu.Unlock()
 
 	if err := st.config.Frozen(); err != nil {
-		return reply{State: purge.Unconfirmed, Detail: "the node is restarting, and catches up afterwards"}
+		return reply{State: rollout.Unconfirmed, Detail: "the node is restarting, and catches up afterwards"}
 	}
 
 	keysErr := st.addHandover(in.Handover)

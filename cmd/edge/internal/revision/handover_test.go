@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // draftKeys signs a handover as a command does that believes the node.
@@ -27,7 +27,7 @@ func (n *node) draftKeys(signer ed25519.PrivateKey, edit func(*KeyChange)) Signe
 	return must(change.Sign(signer, records))
 }
 
-func (n *node) introduce(old, next ed25519.PrivateKey) purge.Receipt {
+func (n *node) introduce(old, next ed25519.PrivateKey) rollout.Receipt {
 	signed := n.draftKeys(next, func(c *KeyChange) { c.Introduce(old, PublicKey(next)) })
 	return must(n.HandOver(n.net.t.Context(), signed))
 }

@@ -13,8 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/rollout"
 )
 
 const label = "mirrornet"
@@ -84,7 +84,7 @@ func inNetwork(t *testing.T, size int, test func(*testing.T, *network)) {
 			dir := writeFolder(t, t.TempDir(), firstFiles())
 			n := &node{net: w, watcher: must(region.NewWatcher(region.Config{Dir: dir, Logger: discard}))}
 
-			n.config = Config{Self: purge.Peer{Node: fmt.Sprint("node-", i), Region: []string{"europe", "asia"}[i%2]},
+			n.config = Config{Self: rollout.Peer{Node: fmt.Sprint("node-", i), Region: []string{"europe", "asia"}[i%2]},
 				Trust: Trust{label, Keys{PublicKey(w.key)}}, State: t.TempDir(), Folder: n.watcher, Dir: dir, Network: n,
 				Frozen: func() error { return nil }, OnChange: func() {}, Logger: discard}
 			w.nodes = append(w.nodes, n)
@@ -143,7 +143,7 @@ func (n *node) reachable() map[string]*Store {
 	return others
 }
 
-func (n *node) Peers() (peers []purge.Peer) {
+func (n *node) Peers() (peers []rollout.Peer) {
 	for _, other := range n.net.nodes {
 		if other != n {
 			peers = append(peers, other.config.Self)
@@ -180,11 +180,11 @@ func (n *node) sign(key ed25519.PrivateKey, files Files) []Signed {
 	return must(n.base().Sign(key, Draft{Files: files, Author: "operator", Time: time.Now()}))
 }
 
-func (n *node) apply(files Files) purge.Receipt {
+func (n *node) apply(files Files) rollout.Receipt {
 	return must(n.Apply(n.net.t.Context(), n.sign(n.net.key, files)))
 }
 
-func (n *node) admit(name string) (purge.Receipt, error) {
+func (n *node) admit(name string) (rollout.Receipt, error) {
 	grant := must(NewGrant(n.net.key, label, region.Name(name), time.Now()))
 	return n.Admit(n.net.t.Context(), grant, []byte(regionFile(name)))
 }
@@ -194,8 +194,8 @@ func (n *node) has(name region.Name) bool {
 	return ok
 }
 
-func states(r purge.Receipt) string {
-	var list []purge.State
+func states(r rollout.Receipt) string {
+	var list []rollout.State
 	for _, n := range r.Nodes {
 		list = append(list, n.State)
 	}

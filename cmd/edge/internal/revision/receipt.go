@@ -11,36 +11,36 @@ import (
 	"time"
 	"unicode"
 
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // The states that a revision's receipt has besides those of a purge.
 const (
 	// Refused means that the node cannot verify or read the record.
-	Refused purge.State = "refused"
+	Refused rollout.State = "refused"
 	// Superseded means that the node has a revision that wins over it.
-	Superseded purge.State = "superseded"
+	Superseded rollout.State = "superseded"
 )
 
 // broadcast sends records to all nodes, and reports whether the one named id is in force there. They spread even if ctx
 // ends. This node saves them meanwhile, so that its disk does not delay the other nodes' routing.
-func (st *Store) broadcast(ctx context.Context, id ID, records []Signed) purge.Receipt {
+func (st *Store) broadcast(ctx context.Context, id ID, records []Signed) rollout.Receipt {
 	var saving sync.WaitGroup
 	saving.Go(st.saveCurrent)
 
-	var peers []purge.Peer
+	var peers []rollout.Peer
 	var unlisted string
 	if st.config.Network != nil {
 		unlisted = st.config.Network.Unlisted()
 		peers = st.config.Network.Peers()
 	}
 
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), purge.ReceiptTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollout.ReceiptTimeout)
 	defer cancel()
 
 	out := request{Handover: st.view.Load().handover.signed, Records: records, Confirm: id}
 	began := time.Now()
-	results := make([]purge.NodeResult, len(peers), len(peers)+1)
+	results := make([]rollout.NodeResult, len(peers), len(peers)+1)
 
 	var pushes sync.WaitGroup
 	for i, peer := range peers {
@@ -53,31 +53,31 @@ func (st *Store) broadcast(ctx context.Context, id ID, records []Signed) purge.R
 	saving.Wait()
 
 	results = append(results, result(st.config.Self, st.confirm(id), 0))
-	slices.SortFunc(results, func(a, b purge.NodeResult) int { return cmp.Compare(a.Node, b.Node) })
+	slices.SortFunc(results, func(a, b rollout.NodeResult) int { return cmp.Compare(a.Node, b.Node) })
 
-	receipt := purge.Receipt{ID: string(id), Issuer: st.config.Self.Node, Nodes: results}
+	receipt := rollout.Receipt{ID: string(id), Issuer: st.config.Self.Node, Nodes: results}
 	receipt.NoteUnlisted(unlisted)
 	return receipt
 }
 
-func (st *Store) push(ctx context.Context, peer purge.Peer, out request) reply {
+func (st *Store) push(ctx context.Context, peer rollout.Peer, out request) reply {
 	if peer.Absence != "" {
-		return reply{State: purge.Unconfirmed, Detail: peer.Absence}
+		return reply{State: rollout.Unconfirmed, Detail: peer.Absence}
 	}
 
 	in, err := st.exchange(ctx, peer.Node, out)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return reply{State: purge.Unconfirmed, Detail: "no response in time"}
+		return reply{State: rollout.Unconfirmed, Detail: "no response in time"}
 	case err != nil:
-		return reply{State: purge.Unconfirmed, Detail: oneLine(err)}
-	case !slices.Contains([]purge.State{purge.Confirmed, Refused, Superseded}, in.State):
-		in.State = purge.Unconfirmed
+		return reply{State: rollout.Unconfirmed, Detail: oneLine(err)}
+	case !slices.Contains([]rollout.State{rollout.Confirmed, Refused, Superseded}, in.State):
+		in.State = rollout.Unconfirmed
 	}
 	return in
 }
 
-func result(p purge.Peer, in reply, took time.Duration) purge.NodeResult {
+func result(p rollout.Peer, in reply, took time.Duration) rollout.NodeResult {
 	detail := strings.Map(func(c rune) rune { // another node wrote it, and a terminal shows it
 		if unicode.IsControl(c) {
 			return ' '
@@ -85,7 +85,7 @@ func result(p purge.Peer, in reply, took time.Duration) purge.NodeResult {
 		return c
 	}, in.Detail)
 
-	return purge.NodeResult{Node: p.Node, Region: p.Region, State: in.State, Detail: fmt.Sprintf("%.500s", detail),
+	return rollout.NodeResult{Node: p.Node, Region: p.Region, State: in.State, Detail: fmt.Sprintf("%.500s", detail),
 		Milliseconds: float64(took.Microseconds()) / 1000}
 }
 
@@ -114,10 +114,10 @@ func (st *Store) confirm(id ID) reply {
 	}
 
 	if st.folder == "" {
-		return reply{State: purge.Confirmed, Detail: "applied, but the node has no state folder to keep it in"}
+		return reply{State: rollout.Confirmed, Detail: "applied, but the node has no state folder to keep it in"}
 	}
 	if err := st.unsaved.Load(); err != nil {
-		return reply{State: purge.Confirmed, Detail: "applied, but not yet saved for a restart: " + oneLine(*err)}
+		return reply{State: rollout.Confirmed, Detail: "applied, but not yet saved for a restart: " + oneLine(*err)}
 	}
-	return reply{State: purge.Confirmed}
+	return reply{State: rollout.Confirmed}
 }

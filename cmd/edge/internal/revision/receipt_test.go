@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // failingNetwork fails every exchange.
@@ -32,7 +32,7 @@ func TestReceiptOfANodeThatIsNotReached(t *testing.T) {
 			config := w.nodes[0].config
 			config.Network, config.State = failingNetwork{config.Network, test.err}, ""
 
-			peer := purge.Peer{Absence: test.absence}
+			peer := rollout.Peer{Absence: test.absence}
 			r := result(peer, Open(config).push(t.Context(), peer, request{Confirm: "1-a"}), 0)
 			want(t, "result", fmt.Sprintf("%s: %s", r.State, r.Detail), test.want)
 		})

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/rollout"
 )
 
 func want[T comparable](t *testing.T, what string, got, want T) {
@@ -362,10 +362,10 @@ func TestNodesConverge(t *testing.T) {
 	}
 }
 
-func checkConfirmations(t *testing.T, w *network, receipt purge.Receipt) {
+func checkConfirmations(t *testing.T, w *network, receipt rollout.Receipt) {
 	for i, result := range receipt.Nodes {
 		_, err := os.Stat(filepath.Join(w.nodes[i].config.State, "revisions", receipt.ID+".json"))
-		if result.State == purge.Confirmed && err != nil {
+		if result.State == rollout.Confirmed && err != nil {
 			t.Errorf("%s confirmed: %v", result.Node, err)
 		}
 	}

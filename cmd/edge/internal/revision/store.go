@@ -12,13 +12,13 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/rollout"
 )
 
 // Config configures [Open]. All fields but KeyError, State and Network are required.
 type Config struct {
-	Self  purge.Peer
+	Self  rollout.Peer
 	Trust Trust // with the keys of the key file
 	// KeyError tells why the key file cannot be read. The saved keys then apply.
 	KeyError error
@@ -248,10 +248,10 @@ func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", ";
 
 // Apply puts revisions in force on all nodes. Each must follow the previous one, and the first the current one. If the
 // last is current already, Apply only sends it again. After an error, nothing has changed.
-func (st *Store) Apply(ctx context.Context, list []Signed) (purge.Receipt, error) {
+func (st *Store) Apply(ctx context.Context, list []Signed) (rollout.Receipt, error) {
 	id, err := st.acceptRevisions(list)
 	if err != nil {
-		return purge.Receipt{}, err
+		return rollout.Receipt{}, err
 	}
 	return st.broadcast(ctx, id, list), nil
 }
@@ -324,10 +324,10 @@ func (st *Store) CanAdmit(name region.Name, file []byte) error {
 }
 
 // Admit adds the region of a grant on all nodes. After an error, nothing has changed.
-func (st *Store) Admit(ctx context.Context, grant Grant, file []byte) (purge.Receipt, error) {
+func (st *Store) Admit(ctx context.Context, grant Grant, file []byte) (rollout.Receipt, error) {
 	record, err := st.acceptJoin(grant, file)
 	if err != nil {
-		return purge.Receipt{}, err
+		return rollout.Receipt{}, err
 	}
 	return st.broadcast(ctx, record.ID, []Signed{record.Signed}), nil
 }

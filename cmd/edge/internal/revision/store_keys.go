@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 // SetKeys takes in the content of the key file, and the keys of [Choose]. The node's records stay.
@@ -65,10 +65,10 @@ func (st *Store) logKeyWarnings() {
 
 // HandOver puts a change of keys in force on all nodes. A node confirms only what it has saved. After an error, nothing
 // has changed.
-func (st *Store) HandOver(ctx context.Context, signed Signed) (purge.Receipt, error) {
+func (st *Store) HandOver(ctx context.Context, signed Signed) (rollout.Receipt, error) {
 	id, err := st.acceptHandover(signed)
 	if err != nil {
-		return purge.Receipt{}, err
+		return rollout.Receipt{}, err
 	}
 	return st.broadcast(ctx, id, nil), nil
 }
@@ -156,15 +156,15 @@ func (st *Store) confirmHandover(id ID) reply {
 
 	for _, record := range v.history.recordsInForce() {
 		if v.handover.outgoing(record.Signer) && !v.handover.keeps(record) {
-			return reply{State: purge.Unconfirmed, Detail: "the node has " + record.name() + ", which is still spreading"}
+			return reply{State: rollout.Unconfirmed, Detail: "the node has " + record.name() + ", which is still spreading"}
 		}
 	}
 
 	if st.folder == "" {
-		return reply{State: purge.Unconfirmed, Detail: "the node cannot save the key; write a folder as state in edge.yaml"}
+		return reply{State: rollout.Unconfirmed, Detail: "the node cannot save the key; write a folder as state in edge.yaml"}
 	}
 	if err := st.unsaved.Load(); err != nil {
-		return reply{State: purge.Unconfirmed, Detail: "the node cannot save the key: " + oneLine(*err)}
+		return reply{State: rollout.Unconfirmed, Detail: "the node cannot save the key: " + oneLine(*err)}
 	}
-	return reply{State: purge.Confirmed}
+	return reply{State: rollout.Confirmed}
 }

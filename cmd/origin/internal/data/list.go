@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/words"
 )
 
@@ -32,15 +33,15 @@ type listing struct {
 }
 
 type listedDatabase struct {
-	Name     string         `json:"name"`
-	Kind     string         `json:"kind"`
-	Owner    string         `json:"owner"`
-	Release  string         `json:"release"`
-	Assembly string         `json:"assembly,omitempty"`
-	File     folder.File    `json:"file"`
-	Linked   *folder.Linked `json:"linked,omitempty"`
-	VCFs     []folder.VCF   `json:"vcfs,omitempty"` // in place of Linked, if there are several
-	Skipped  []string       `json:"skipped_tables,omitempty"`
+	Name     string           `json:"name"`
+	Kind     string           `json:"kind"`
+	Owner    string           `json:"owner"`
+	Release  string           `json:"release"`
+	Assembly string           `json:"assembly,omitempty"`
+	File     manifest.File    `json:"file"`
+	Linked   *manifest.Linked `json:"linked,omitempty"`
+	VCFs     []manifest.VCF   `json:"vcfs,omitempty"` // in place of Linked, if there are several
+	Skipped  []string         `json:"skipped_tables,omitempty"`
 }
 
 func listCommand() *cobra.Command {
@@ -116,7 +117,7 @@ func (l *listing) addDatabases(s *folder.Snapshot) {
 	slices.SortFunc(l.Databases, func(a, b listedDatabase) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-func releaseOf(d folder.Database) string {
+func releaseOf(d manifest.Database) string {
 	stated := d.Meta[genomedb.ReleaseKey]
 	switch {
 	case len(stated) > 0:
@@ -146,7 +147,7 @@ func (l *listing) print(w io.Writer) error {
 			fmt.Fprintf(t, "%s was loaded with --skip-tracks\n", d.Name)
 		}
 
-		for _, vcf := range append([]folder.VCF{{Linked: d.Linked}}, d.VCFs...) {
+		for _, vcf := range append([]manifest.VCF{{Linked: d.Linked}}, d.VCFs...) {
 			if vcf.Linked != nil {
 				fmt.Fprintf(t, "%s reads %s in place (%s)\n", d.Name, vcf.Linked.Absolute,
 					display.Bytes(vcf.Linked.Size))

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/words"
 )
 
@@ -75,7 +76,7 @@ damaged. Nothing is changed. In a partial replica, only the pulled files count.`
 }
 
 func checksOf(s *folder.Snapshot) (checks []fileCheck) {
-	own := func(database string, f folder.File, remedy string) fileCheck {
+	own := func(database string, f manifest.File, remedy string) fileCheck {
 		return fileCheck{database, f.Size, remedy, func(ctx context.Context) error { return s.Verify(ctx, f) }}
 	}
 

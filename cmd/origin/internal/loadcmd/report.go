@@ -15,12 +15,13 @@ import (
 	"mirrornet/cmd/origin/internal/display"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/manifest"
 	"mirrornet/pkg/words"
 )
 
 // NoteUnpublished prints a note if db is a published folder that has changed since its last publication.
 func NoteUnpublished(w io.Writer, db string) {
-	if _, err := os.Stat(filepath.Join(db, folder.SignatureName)); err != nil {
+	if _, err := os.Stat(filepath.Join(db, manifest.SignatureName)); err != nil {
 		return
 	}
 

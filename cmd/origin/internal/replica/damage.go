@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 // stamps describes the files of a replica as they were when a pull last found them intact. Its keys are paths in the
@@ -33,7 +33,7 @@ func sameStamp(a, b os.FileInfo) bool {
 
 // missingFiles returns the files that the folder lacks. It deletes those with wrong bytes, so that none is served.
 func (c *change) missingFiles(ctx context.Context, files []file) (missing []file, _ error) {
-	manifest, _ := os.Stat(pathIn(c.writer, folder.ManifestName)) // nil in a new folder
+	committed, _ := os.Stat(pathIn(c.writer, manifest.Name)) // nil in a new folder
 
 	for _, f := range files {
 		info, err := c.writer.Stat(f.File)
@@ -43,7 +43,7 @@ func (c *change) missingFiles(ctx context.Context, files []file) (missing []file
 		}
 
 		// A pull writes the manifest last.
-		touched := manifest != nil && info.ModTime().After(manifest.ModTime())
+		touched := committed != nil && info.ModTime().After(committed.ModTime())
 		if stamp := c.stamps[f.Path]; stamp != nil {
 			touched = !sameStamp(stamp, info)
 		}
@@ -70,7 +70,7 @@ func (c *change) missingFiles(ctx context.Context, files []file) (missing []file
 }
 
 // hasSum reports whether the file at path has the SHA-256 of f. A file that cannot be read to its end has not.
-func hasSum(ctx context.Context, path string, f folder.File) (bool, error) {
+func hasSum(ctx context.Context, path string, f manifest.File) (bool, error) {
 	in, err := os.Open(path)
 	if err != nil {
 		return false, err

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 // killPlan is a pull that kills its own process some time after it has a share of the bytes.
@@ -87,7 +88,7 @@ func TestKilledPulls(t *testing.T) {
 			t.Fatalf("%+v: %s", plan, out)
 		}
 
-		if wantOldOrNew(t, c.Dir, p.dir, read(t, first, folder.ManifestName)) {
+		if wantOldOrNew(t, c.Dir, p.dir, read(t, first, manifest.Name)) {
 			stayedOld++
 		}
 
@@ -150,7 +151,7 @@ func TestFullDisk(t *testing.T) {
 		}
 		report, err := Pull(t.Context(), c)
 
-		isOld := wantOldOrNew(t, c.Dir, p.dir, read(t, first, folder.ManifestName))
+		isOld := wantOldOrNew(t, c.Dir, p.dir, read(t, first, manifest.Name))
 		explained := err != nil && strings.Contains(err.Error(), "free some space")
 		mustFail := at.percent < 100 || at.pagesLeft == 0
 		if isOld == report.Changed || (isOld && !explained) || (mustFail && !isOld) {

@@ -6,20 +6,20 @@ import (
 	"strings"
 
 	"mirrornet/cmd/internal/published"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/manifest"
 )
 
 // file is a file that travels from a publisher to its replicas.
 type file struct {
-	folder.File
-	name   string         // for people
-	linked *folder.Linked // set for a VCF file that is read in place
+	manifest.File
+	name   string           // for people
+	linked *manifest.Linked // set for a VCF file that is read in place
 }
 
 // filesOf lists the files of a manifest, except those of some databases. The index is last, because it changes most
 // often.
-func filesOf(m *folder.Manifest, lacks map[string]bool) ([]file, error) {
+func filesOf(m *manifest.Manifest, lacks map[string]bool) ([]file, error) {
 	var files []file
 	listed := map[string]bool{}
 
@@ -65,7 +65,7 @@ func namesOf(files []file) []string {
 
 // lacking returns the databases that a replica of some species and kinds does not hold. It holds the shared kinds, and
 // the core database and the chains of each selected one.
-func lacking(m *folder.Manifest, species, kinds []string) (map[string]bool, error) {
+func lacking(m *manifest.Manifest, species, kinds []string) (map[string]bool, error) {
 	selected, err := load.Select(m, species, kinds)
 	if err != nil {
 		return nil, err

@@ -9,17 +9,17 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 func TestPartialReplicaHoldsWhatItsDatabasesNeed(t *testing.T) {
-	var m folder.Manifest
+	var m manifest.Manifest
 	for owner, kinds := range map[string]string{
 		"homo_sapiens": "core chain variation funcgen", "mus_musculus": "core chain",
 		"multi": "stable_ids ontology metadata homologies compara",
 	} {
 		for kind := range strings.FieldsSeq(kinds) {
-			m.Databases = append(m.Databases, folder.Database{Name: owner + "_" + kind, Owner: owner, Kind: kind})
+			m.Databases = append(m.Databases, manifest.Database{Name: owner + "_" + kind, Owner: owner, Kind: kind})
 		}
 	}
 

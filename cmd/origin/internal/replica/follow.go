@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 const (
@@ -98,7 +99,7 @@ func isServable(dir string) bool {
 	}
 	defer snapshot.Close()
 
-	present := func(f folder.File) bool {
+	present := func(f manifest.File) bool {
 		_, err := snapshot.Stat(f)
 		return err == nil
 	}

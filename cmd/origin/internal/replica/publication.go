@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 // lateSources is how long the other sources may take after one has sent a valid signature.
@@ -29,7 +30,7 @@ type offer struct {
 type publication struct {
 	signature *signature
 	text      []byte
-	manifest  *folder.Manifest
+	manifest  *manifest.Manifest
 }
 
 // readOffers asks all sources at once. The result has their order.
@@ -72,11 +73,11 @@ func readOffer(ctx context.Context, source Source, keys []PublicKey) offer {
 type unavailableError struct{ error }
 
 func readSignature(ctx context.Context, source Source) (*signature, error) {
-	text, err := readSmall(ctx, newMeter(0), uncached(source), folder.SignatureName, maxSignature)
+	text, err := readSmall(ctx, newMeter(0), uncached(source), manifest.SignatureName, maxSignature)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		const advice = "name the folder for which origin publish has run"
-		return nil, unavailableError{fmt.Errorf("there is no %s (%w); %s", folder.SignatureName, err, advice)}
+		return nil, unavailableError{fmt.Errorf("there is no %s (%w); %s", manifest.SignatureName, err, advice)}
 	case err != nil:
 		return nil, unavailableError{err}
 	}
@@ -155,7 +156,7 @@ func (p *puller) readPublication(ctx context.Context, o offer) (*publication, er
 		}
 
 		err = s.verify(p.Keys, text)
-		if err != nil && s.file == folder.ManifestName { // this file changes, and its signature follows later
+		if err != nil && s.file == manifest.Name { // this file changes, and its signature follows later
 			return nil, unavailableError{err}
 		}
 		if err != nil {
@@ -163,7 +164,7 @@ func (p *puller) readPublication(ctx context.Context, o offer) (*publication, er
 		}
 	}
 
-	m, err := folder.Decode(text)
+	m, err := manifest.Decode(text)
 	if err != nil {
 		return nil, fmt.Errorf("its manifest is refused: %w", err)
 	}

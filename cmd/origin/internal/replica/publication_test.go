@@ -14,6 +14,7 @@ import (
 	"aead.dev/minisign"
 
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 func TestLaterFormatIsRefused(t *testing.T) {
@@ -26,15 +27,15 @@ func TestLaterFormatIsRefused(t *testing.T) {
 		s, err := parseSignature(hashed.SignWithComments(key, comment+"\tsize:999999999999", ""))
 		must(t, err)
 
-		if err := s.verify([]PublicKey{public}, nil); (err != nil) != refused || s.maxSize != folder.MaxManifest {
+		if err := s.verify([]PublicKey{public}, nil); (err != nil) != refused || s.maxSize != manifest.MaxBytes {
 			t.Errorf("%s: %v, and a manifest of up to %d bytes", comment, err, s.maxSize)
 		}
 	}
 }
 
 func TestLinkedFileIsListedOnce(t *testing.T) {
-	linked := &folder.Linked{SHA256: hexSum(nil)}
-	m := &folder.Manifest{Databases: []folder.Database{{Name: "a", VCF: "x", Linked: linked},
+	linked := &manifest.Linked{SHA256: hexSum(nil)}
+	m := &manifest.Manifest{Databases: []manifest.Database{{Name: "a", VCF: "x", Linked: linked},
 		{Name: "b", VCF: "x", Linked: linked}, {Name: "c", VCF: "copied"}}}
 
 	files, err := filesOf(m, nil)

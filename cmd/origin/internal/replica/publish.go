@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/manifest"
 )
 
 // PublishConfig configures [Publish].
@@ -235,7 +236,7 @@ func compressFile(ctx context.Context, out *os.File, w *folder.Writer, f file, p
 
 	if hex.EncodeToString(sum.Sum(nil)) != f.SHA256 {
 		return fmt.Errorf("%s has changed since it was loaded; %s", path,
-			advice.Verify(filepath.Dir(pathIn(w, folder.ManifestName))))
+			advice.Verify(filepath.Dir(pathIn(w, manifest.Name))))
 	}
 	return nil
 }
@@ -274,7 +275,7 @@ func signManifest(ctx context.Context, w *folder.Writer, key minisign.PrivateKey
 }
 
 // pathIn returns the absolute path for a path relative to a folder.
-func pathIn(w *folder.Writer, path string) string { return w.Path(folder.File{Path: path}) }
+func pathIn(w *folder.Writer, path string) string { return w.Path(manifest.File{Path: path}) }
 
 // sizeOf returns the size of a file, or 0 if it is missing.
 func sizeOf(path string) int64 {

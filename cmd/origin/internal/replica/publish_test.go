@@ -17,6 +17,7 @@ import (
 
 	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 func TestPublishAgainMovesNoFiles(t *testing.T) {
@@ -38,7 +39,7 @@ func TestPublishAgainMovesNoFiles(t *testing.T) {
 
 func TestPublishRefusals(t *testing.T) {
 	p := newPublisher(t)
-	published := read(t, p.dir, folder.SignatureName)
+	published := read(t, p.dir, manifest.SignatureName)
 	replica := p.newReplica()
 	pull(t, replica)
 
@@ -70,7 +71,7 @@ func TestPublishRefusals(t *testing.T) {
 		wantError(t, err, want)
 	}
 
-	if !bytes.Equal(read(t, p.dir, folder.SignatureName), published) {
+	if !bytes.Equal(read(t, p.dir, manifest.SignatureName), published) {
 		t.Error("the signature changed")
 	}
 	pull(t, p.newReplica())
@@ -117,8 +118,8 @@ func TestOtherTools(t *testing.T) {
 
 	p := newPublisher(t)
 	f := p.release(3)
-	manifest := p.dir + "/" + folder.ManifestName
-	run("minisign", "-Vm", manifest, "-P", p.key.String())
+	listing := p.dir + "/" + manifest.Name
+	run("minisign", "-Vm", listing, "-P", p.key.String())
 	if !bytes.Equal(run("zstd", "-dc", p.dir+"/"+f.CompressedPath()), read(t, p.dir, f.Path)) {
 		t.Error("zstd finds other bytes")
 	}
@@ -138,7 +139,7 @@ func TestOtherTools(t *testing.T) {
 	}
 
 	p.load("bos_taurus_core", content(4, 100))
-	run("minisign", "-Sm", manifest, "-s", p.keyFile)
+	run("minisign", "-Sm", listing, "-s", p.keyFile)
 	c := p.newReplica()
 	pull(t, c)
 	wantReplicaOf(t, c.Dir, p.dir)
@@ -148,8 +149,8 @@ func FuzzSignature(f *testing.F) {
 	public, key, err := minisign.GenerateKey(bytes.NewReader(make([]byte, 32)))
 	must(f, err)
 
-	manifest := []byte("{}")
-	valid, err := parseSignature(sign(key, manifest, 1, time.Unix(1, 2)))
+	listing := []byte("{}")
+	valid, err := parseSignature(sign(key, listing, 1, time.Unix(1, 2)))
 	must(f, err)
 	f.Add(valid.text)
 	f.Add(bytes.Replace(valid.text, []byte("file:"), []byte("file:../"), 1))
@@ -160,10 +161,10 @@ func FuzzSignature(f *testing.F) {
 			return
 		}
 
-		if !fs.ValidPath(s.file) || s.maxSize < 0 || s.maxSize > folder.MaxManifest {
+		if !fs.ValidPath(s.file) || s.maxSize < 0 || s.maxSize > manifest.MaxBytes {
 			t.Errorf("the manifest is %q, of %d bytes", s.file, s.maxSize)
 		}
-		if s.verify([]PublicKey{public}, manifest) == nil && !s.parsed.Equal(valid.parsed) {
+		if s.verify([]PublicKey{public}, listing) == nil && !s.parsed.Equal(valid.parsed) {
 			t.Errorf("a changed signature is valid: %q", text)
 		}
 	})

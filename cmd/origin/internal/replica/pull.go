@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/manifest"
 )
 
 // Config configures [Pull] and a [Follower].
@@ -188,7 +189,7 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 	}
 
 	c.keepStamps(files)
-	c.stamp(folder.ManifestName, "replica.json")
+	c.stamp(manifest.Name, "replica.json")
 
 	report.KeptBytes, err = c.finish(ctx)
 	if err != nil {
@@ -234,7 +235,7 @@ func (c *change) checkOwnData() error {
 		return nil
 	}
 
-	stays := map[folder.File]bool{}
+	stays := map[manifest.File]bool{}
 	for _, d := range c.next.manifest.Databases {
 		stays[d.File] = !c.lacks[d.Name]
 	}
@@ -251,7 +252,7 @@ func (c *change) checkOwnData() error {
 
 // sameHoldings reports whether the folder is a replica of the wanted databases.
 func (c *change) sameHoldings() bool {
-	differs := func(d folder.Database) bool { return c.writer.Holds(d.Name) == c.lacks[d.Name] }
+	differs := func(d manifest.Database) bool { return c.writer.Holds(d.Name) == c.lacks[d.Name] }
 	return c.writer.IsReplica() && !slices.ContainsFunc(c.next.manifest.Databases, differs)
 }
 
@@ -294,8 +295,8 @@ func (c *change) finish(ctx context.Context) (kept int64, err error) {
 		return 0, err
 	}
 
-	published := folder.PublishedManifestPath(c.next.text)
-	c.stamp(folder.SignatureName, published, published+".minisig")
+	published := manifest.PublishedPath(c.next.text)
+	c.stamp(manifest.SignatureName, published, published+".minisig")
 
 	return c.writer.Clean(ctx, readerWait)
 }

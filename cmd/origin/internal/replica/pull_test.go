@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
+	"mirrornet/pkg/manifest"
 )
 
 func TestPullMovesOnlyWhatChanged(t *testing.T) {
@@ -88,31 +89,31 @@ func TestSelection(t *testing.T) {
 
 // signEdited publishes a changed manifest with a right checksum.
 func signEdited(t *testing.T, p *publisher, old, replacement string) {
-	text := read(t, p.dir, folder.ManifestName)
+	text := read(t, p.dir, manifest.Name)
 	text = bytes.Replace(text[:bytes.LastIndex(text, []byte(`"crc32"`))], []byte(old), []byte(replacement), 1)
 	text = fmt.Appendf(text, "\"crc32\":%d}\n", crc32.ChecksumIEEE(text))
 
 	key, _, err := loadKey(p.keyFile)
 	must(t, err)
-	must(t, os.WriteFile(filepath.Join(p.dir, folder.PublishedManifestPath(text)), text, 0o644))
-	must(t, os.WriteFile(filepath.Join(p.dir, folder.SignatureName), sign(key, text, 0, time.Now()), 0o644))
+	must(t, os.WriteFile(filepath.Join(p.dir, manifest.PublishedPath(text)), text, 0o644))
+	must(t, os.WriteFile(filepath.Join(p.dir, manifest.SignatureName), sign(key, text, 0, time.Now()), 0o644))
 }
 
 func TestBadPublicationsLeaveTheOldData(t *testing.T) {
-	type damage func(t *testing.T, p *publisher, f folder.File)
+	type damage func(t *testing.T, p *publisher, f manifest.File)
 
 	inCopy := func(change func([]byte) []byte) damage {
-		return func(t *testing.T, p *publisher, f folder.File) { edit(t, p.dir+"/"+f.CompressedPath(), change) }
+		return func(t *testing.T, p *publisher, f manifest.File) { edit(t, p.dir+"/"+f.CompressedPath(), change) }
 	}
 	inSignature := func(old, replacement string) damage {
-		return func(t *testing.T, p *publisher, _ folder.File) {
-			edit(t, p.dir+"/"+folder.SignatureName, func(text []byte) []byte {
+		return func(t *testing.T, p *publisher, _ manifest.File) {
+			edit(t, p.dir+"/"+manifest.SignatureName, func(text []byte) []byte {
 				return bytes.Replace(text, []byte(old), []byte(replacement), 1)
 			})
 		}
 	}
 	signed := func(old, replacement string) damage {
-		return func(t *testing.T, p *publisher, _ folder.File) { signEdited(t, p, old, replacement) }
+		return func(t *testing.T, p *publisher, _ manifest.File) { signEdited(t, p, old, replacement) }
 	}
 
 	for name, test := range map[string]struct {
@@ -122,7 +123,7 @@ func TestBadPublicationsLeaveTheOldData(t *testing.T) {
 		"changed byte":  {inCopy(flipLastByte), "the file is damaged or forged: frame 1"},
 		"short file":    {inCopy(func(b []byte) []byte { return b[:len(b)-1] }), "the file ends too early"},
 		"page of HTML":  {inCopy(func([]byte) []byte { return []byte("<!doctype html>") }), "table of frames"},
-		"forged file":   {func(t *testing.T, p *publisher, f folder.File) { forge(t, p.dir, f) }, "its SHA-256 is not"},
+		"forged file":   {func(t *testing.T, p *publisher, f manifest.File) { forge(t, p.dir, f) }, "its SHA-256 is not"},
 		"changed time":  {inSignature("timestamp:", "timestamp:1"), "minisig is damaged or forged"},
 		"no signature":  {inSignature("untrusted", "<html>"), "is no minisign signature"},
 		"path outside":  {signed(`"databases/mus`, `"../databases/mus`), `path is "../databases/mus`},
@@ -131,10 +132,10 @@ func TestBadPublicationsLeaveTheOldData(t *testing.T) {
 		"huge file":     {signed(`"size":7000`, `"size":9000000000000000000`), "not enough disk space"},
 		"hash as a path": {signed(`"name":"mus_musculus_core",`, `"name":"mus_musculus_core","vcf":"a","linked":`+
 			`{"absolute_path":"/a","digest":"d","sha256":"../../../../../../a"},`), "is not 64 hexadecimal digits"},
-		"changed manifest": {func(t *testing.T, p *publisher, _ folder.File) {
-			edit(t, p.dir+"/"+folder.PublishedManifestPath(read(t, p.dir, folder.ManifestName)), flipLastByte)
+		"changed manifest": {func(t *testing.T, p *publisher, _ manifest.File) {
+			edit(t, p.dir+"/"+manifest.PublishedPath(read(t, p.dir, manifest.Name)), flipLastByte)
 		}, "does not match its signature"},
-		"foreign key": {func(_ *testing.T, p *publisher, _ folder.File) {
+		"foreign key": {func(_ *testing.T, p *publisher, _ manifest.File) {
 			p.keyFile += "2"
 			p.publish()
 		}, "which is not a --public-key"},
@@ -238,8 +239,8 @@ func (p *publisher) signAt(at time.Time) {
 	key, _, err := loadKey(p.keyFile)
 	must(p.t, err)
 
-	signature := sign(key, read(p.t, p.dir, folder.ManifestName), 0, at)
-	must(p.t, os.WriteFile(filepath.Join(p.dir, folder.SignatureName), signature, 0o644))
+	signature := sign(key, read(p.t, p.dir, manifest.Name), 0, at)
+	must(p.t, os.WriteFile(filepath.Join(p.dir, manifest.SignatureName), signature, 0o644))
 }
 
 func TestTheSerialAloneOrders(t *testing.T) {
@@ -452,9 +453,9 @@ func TestLinkedFilesTravel(t *testing.T) {
 		must(t, os.Remove(path))
 
 		// The manifest of a converted file may lack the SHA-256.
-		p.load("homo_sapiens_variation", []byte{seed}, func(d *folder.Database) {
+		p.load("homo_sapiens_variation", []byte{seed}, func(d *manifest.Database) {
 			d.VCF = "known.vcf.gz"
-			d.Linked = &folder.Linked{Relative: "../a", Absolute: path, Size: int64(len(vcf)), Digest: hexSum(vcf)}
+			d.Linked = &manifest.Linked{Relative: "../a", Absolute: path, Size: int64(len(vcf)), Digest: hexSum(vcf)}
 		})
 
 		_, err := Publish(t.Context(), p.config())

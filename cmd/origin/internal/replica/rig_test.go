@@ -19,6 +19,7 @@ import (
 
 	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 func TestMain(m *testing.M) {
@@ -80,7 +81,7 @@ func newPublisher(t *testing.T) *publisher {
 }
 
 // load adds the database OWNER_KIND and a new index.
-func (p *publisher) load(name string, data []byte, edits ...func(*folder.Database)) folder.File {
+func (p *publisher) load(name string, data []byte, edits ...func(*manifest.Database)) manifest.File {
 	t := p.t
 	t.Helper()
 	w, err := folder.Lock(p.dir)
@@ -88,7 +89,7 @@ func (p *publisher) load(name string, data []byte, edits ...func(*folder.Databas
 	defer w.Close()
 
 	cut := strings.LastIndex(name, "_")
-	d := folder.Database{Name: name, Owner: name[:cut], Kind: name[cut+1:], Fingerprint: "f"}
+	d := manifest.Database{Name: name, Owner: name[:cut], Kind: name[cut+1:], Fingerprint: "f"}
 	for _, edit := range edits {
 		edit(&d)
 	}
@@ -127,7 +128,7 @@ func (p *publisher) publish() PublishReport {
 }
 
 // release publishes a large new database of the mouse.
-func (p *publisher) release(seed byte) folder.File {
+func (p *publisher) release(seed byte) manifest.File {
 	f := p.load("mus_musculus_core", content(seed, large))
 	p.publish()
 	return f
@@ -183,12 +184,12 @@ func intactManifest(t *testing.T, dir string) []byte {
 			must(t, s.Verify(t.Context(), d.File))
 		}
 	}
-	return read(t, dir, folder.ManifestName)
+	return read(t, dir, manifest.Name)
 }
 
 func wantReplicaOf(t *testing.T, replica, source string) {
 	t.Helper()
-	if !bytes.Equal(intactManifest(t, replica), read(t, source, folder.ManifestName)) {
+	if !bytes.Equal(intactManifest(t, replica), read(t, source, manifest.Name)) {
 		t.Fatal("the replica has another manifest than its source")
 	}
 }
@@ -219,7 +220,7 @@ func filesBelow(t *testing.T, dir string) (paths []string) {
 }
 
 // forge replaces the compressed copy of a file by a well-formed one with other content.
-func forge(t *testing.T, dir string, f folder.File) {
+func forge(t *testing.T, dir string, f manifest.File) {
 	t.Helper()
 	out, err := os.Create(filepath.Join(dir, f.CompressedPath()))
 	must(t, err)

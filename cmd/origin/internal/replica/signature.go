@@ -17,7 +17,7 @@ import (
 	"aead.dev/minisign"
 
 	"mirrornet/cmd/internal/published"
-	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/manifest"
 )
 
 const (
@@ -40,27 +40,27 @@ type signature struct {
 }
 
 // sign returns the text of a signature.
-func sign(key minisign.PrivateKey, manifest []byte, serial int64, at time.Time) []byte {
+func sign(key minisign.PrivateKey, content []byte, serial int64, at time.Time) []byte {
 	comment := fmt.Sprintf("timestamp:%d\tnanoseconds:%d\tfile:%s\tsize:%d\tformat:%d\tserial:%d\thashed",
-		at.Unix(), at.Nanosecond(), folder.PublishedManifestPath(manifest), len(manifest), format, serial)
+		at.Unix(), at.Nanosecond(), manifest.PublishedPath(content), len(content), format, serial)
 
-	hashed := minisign.NewReader(bytes.NewReader(manifest))
+	hashed := minisign.NewReader(bytes.NewReader(content))
 	io.Copy(io.Discard, hashed) // cannot fail
 	return hashed.SignWithComments(key, comment, "signature of a mirrornet data folder")
 }
 
 // parseSignature reads a signature without verifying it.
 func parseSignature(text []byte) (*signature, error) {
-	s := &signature{text: text, file: folder.ManifestName, maxSize: folder.MaxManifest, format: format}
+	s := &signature{text: text, file: manifest.Name, maxSize: manifest.MaxBytes, format: format}
 	if s.parsed.UnmarshalText(text) != nil {
-		return nil, fmt.Errorf("%s is no minisign signature", folder.SignatureName)
+		return nil, fmt.Errorf("%s is no minisign signature", manifest.SignatureName)
 	}
 
 	numbers := map[string]*int64{"size": &s.maxSize, "format": &s.format, "serial": &s.serial}
 
 	for field := range strings.SplitSeq(s.parsed.TrustedComment, "\t") {
 		name, value, _ := strings.Cut(field, ":")
-		if name == "file" && folder.IsPublishedManifest(value) {
+		if name == "file" && manifest.IsPublishedPath(value) {
 			s.file = value
 		}
 		if numbers[name] == nil {
@@ -69,12 +69,12 @@ func parseSignature(text []byte) (*signature, error) {
 
 		number, err := strconv.ParseUint(value, 10, 62)
 		if err != nil {
-			return nil, fmt.Errorf("%s: its %s is no number", folder.SignatureName, name)
+			return nil, fmt.Errorf("%s: its %s is no number", manifest.SignatureName, name)
 		}
 		*numbers[name] = int64(number)
 	}
 
-	s.maxSize = min(s.maxSize, folder.MaxManifest)
+	s.maxSize = min(s.maxSize, manifest.MaxBytes)
 	return s, nil
 }
 
@@ -95,7 +95,7 @@ func (s *signature) signer(keys []PublicKey) (PublicKey, error) {
 
 	signed := slices.Concat(s.parsed.Signature[:], []byte(s.parsed.TrustedComment))
 	if !ed25519.Verify(public, signed, s.parsed.CommentSignature[:]) {
-		return PublicKey{}, fmt.Errorf("%s is damaged or forged", folder.SignatureName)
+		return PublicKey{}, fmt.Errorf("%s is damaged or forged", manifest.SignatureName)
 	}
 
 	if s.format > format {
@@ -108,13 +108,13 @@ func (s *signature) signer(keys []PublicKey) (PublicKey, error) {
 var errWrongManifest = errors.New("the manifest does not match its signature, so it was changed after signing")
 
 // verify fails unless one of keys signed the manifest.
-func (s *signature) verify(keys []PublicKey, manifest []byte) error {
+func (s *signature) verify(keys []PublicKey, content []byte) error {
 	key, err := s.signer(keys)
 	if err != nil {
 		return err
 	}
 
-	if !minisign.Verify(key, manifest, s.text) {
+	if !minisign.Verify(key, content, s.text) {
 		return errWrongManifest
 	}
 	return nil

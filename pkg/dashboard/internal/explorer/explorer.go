@@ -17,9 +17,9 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/apidoc"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/display"
-	"mirrornet/pkg/internal/page/docpages"
 	"mirrornet/pkg/status"
 )
 
@@ -46,8 +46,8 @@ type View struct {
 	Uncatalogued bool // the API has no endpoint catalogue
 	IsEnsembl    bool // the API is Ensembl's, so the site has a home page and a search of its own
 
-	Unserved *docpages.Documented // the requested endpoint, if only Ensembl has it
-	Forwards bool                 // such endpoints go to a mirrored server
+	Unserved *apidoc.Documented // the requested endpoint, if only Ensembl has it
+	Forwards bool               // such endpoints go to a mirrored server
 
 	list *endpointList // nil without a catalogue
 }
@@ -110,7 +110,7 @@ func (p *Page) Documentation(v *status.Visit, name string) View {
 		return view
 	}
 
-	served, unserved := docpages.Find(v.Catalogue, name)
+	served, unserved := apidoc.FindPage(v.Catalogue, name)
 	if served != nil {
 		view.Endpoint = newEndpointView(v, served, nil)
 		view.Endpoint.Open = true // a reader of the reference wants every parameter

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/apidoc"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/display"
-	"mirrornet/pkg/internal/page/tried"
 )
 
 type field struct {
@@ -50,7 +50,7 @@ func (f field) Hint() string {
 }
 
 func (view *endpointView) addFields(given values, submitted bool) {
-	working := tried.Values(view.E)
+	working := apidoc.TriedValues(view.E)
 
 	add := func(f field, filled bool) {
 		switch {
@@ -59,7 +59,7 @@ func (view *endpointView) addFields(given values, submitted bool) {
 		case len(f.Examples) > 0 && view.Works:
 			f.Tried = working[f.Key]
 		}
-		f.Examples = tried.First(f.Tried, f.Examples)
+		f.Examples = apidoc.TriedFirst(f.Tried, f.Examples)
 		if (f.Name == "id" || f.Name == "symbol") && len(f.Tried) > 0 {
 			f.Examples = f.Tried // the server may lack the others
 		}

@@ -5,8 +5,8 @@ import (
 	"net/url"
 	"strings"
 
+	"mirrornet/pkg/apidoc"
 	"mirrornet/pkg/dashboard/internal/display"
-	"mirrornet/pkg/internal/page/tried"
 )
 
 // Example is a text for the search box, and the page that it opens.
@@ -89,7 +89,7 @@ func (v *View) exampleValue(endpoint, parameter string) string {
 		return ""
 	}
 
-	values := tried.Values(e)[parameter]
+	values := apidoc.TriedValues(e)[parameter]
 	if len(values) == 0 {
 		return ""
 	}

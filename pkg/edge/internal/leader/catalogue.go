@@ -7,10 +7,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/apidoc"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/page/offer"
 	"mirrornet/pkg/internal/transport/author"
 	"mirrornet/pkg/status"
 )
@@ -135,7 +135,7 @@ func (v *Version) Summary() *status.Catalogue {
 		return nil
 	}
 	c := v.Index.Catalogue()
-	return &status.Catalogue{Title: c.Title, Hash: v.Hash, Release: c.Release, Endpoints: offer.Count(c),
+	return &status.Catalogue{Title: c.Title, Hash: v.Hash, Release: c.Release, Endpoints: apidoc.CountEndpoints(c),
 		Fingerprint: v.data.Fingerprint, Since: v.since}
 }
 
@@ -152,7 +152,7 @@ func (k *Keeper) publish(e event, from string) {
 		current = new(*next)
 		current.since = e.now
 		k.Settings().Logger.Info("catalogue in use", "hash", next.Hash, "release", next.data.Release,
-			"endpoints", offer.Count(next.Index.Catalogue()), "fingerprint", next.data.Fingerprint, "from", from)
+			"endpoints", apidoc.CountEndpoints(next.Index.Catalogue()), "fingerprint", next.data.Fingerprint, "from", from)
 	}
 
 	view := newView(current, k.state, e, k.origins)

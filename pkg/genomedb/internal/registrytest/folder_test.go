@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/memory"
+	"mirrornet/pkg/manifest"
 )
 
 func must(t testing.TB, err error) {
@@ -28,7 +29,7 @@ func must(t testing.TB, err error) {
 }
 
 // changeFolder commits a change, and deletes the files that no reader needs.
-func changeFolder(t *testing.T, dir string, change func(*folder.Writer, *folder.Manifest)) {
+func changeFolder(t *testing.T, dir string, change func(*folder.Writer, *manifest.Manifest)) {
 	t.Helper()
 	w, err := folder.Lock(dir)
 	must(t, err)
@@ -48,7 +49,7 @@ func putTiny(t *testing.T, dir, owner, kind, note string, sequences ...string) {
 	e := genomedb.Entry{Name: owner + "_" + kind, Owner: owner, Kind: kind, SchemaVersion: 115}
 	meta, regions := genomedb.Physical(e.Name, "meta"), genomedb.Physical(e.Name, "seq_region")
 
-	changeFolder(t, dir, func(w *folder.Writer, m *folder.Manifest) {
+	changeFolder(t, dir, func(w *folder.Writer, m *manifest.Manifest) {
 		path := filepath.Join(dir, "new")
 		db, err := sql.Open("sqlite", "file:"+path+"?_pragma=synchronous(OFF)&_pragma=journal_mode(OFF)")
 		must(t, err)
@@ -333,7 +334,7 @@ func TestFollowFolder(t *testing.T) {
 		wantKept("mouse_core mouse_variation multi_ontology rat_core", func() { putTiny(t, dir, "fly", "core", "f") })
 
 		wantKept("", func() {
-			changeFolder(t, dir, func(_ *folder.Writer, m *folder.Manifest) { m.Databases = nil })
+			changeFolder(t, dir, func(_ *folder.Writer, m *manifest.Manifest) { m.Databases = nil })
 		})
 		must(t, f.current().Ping(t.Context()))
 	})

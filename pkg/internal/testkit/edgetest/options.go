@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 const Flooder, Bystander = "203.0.113.7", "198.51.100.9"
@@ -65,7 +66,7 @@ func SavingPurges(t *testing.T) rig.Option {
 		archive := purge.OpenArchive(t.Context(),
 			purge.ArchiveConfig{Log: log, Folder: purge.Folder(t.TempDir()), Logger: c.Logger})
 
-		c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: c.Node, Region: string(c.Region)}, Log: log,
+		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: c.Node, Region: string(c.Region)}, Log: log,
 			Archive: archive})
 	}
 }

@@ -7,10 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/apidoc"
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/page/docpages"
 	"mirrornet/pkg/internal/page/frame"
-	"mirrornet/pkg/internal/page/offer"
 	"mirrornet/pkg/internal/page/shellquote"
 	"mirrornet/pkg/words"
 )
@@ -70,10 +69,12 @@ func FirstPullPage(pull apispec.Pull) []byte {
 	}{frame.Page{Program: "origin"}, pull})
 }
 
-func (p homePage) OnlyMirrors() bool  { return p.upstream != "" && len(p.local) == 0 }
-func (p homePage) HasMart() bool      { return offer.Working(p.catalogue, "biomart_query") != nil }
-func (p homePage) Data() string       { return offer.Data(p.catalogue, p.upstream, len(p.local) > 0) }
-func (p homePage) Count() string      { return words.Count(offer.Count(p.catalogue), "endpoint") }
+func (p homePage) OnlyMirrors() bool { return p.upstream != "" && len(p.local) == 0 }
+func (p homePage) HasMart() bool     { return apidoc.WorkingEndpoint(p.catalogue, "biomart_query") != nil }
+func (p homePage) Data() string {
+	return apidoc.DescribeData(p.catalogue, p.upstream, len(p.local) > 0)
+}
+func (p homePage) Count() string      { return words.Count(apidoc.CountEndpoints(p.catalogue), "endpoint") }
 func (p homePage) MoreSpecies() int   { return max(len(p.local)-shownSpecies, 0) }
 func (p homePage) QuotedPath() string { return shellquote.Word(p.Example()) }
 
@@ -99,9 +100,9 @@ func (p homePage) Activity() string {
 // Example returns a path that works. An offline mirror may not have stored the catalogue's example.
 func (p homePage) Example() string {
 	if p.OnlyMirrors() && p.catalogue.Offline {
-		return offer.Ping
+		return apidoc.Ping
 	}
-	return offer.ExamplePath(p.catalogue)
+	return apidoc.ExamplePath(p.catalogue)
 }
 
 type speciesRow struct{ Name, Version, Contents string }
@@ -178,7 +179,7 @@ func (p homePage) Groups() (groups []homeGroup) {
 		}
 
 		g, path := &groups[n], displayPath(e.Path)
-		g.Endpoints = append(g.Endpoints, homeEndpoint{&e, docpages.Name(&e), strings.Split(path, "/")})
+		g.Endpoints = append(g.Endpoints, homeEndpoint{&e, apidoc.PageName(&e), strings.Split(path, "/")})
 		if !slices.Contains(g.paths, path) {
 			g.paths = append(g.paths, path)
 		}

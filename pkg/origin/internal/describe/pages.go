@@ -7,10 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/apidoc"
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/page/docpages"
 	"mirrornet/pkg/internal/page/frame"
-	"mirrornet/pkg/internal/page/tried"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/snippet"
 	"mirrornet/pkg/words"
@@ -121,11 +120,11 @@ func (s Server) EndpointPage(e *apispec.Endpoint) (page []byte, policy string) {
 	p := endpointPage{Page: s.frame(e.Method + " " + displayPath(e.Path)), E: e}
 	site, policy := s.addSite(&p.Page)
 
-	working := tried.Values(e)
+	working := apidoc.TriedValues(e)
 	for _, declared := range e.Params {
 		q := declared
 		q.Required = route{endpoint: e}.requires(declared)
-		q.Examples = tried.First(working[q.Name], q.Examples)
+		q.Examples = apidoc.TriedFirst(working[q.Name], q.Examples)
 
 		switch {
 		case q.In == apispec.InQuery:
@@ -163,7 +162,7 @@ func (s Server) EndpointPage(e *apispec.Endpoint) (page []byte, policy string) {
 }
 
 // UnservedPage returns the page of an Ensembl endpoint that is not in the catalogue.
-func (s Server) UnservedPage(d docpages.Documented) []byte {
+func (s Server) UnservedPage(d apidoc.Documented) []byte {
 	title := d.Method + " " + strings.TrimPrefix(d.Path, "/")
 	return frame.Render(docs, "unserved", unservedPage{s.frame(title), s.Forwards, d.Link()})
 }

@@ -35,7 +35,7 @@ func limitedOrigin(limit int64) http.HandlerFunc {
 
 func TestRefusalOfAStricterStandbyIsNotStored(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		e := startRollout(t, n, []string{"asia-1"}, []string{"asia-a", "europe-b"}).Node("asia-1")
+		e := startChangeover(t, n, []string{"asia-1"}, []string{"asia-a", "europe-b"}).Node("asia-1")
 		n.Origin("asia-a", limitedOrigin(1000))
 		n.Origin("europe-b", limitedOrigin(100))
 		time.Sleep(time.Minute)

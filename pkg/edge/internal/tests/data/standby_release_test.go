@@ -19,7 +19,7 @@ func servesUnpublished(origin string, g generation, trouble http.HandlerFunc) ev
 	c := g.catalogue()
 	c.Published = nil
 
-	return func(r *rollout) {
+	return func(r *changeover) {
 		r.Origin(origin, func(w http.ResponseWriter, request *http.Request) {
 			if request.URL.Path == apispec.WellKnown {
 				json.NewEncoder(w).Encode(c)
@@ -49,7 +49,7 @@ func TestStandbysReleaseWaitsUntilTheLeadingOriginIsDown(t *testing.T) {
 			gives(node, 0, "z")},
 	} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-			r := startRollout(t, n, []string{node}, []string{leading, standby})
+			r := startChangeover(t, n, []string{node}, []string{leading, standby})
 			r.play(servesUnpublished(leading, 0, nil), servesUnpublished(standby, 2, nil), wait(time.Minute))
 			r.warmUp(node)
 			r.play(script...)
@@ -62,7 +62,7 @@ func TestStandbysReleaseWaitsUntilTheLeadingOriginIsDown(t *testing.T) {
 		"it hangs":               {hangs(leading), gives(node, 2, "x")},
 	} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-			r := startRollout(t, n, []string{node}, []string{leading, standby})
+			r := startChangeover(t, n, []string{node}, []string{leading, standby})
 			r.play(servesUnpublished(leading, 0, nil), servesUnpublished(standby, 2, nil), wait(time.Minute))
 			r.play(script...)
 		})
@@ -77,7 +77,7 @@ func TestNoHedgeGoesToOtherData(t *testing.T) {
 	for data, other := range map[string]generation{"a correction": 1, "the next release": 2} {
 		for request, ids := range map[string][]string{"a GET": {"odd"}, "a batch": {"x", "y"}} {
 			rig.RunCase(t, request+" beside "+data, func(t *testing.T, n *rig.Network) {
-				r := startRollout(t, n, []string{node}, []string{leading, standby})
+				r := startChangeover(t, n, []string{node}, []string{leading, standby})
 				r.play(servesUnpublished(leading, 0, slow), servesUnpublished(standby, other, nil), wait(time.Minute))
 				r.warmUp(node)
 
@@ -101,7 +101,7 @@ func TestSlowRequestSendsNoOtherClientToOtherData(t *testing.T) {
 
 	for sincePoll := time.Duration(0); sincePoll < 4*time.Second; sincePoll += 700 * time.Millisecond {
 		rig.RunCase(t, sincePoll.String(), func(t *testing.T, n *rig.Network) {
-			r := startRollout(t, n, []string{node}, []string{leading, standby})
+			r := startChangeover(t, n, []string{node}, []string{leading, standby})
 			r.play(servesUnpublished(leading, 0, slow), servesUnpublished(standby, 1, nil), wait(time.Minute))
 			r.warmUp(node)
 			time.Sleep(sincePoll)
@@ -122,7 +122,7 @@ func TestCorrectedStandbyAnswersWhatTheLeadingOriginFails(t *testing.T) {
 	} {
 		for request, ids := range map[string][]string{"a GET": {"odd"}, "a batch": {"x", "y"}} {
 			rig.RunCase(t, failure+" for "+request, func(t *testing.T, n *rig.Network) {
-				r := startRollout(t, n, []string{node}, []string{leading, standby})
+				r := startChangeover(t, n, []string{node}, []string{leading, standby})
 				r.play(servesUnpublished(leading, 0, trouble), servesUnpublished(standby, 1, nil), wait(time.Minute))
 				r.play(gives(node, 1, ids...), gives(node, 0, "z"))
 
@@ -137,14 +137,14 @@ func TestCorrectedRegionAnswersWhatTheLeadingOriginFails(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Configure(func(c *edge.Config) { rig.Origins(string(c.Region) + "-a")(c) })
 
-		r := startRollout(t, n, []string{"asia-1", "europe-1"}, []string{"asia-a", "europe-a"})
+		r := startChangeover(t, n, []string{"asia-1", "europe-1"}, []string{"asia-a", "europe-a"})
 		r.play(servesUnpublished("asia-a", 0, rig.Abort), servesUnpublished("europe-a", 1, nil), wait(time.Minute))
 		r.play(gives("asia-1", 1, "odd"), gives("asia-1", 0, "z"))
 	})
 }
 
 // warmUp teaches a node the usual response time of its leading origin.
-func (r *rollout) warmUp(node string) {
+func (r *changeover) warmUp(node string) {
 	for id := range strings.SplitSeq("bcdefghijklmnopqrstuvw", "") {
 		r.play(gives(node, 0, id))
 	}

@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/store"
 )
 
@@ -83,8 +84,8 @@ func (g generation) serveBatch(w http.ResponseWriter, r *http.Request) {
 	out.Respond(w)
 }
 
-// rollout is the spread of generations over origins, behind nodes with real health checks.
-type rollout struct {
+// changeover is the spread of generations over origins, behind nodes with real health checks.
+type changeover struct {
 	*rig.Network
 	t      *testing.T
 	stores map[region.Name]store.Store   // the nodes of a region share one, as they share memcached
@@ -95,9 +96,9 @@ type rollout struct {
 // oldProcess is the suffix of the name of a process that hands over.
 const oldProcess = "-old"
 
-// startRollout starts origins with generation 0, and nodes.
-func startRollout(t *testing.T, n *rig.Network, nodes, origins []string) *rollout {
-	r := &rollout{Network: n, t: t, stores: map[region.Name]store.Store{}, pauses: map[string]chan time.Duration{}}
+// startChangeover starts origins with generation 0, and nodes.
+func startChangeover(t *testing.T, n *rig.Network, nodes, origins []string) *changeover {
+	r := &changeover{Network: n, t: t, stores: map[region.Name]store.Store{}, pauses: map[string]chan time.Duration{}}
 
 	n.Publish(nil)
 	n.RoundTrip = func(a, b string) time.Duration {
@@ -122,28 +123,28 @@ func startRollout(t *testing.T, n *rig.Network, nodes, origins []string) *rollou
 	return r
 }
 
-// event is one step of a rollout.
-type event func(*rollout)
+// event is one step of a changeover.
+type event func(*changeover)
 
-func (r *rollout) play(events ...event) {
+func (r *changeover) play(events ...event) {
 	for _, happen := range events {
 		happen(r)
 	}
 }
 
-func wait(d time.Duration) event { return func(*rollout) { time.Sleep(d) } }
+func wait(d time.Duration) event { return func(*changeover) { time.Sleep(d) } }
 
 // serves starts an origin, or changes its data.
 func serves(origin string, g generation) event {
-	return func(r *rollout) { r.Origin(origin, g.ServeHTTP) }
+	return func(r *changeover) { r.Origin(origin, g.ServeHTTP) }
 }
 
-func hangs(server string) event { return func(r *rollout) { r.Server(server).Handle(rig.Hang) } }
+func hangs(server string) event { return func(r *changeover) { r.Server(server).Handle(rig.Hang) } }
 
-func losesFiles(node string) event { return func(r *rollout) { r.Node(node).LoseFiles() } }
+func losesFiles(node string) event { return func(r *changeover) { r.Node(node).LoseFiles() } }
 
 func dies(server string) event {
-	return func(r *rollout) {
+	return func(r *changeover) {
 		if e := r.Node(server); e != nil {
 			e.Kill()
 		}
@@ -153,7 +154,7 @@ func dies(server string) event {
 
 // delaysCatalogue makes an origin's catalogue take five seconds. Other responses stay quick.
 func delaysCatalogue(origin string) event {
-	return func(r *rollout) {
+	return func(r *changeover) {
 		quick := r.Server(origin).Handler()
 
 		r.Origin(origin, func(w http.ResponseWriter, request *http.Request) {
@@ -167,7 +168,7 @@ func delaysCatalogue(origin string) event {
 
 // freezes makes a node miss its own ticks for a minute. From then on, only clients reach it.
 func freezes(node string) event {
-	return func(r *rollout) {
+	return func(r *changeover) {
 		r.play(hangs(node))
 		r.pauses[node] <- time.Minute
 		time.Sleep(time.Minute)
@@ -175,13 +176,13 @@ func freezes(node string) event {
 }
 
 func starts(node string) event {
-	return func(r *rollout) {
-		purges := purge.New(purge.Config{Self: purge.Peer{Node: node}, Peers: func() []purge.Peer { return nil }})
+	return func(r *changeover) {
+		purges := purge.New(purge.Config{Self: rollout.Peer{Node: node}, Peers: func() []rollout.Peer { return nil }})
 
 		e := r.Edge(node, rig.Probing, func(c *edge.Config) {
 			c.Store, c.Purges = r.stores[c.Region], purges
 			c.OriginOptions = slices.Repeat([]edge.OriginOptions{{HealthPath: "/thing/a"}}, len(c.Origins))
-			c.Relatives = func() (string, []purge.Peer) { return r.relatives(node, purges) }
+			c.Relatives = func() (string, []rollout.Peer) { return r.relatives(node, purges) }
 		})
 
 		pauses := make(chan time.Duration)
@@ -192,7 +193,7 @@ func starts(node string) event {
 
 // handsOver starts a second process of a node. Each has a listener for the other.
 func handsOver(node string) event {
-	return func(r *rollout) {
+	return func(r *changeover) {
 		r.old.Store(r.Node(node))
 		r.Server(node + oldProcess).Handle(r.Node(node).RelativeHandler().ServeHTTP)
 
@@ -202,7 +203,7 @@ func handsOver(node string) event {
 }
 
 // relatives returns the name of the process that has these purges, and the node's other process.
-func (r *rollout) relatives(node string, purges *purge.Network) (self string, others []purge.Peer) {
+func (r *changeover) relatives(node string, purges *purge.Network) (self string, others []rollout.Peer) {
 	old := r.old.Load()
 	if old == nil || old.Name != node {
 		return node, nil
@@ -212,7 +213,7 @@ func (r *rollout) relatives(node string, purges *purge.Network) (self string, ot
 	if old.Purges == purges {
 		self, other = other, self
 	}
-	return self, []purge.Peer{{Node: other, URL: "http://" + other}}
+	return self, []rollout.Peer{{Node: other, URL: "http://" + other}}
 }
 
 // keepAwake replaces purges.Run, which cannot be paused.
@@ -232,7 +233,7 @@ func keepAwake(ctx context.Context, purges *purge.Network, pauses <-chan time.Du
 
 // gives checks the generation that a node serves for some IDs.
 func gives(node string, want generation, ids ...string) event {
-	return func(r *rollout) {
+	return func(r *changeover) {
 		if w, g := r.get(node, ids...); w.Status != http.StatusOK || g != want {
 			r.t.Fatalf("%s at %s: got %v, want generation %d", ids, node, w, want)
 		}
@@ -240,7 +241,7 @@ func gives(node string, want generation, ids ...string) event {
 }
 
 func refuses(node string, ids ...string) event {
-	return func(r *rollout) {
+	return func(r *changeover) {
 		if w, _ := r.get(node, ids...); w.Status != http.StatusServiceUnavailable {
 			r.t.Fatalf("%s at %s: got %v, want 503", ids, node, w)
 		}
@@ -248,7 +249,7 @@ func refuses(node string, ids ...string) event {
 }
 
 // get asks a node for one ID, or for a batch. If the node is killed before it responds, the status is zero.
-func (r *rollout) get(node string, ids ...string) (w *rig.Response, g generation) {
+func (r *changeover) get(node string, ids ...string) (w *rig.Response, g generation) {
 	e := r.Node(node)
 	if strings.HasSuffix(node, oldProcess) {
 		e = r.old.Load()

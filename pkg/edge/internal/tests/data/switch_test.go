@@ -59,7 +59,7 @@ func TestRegionSwitchesAsOne(t *testing.T) {
 // A node starts with the old data in its state folder, and the leading origin cannot tell it of the new.
 func TestNodeStartsWhileTheLeaderHangs(t *testing.T) {
 	missedSwitch := []event{dies("asia-2"), serves("europe-a", 2), wait(10 * time.Second), gives("asia-1", 2, "x")}
-	busySibling := func(r *rollout) {
+	busySibling := func(r *changeover) {
 		sibling := r.Server("asia-1")
 		sibling.Handle(rig.After(600*time.Millisecond, sibling.Handler()))
 	}
@@ -147,7 +147,7 @@ func TestNodeFollowsAMissedRollback(t *testing.T) {
 // A preferred origin returns with old data, and finishes its pull while its response travels. It then leads again.
 func TestOldResponseOfANewLeaderIsRefused(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		r := startRollout(t, n, []string{"asia-1"}, farLeader)
+		r := startChangeover(t, n, []string{"asia-1"}, farLeader)
 		r.play(serves("asia-b", 3), dies("europe-a"), gives("asia-1", 3, "y"), dies("asia-b"), serves("europe-a", 2))
 
 		time.AfterFunc(100*time.Millisecond, func() { r.play(serves("europe-a", 3)) })
@@ -164,7 +164,7 @@ func TestBatchDoesNotMixDataDuringASwitch(t *testing.T) {
 		"stale element": {wait(4 * time.Second), serves("europe-b", 2)},
 	} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-			r := startRollout(t, n, []string{"asia-1"}, []string{"europe-a", "europe-b"})
+			r := startChangeover(t, n, []string{"asia-1"}, []string{"europe-a", "europe-b"})
 			r.play(gives("asia-1", 0, "x"))
 			r.play(script...)
 			r.play(dies("europe-a"))
@@ -216,7 +216,7 @@ func TestNewDataWaitsForALateCatalogue(t *testing.T) {
 // playScript runs a script on the two nodes of asia, after both have served x.
 func playScript(t *testing.T, origins []string, script ...[]event) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		r := startRollout(t, n, []string{"asia-1", "asia-2"}, origins)
+		r := startChangeover(t, n, []string{"asia-1", "asia-2"}, origins)
 		r.play(gives("asia-1", 0, "x"), gives("asia-2", 0, "x"))
 		r.play(slices.Concat(script...)...)
 	})
@@ -239,7 +239,7 @@ func TestNoOldDataAfterNew(t *testing.T) {
 			s := &spread{names: []string{"asia-1", "asia-2", "asia-3", "europe-1"},
 				origins: []string{"europe-a", "asia-b", "europe-c", "asia-d"},
 				held:    map[string]generation{}, since: map[string]time.Time{}, delivered: map[region.Name]generation{}}
-			s.rollout = startRollout(t, n, s.names, s.origins)
+			s.changeover = startChangeover(t, n, s.names, s.origins)
 			s.run(seed)
 		})
 	}
@@ -247,7 +247,7 @@ func TestNoOldDataAfterNew(t *testing.T) {
 
 // spread is one random history of TestNoOldDataAfterNew.
 type spread struct {
-	*rollout
+	*changeover
 	names, origins []string
 
 	checking  sync.Mutex            // guards the fields below

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/store"
 )
 
@@ -69,8 +70,8 @@ func (f *changingFleet) startProcess(name string) {
 
 	e := f.N.Edge(name, func(c *edge.Config) {
 		c.Files.Open = func() *store.Disk { return saved.files }
-		c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: name, URL: "http://" + name}, Log: saved.purges,
-			Transport: c.Transport, Peers: func() []purge.Peer { return f.peersOf(name) },
+		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: name, URL: "http://" + name}, Log: saved.purges,
+			Transport: c.Transport, Peers: func() []rollout.Peer { return f.peersOf(name) },
 			Keys: func() [][]byte { return [][]byte{[]byte("gossip key")} }})
 	})
 	e.Go(e.Purges.Run)
@@ -106,13 +107,13 @@ func (f *changingFleet) nodes() []*rig.Edge {
 	return slices.DeleteFunc(f.N.Nodes(), func(e *rig.Edge) bool { return !e.IsAlive() })
 }
 
-func (f *changingFleet) peersOf(name string) (peers []purge.Peer) {
+func (f *changingFleet) peersOf(name string) (peers []rollout.Peer) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	for _, other := range f.running {
 		if other != name {
-			peers = append(peers, purge.Peer{Node: other, URL: "http://" + other})
+			peers = append(peers, rollout.Peer{Node: other, URL: "http://" + other})
 		}
 	}
 	return peers

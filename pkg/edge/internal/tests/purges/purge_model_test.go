@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 var purgeSteps = flag.Int("purge-steps", 3000, "steps of TestNoResponseOutlivesItsPurge")
@@ -234,7 +235,7 @@ func (m *purgeModel) purge(i int) {
 		for _, result := range receipt.Nodes {
 			m.counts[string(result.State)]++
 			for j, p := range before {
-				if p.Node == result.Node && result.State == purge.Confirmed && p.IsAlive() {
+				if p.Node == result.Node && result.State == rollout.Confirmed && p.IsAlive() {
 					if m.applied[j].raise(after); result.Detail == "" {
 						m.saved[j].raise(after)
 					}

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/internal/testkit/edgetest"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/store"
 )
 
@@ -142,19 +143,19 @@ func (g *purgingNodes) startProcess(node *purgeNode) {
 	log := purge.NewLog(purge.LogConfig{Node: node.name, Bytes: g.limits.Bytes, Issuers: g.limits.Issuers})
 	archive, lower := g.openDevices(alive, node, log)
 
-	var peers []purge.Peer
+	var peers []rollout.Peer
 	for _, other := range g.nodes {
 		if other != node {
-			peers = append(peers, purge.Peer{Node: other.name, URL: "http://" + other.name})
+			peers = append(peers, rollout.Peer{Node: other.name, URL: "http://" + other.name})
 		}
 	}
 
 	e := g.Edge(node.name, func(c *edge.Config) {
 		c.Store = store.NewTiered(c.Store, lower)
 		c.Now = func() time.Time { return time.Now().Add(node.skew) }
-		c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: node.name, URL: "http://" + node.name},
+		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: node.name, URL: "http://" + node.name},
 			Log: log, Archive: archive, Transport: c.Transport,
-			Peers: func() []purge.Peer { return peers }, Keys: func() [][]byte { return [][]byte{[]byte("gossip key")} }})
+			Peers: func() []rollout.Peer { return peers }, Keys: func() [][]byte { return [][]byte{[]byte("gossip key")} }})
 	})
 	e.StopBackground() // it would hold the first requests, which must wait for the purges alone
 

@@ -23,6 +23,7 @@ import (
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 	"mirrornet/pkg/upstream"
 )
 
@@ -63,7 +64,7 @@ func startGeneMirror(t *testing.T, n *rig.Network, nodes ...string) *geneMirror 
 		purge.ArchiveConfig{Log: log, Folder: purge.Folder(t.TempDir()), Logger: slog.New(slog.DiscardHandler)})
 
 	n.Configure(func(c *edge.Config) {
-		c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: c.Node}, Log: log, Archive: archive})
+		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: c.Node}, Log: log, Archive: archive})
 	})
 	n.Edges(nodes...)
 	return g

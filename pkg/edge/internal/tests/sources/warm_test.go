@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/internal/testkit/edgetest"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rollout"
 )
 
 func holds(e *rig.Edge, target string, fields ...string) bool {
@@ -187,7 +188,7 @@ func TestWarmStartNeedsTheDonorsPurges(t *testing.T) {
 		getPath(t, n.Node("asia-1"), "/thing/a")
 		edgetest.MustPurge(t, n.Node("asia-1"), purge.Request{All: true})
 		n.Configure(func(c *edge.Config) { // without keys, every exchange of purges fails
-			c.Purges = purge.New(purge.Config{Peers: func() []purge.Peer { return []purge.Peer{{Node: "asia-1"}} }})
+			c.Purges = purge.New(purge.Config{Peers: func() []rollout.Peer { return []rollout.Peer{{Node: "asia-1"}} }})
 		})
 		if edgetest.JoinLater(t, n, "asia-2"); holds(n.Node("asia-2"), "/thing/a") {
 			t.Error("the new node serves a purged response")

@@ -1,26 +1,28 @@
-package purge
+// Package rollout reports which nodes have applied a change that one node sends to all: a change, a revision of the
+// regions, or a key.
+package rollout
 
 import (
 	"slices"
 	"strings"
 )
 
-// State is the result of a purge on one node.
+// State is the result of a change on one node.
 type State string
 
 const (
-	// Confirmed means that the node has applied the purge.
+	// Confirmed means that the node has applied the change.
 	Confirmed State = "confirmed"
-	// Unconfirmed means that the node did not confirm in time. It applies the purge when it is connected again.
-	// A single node also has this state if a restart may undo the purge, and the issuer if it may not know all nodes,
+	// Unconfirmed means that the node did not confirm in time. It applies the change when it is connected again.
+	// A single node also has this state if a restart may undo the change, and the issuer if it may not know all nodes,
 	// or if a mirror's old answers may remain.
 	Unconfirmed State = "unconfirmed"
 )
 
-// Receipt reports which nodes have applied a purge.
+// Receipt reports which nodes have applied a change.
 type Receipt struct {
 	ID     string       `json:"id"`
-	Issuer string       `json:"issuer"` // the node that accepted the purge
+	Issuer string       `json:"issuer"` // the node that accepted the change
 	Nodes  []NodeResult `json:"nodes"`  // sorted by name; includes the issuer
 	// Warnings name the items that may match no response, in the form of a [RequestError]. They also tell what to do
 	// if a mirror's old answers may remain.
@@ -69,4 +71,14 @@ type NodeResult struct {
 // Complete reports whether every node has confirmed.
 func (r Receipt) Complete() bool {
 	return !slices.ContainsFunc(r.Nodes, func(n NodeResult) bool { return n.State != Confirmed })
+}
+
+// Missing returns the names of the nodes that have not confirmed.
+func (r Receipt) Missing() (nodes []string) {
+	for _, n := range r.Nodes {
+		if n.State != Confirmed {
+			nodes = append(nodes, n.Node)
+		}
+	}
+	return nodes
 }

@@ -1,12 +1,10 @@
-package folder
+package manifest
 
 import (
 	"bytes"
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"io"
-	"os"
 	"slices"
 
 	"github.com/go-json-experiment/json"
@@ -29,17 +27,17 @@ func (m *Manifest) version() int {
 	return 1
 }
 
-// MaxManifest limits a manifest's bytes. That is enough for about 200,000 databases.
-const MaxManifest = 256 << 20
+// MaxBytes limits a manifest's bytes. That is enough for about 200,000 databases.
+const MaxBytes = 256 << 20
 
 // checksumKey starts the manifest's last line. The checksum covers all bytes before it.
 const checksumKey = `"crc32":`
 
-// errNewer is wrapped by the error for a manifest of a later version.
-var errNewer = errors.New("upgrade this program")
+// ErrNewer is wrapped by the error for a manifest of a later version.
+var ErrNewer = errors.New("upgrade this program")
 
-// encode returns a manifest as JSON, with a line for each database.
-func encode(m *Manifest) ([]byte, error) {
+// Encode returns a manifest as JSON, with a line for each database.
+func Encode(m *Manifest) ([]byte, error) {
 	options := json.JoinOptions(json.Deterministic(true), jsontext.AllowInvalidUTF8(true))
 
 	index, err := json.Marshal(m.Index, options)
@@ -64,8 +62,8 @@ func encode(m *Manifest) ([]byte, error) {
 
 	text = append(text, "\n],\n"...)
 	text = fmt.Appendf(text, "%s%d}\n", checksumKey, crc32.ChecksumIEEE(text))
-	if len(text) > MaxManifest {
-		return nil, fmt.Errorf("it would exceed %d MiB: use several folders", MaxManifest>>20)
+	if len(text) > MaxBytes {
+		return nil, fmt.Errorf("it would exceed %d MiB: use several folders", MaxBytes>>20)
 	}
 	return text, nil
 }
@@ -82,7 +80,7 @@ func Decode(text []byte) (*Manifest, error) {
 		return nil, explain(text, err)
 	}
 
-	if err := document.check(); err != nil {
+	if err := document.Check(); err != nil {
 		return nil, err
 	}
 
@@ -104,34 +102,9 @@ func explain(text []byte, cause error) error {
 
 	switch {
 	case head.Version > version:
-		return fmt.Errorf("it has version %d, and this program reads version %d: %w", head.Version, version, errNewer)
+		return fmt.Errorf("it has version %d, and this program reads version %d: %w", head.Version, version, ErrNewer)
 	case head.Version < 1:
 		return errors.New("it has no valid version, so origin load did not write it")
 	}
 	return cause
-}
-
-// readManifest reads an open manifest.
-func readManifest(f *os.File) (*Manifest, error) {
-	info, err := f.Stat()
-	if err != nil {
-		return nil, err
-	}
-	if info.Size() > MaxManifest {
-		return nil, fmt.Errorf("%s: a manifest has %d MiB at most: restore it from a backup", f.Name(), MaxManifest>>20)
-	}
-
-	text := make([]byte, info.Size())
-	if _, err := io.ReadFull(f, text); err != nil {
-		return nil, fmt.Errorf("%s: %w", f.Name(), err)
-	}
-
-	m, err := Decode(text)
-	switch {
-	case errors.Is(err, errNewer):
-		return nil, fmt.Errorf("%s: %w", f.Name(), err)
-	case err != nil:
-		return nil, fmt.Errorf("%s: %w: restore it from a backup, or load into another folder", f.Name(), err)
-	}
-	return m, nil
 }

@@ -1,5 +1,6 @@
-// Package offer tells what a server offers its users, so that the pages of origins and edges agree.
-package offer
+// Package apidoc tells what a server offers, so that the pages of origins and edges agree: its endpoints, their pages
+// in Ensembl's documentation, and the values that were tried on its data.
+package apidoc
 
 import (
 	"slices"
@@ -8,8 +9,8 @@ import (
 	"mirrornet/pkg/apispec"
 )
 
-// Count returns the number of endpoints that a server lists. Each method of a path counts, and aliases do not.
-func Count(c *apispec.Catalogue) (n int) {
+// CountEndpoints returns the number of endpoints that a server lists. Each method of a path counts, and aliases do not.
+func CountEndpoints(c *apispec.Catalogue) (n int) {
 	for i := range c.Endpoints {
 		if c.Endpoints[i].Unavailable == "" {
 			n++
@@ -18,8 +19,8 @@ func Count(c *apispec.Catalogue) (n int) {
 	return n
 }
 
-// Working returns an endpoint if its examples work on this server, and otherwise nil.
-func Working(c *apispec.Catalogue, id string) *apispec.Endpoint {
+// WorkingEndpoint returns an endpoint if its examples work on this server, and otherwise nil.
+func WorkingEndpoint(c *apispec.Catalogue, id string) *apispec.Endpoint {
 	i := slices.IndexFunc(c.Endpoints, func(e apispec.Endpoint) bool { return e.ID == id })
 	if i < 0 || c.Endpoints[i].Unavailable != "" || c.Endpoints[i].NoData {
 		return nil
@@ -33,7 +34,7 @@ const Ping = "/info/ping"
 // ExamplePath returns a path that looks up a gene of this server, or else [Ping].
 func ExamplePath(c *apispec.Catalogue) string {
 	for _, id := range []string{"lookup_symbol", "lookup_id"} {
-		if e := Working(c, id); e != nil && len(e.Examples) > 0 {
+		if e := WorkingEndpoint(c, id); e != nil && len(e.Examples) > 0 {
 			path, _, _ := strings.Cut(e.Examples[0].Target, "?")
 			return path
 		}
@@ -41,9 +42,9 @@ func ExamplePath(c *apispec.Catalogue) string {
 	return Ping
 }
 
-// Data says which release a server has and where it comes from, as in "Release 115, held locally". upstream names the
+// DescribeData says which release a server has and where it comes from, as in "Release 115, held locally". upstream names the
 // mirrored server, if there is one.
-func Data(c *apispec.Catalogue, upstream string, localData bool) string {
+func DescribeData(c *apispec.Catalogue, upstream string, localData bool) string {
 	source := "mirrored from " + upstream
 	if c.Offline {
 		source = "served from stored answers"

@@ -1,13 +1,12 @@
-// Package reach says at which of a region's public addresses a client can reach it. DNS answers, redirects and the
-// replay all follow [Over], so that none of them sends a client to a region that another leaves out.
-package reach
+package route
 
 import (
 	"net/netip"
 	"slices"
-
-	"mirrornet/pkg/route"
 )
+
+// DNS answers, redirects and the replay all follow [ReachableOver], so that none of them sends a client to a region that
+// another leaves out.
 
 // A Family is a version of IP.
 type Family string
@@ -26,9 +25,9 @@ type Address = struct {
 	Serving bool
 }
 
-// Over returns the addresses at which clients of a family reach a region. If they cannot, obstacle says why.
+// ReachableOver returns the addresses at which clients of a family reach a region. If they cannot, obstacle says why.
 // A region that lists no address has no obstacle: its DNS records are made elsewhere, and may have either family.
-func Over[A ~Address](f Family, region route.Status, addresses []A) (usable []netip.Addr, obstacle string) {
+func ReachableOver[A ~Address](f Family, region Status, addresses []A) (usable []netip.Addr, obstacle string) {
 	probesFail := (f == IPv4 && region.NoV4) || (f == IPv6 && region.NoV6)
 	if probesFail {
 		return nil, "not reachable over " + string(f)
@@ -59,9 +58,9 @@ func Over[A ~Address](f Family, region route.Status, addresses []A) (usable []ne
 	return nil, "not reachable over " + string(f) + ": it has no " + string(f) + " address"
 }
 
-// WithObstacles returns a region's status with the verdicts of [Over], for a router.
-func WithObstacles[A ~Address](region route.Status, addresses []A) route.Status {
-	_, region.ObstacleV4 = Over(IPv4, region, addresses)
-	_, region.ObstacleV6 = Over(IPv6, region, addresses)
+// WithObstacles returns a region's status with the verdicts of [ReachableOver], for a router.
+func WithObstacles[A ~Address](region Status, addresses []A) Status {
+	_, region.ObstacleV4 = ReachableOver(IPv4, region, addresses)
+	_, region.ObstacleV6 = ReachableOver(IPv6, region, addresses)
 	return region
 }

@@ -1,5 +1,4 @@
-// Package tried tells which values of parameters an origin has tried on its data, so that pages can offer them.
-package tried
+package apidoc
 
 import (
 	"slices"
@@ -8,9 +7,9 @@ import (
 	"mirrornet/pkg/apispec"
 )
 
-// Values returns the values that the examples give to each parameter of the path and the query, without
+// TriedValues returns the values that the examples give to each parameter of the path and the query, without
 // repeats. The origin tries the examples on its data, but not those of a parameter. An endpoint with NoData has none.
-func Values(e *apispec.Endpoint) map[string][]string {
+func TriedValues(e *apispec.Endpoint) map[string][]string {
 	if e.NoData {
 		return nil
 	}
@@ -41,8 +40,8 @@ func Values(e *apispec.Endpoint) map[string][]string {
 	return values
 }
 
-// First returns the examples of a parameter, led by the values that were tried. One without examples gets none.
-func First(tried, examples []string) []string {
+// TriedFirst returns the examples of a parameter, led by the values that were tried. One without examples gets none.
+func TriedFirst(tried, examples []string) []string {
 	if len(examples) == 0 {
 		return nil
 	}

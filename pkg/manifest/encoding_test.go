@@ -1,4 +1,4 @@
-package folder
+package manifest
 
 import (
 	"bytes"
@@ -37,10 +37,14 @@ func withChecksum(text string) []byte {
 func TestFirstVersion(t *testing.T) {
 	want := withChecksum(firstVersion)
 	m, err := Decode(want)
-	must(t, err)
+	if err != nil {
+		t.Fatal(err)
+	}
 
-	got, err := encode(m)
-	must(t, err)
+	got, err := Encode(m)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if !bytes.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
@@ -64,7 +68,9 @@ func TestInvalidManifests(t *testing.T) {
 		{`"digest":"d"`, `"digest":""`, "a linked file requires"},
 	} {
 		_, err := Decode(withChecksum(strings.Replace(firstVersion, c.old, c.new, 1)))
-		wantError(t, err, c.want)
+		if err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got %v, want %q", err, c.want)
+		}
 	}
 }
 
@@ -94,15 +100,19 @@ func FuzzManifest(f *testing.F) {
 			return
 		}
 		for _, file := range m.Files() {
-			if !filepath.IsLocal(file.Path) || !ownPath.MatchString(file.Path) {
+			if !filepath.IsLocal(file.Path) || !OwnPath.MatchString(file.Path) {
 				t.Errorf("the path %q is accepted", file.Path)
 			}
 		}
 
-		encoded, err := encode(m)
-		must(t, err)
+		encoded, err := Encode(m)
+		if err != nil {
+			t.Fatal(err)
+		}
 		again, err := Decode(encoded)
-		must(t, err)
+		if err != nil {
+			t.Fatal(err)
+		}
 		if !reflect.DeepEqual(again.Files(), m.Files()) {
 			t.Errorf("the files %v became %v", m.Files(), again.Files())
 		}

@@ -1,6 +1,4 @@
-// Package docpages knows the names of the documentation pages of the Ensembl REST API. Origins and edges both serve
-// these pages, so that links to them keep working.
-package docpages
+package apidoc
 
 import (
 	_ "embed"
@@ -11,6 +9,8 @@ import (
 
 	"mirrornet/pkg/apispec"
 )
+
+// Origins and edges both serve the pages of Ensembl's documentation, so that links to them keep working.
 
 // pages.txt lists the pages: name, method and path. The last lines are names of earlier releases, which public code
 // still links to.
@@ -28,8 +28,8 @@ type Documented struct {
 // Link returns the endpoint's page on Ensembl's own server.
 func (d Documented) Link() string { return "https://rest.ensembl.org/documentation/info/" + d.Page }
 
-// All returns the endpoints of the Ensembl REST API. Older page names follow at the end, as additional entries.
-var All = sync.OnceValue(func() (list []Documented) {
+// Pages returns the endpoints of the Ensembl REST API. Older page names follow at the end, as additional entries.
+var Pages = sync.OnceValue(func() (list []Documented) {
 	for line := range strings.Lines(pages) {
 		if f := strings.Fields(line); len(f) == 3 {
 			list = append(list, Documented{f[0], f[1], f[2]})
@@ -45,14 +45,14 @@ func route(method, path string) string { return method + " " + parameter.Replace
 
 var namesByRoute = sync.OnceValue(func() map[string]string {
 	names := map[string]string{}
-	for _, d := range slices.Backward(All()) { // the first name of a route stays
+	for _, d := range slices.Backward(Pages()) { // the first name of a route stays
 		names[route(d.Method, d.Path)] = d.Page
 	}
 	return names
 })
 
-// Name returns Ensembl's name for an endpoint's page. If Ensembl lacks the endpoint, it returns the ID.
-func Name(e *apispec.Endpoint) string {
+// PageName returns Ensembl's name for an endpoint's page. If Ensembl lacks the endpoint, it returns the ID.
+func PageName(e *apispec.Endpoint) string {
 	for _, path := range append([]string{e.Path}, e.Aliases...) {
 		if name, ok := namesByRoute()[route(e.Method, path)]; ok {
 			return name
@@ -61,20 +61,20 @@ func Name(e *apispec.Endpoint) string {
 	return e.ID
 }
 
-// Find returns the endpoint of c that an ID or a page name means. If only Ensembl has it, Find returns its page
+// FindPage returns the endpoint of c that an ID or a page name means. If only Ensembl has it, FindPage returns its page
 // instead. Both results are nil for an unknown name.
-func Find(c *apispec.Catalogue, name string) (served *apispec.Endpoint, unserved *Documented) {
+func FindPage(c *apispec.Catalogue, name string) (served *apispec.Endpoint, unserved *Documented) {
 	for i := range c.Endpoints {
-		if e := &c.Endpoints[i]; e.ID == name || Name(e) == name {
+		if e := &c.Endpoints[i]; e.ID == name || PageName(e) == name {
 			return e, nil
 		}
 	}
 
-	at := slices.IndexFunc(All(), func(d Documented) bool { return strings.EqualFold(d.Page, name) })
+	at := slices.IndexFunc(Pages(), func(d Documented) bool { return strings.EqualFold(d.Page, name) })
 	if at < 0 {
 		return nil, nil
 	}
-	page := &All()[at]
+	page := &Pages()[at]
 
 	index, err := apispec.NewIndex(c)
 	if err != nil { // such a catalogue serves nothing

@@ -1,4 +1,4 @@
-package offer
+package apidoc
 
 import (
 	"testing"
@@ -22,7 +22,7 @@ func TestData(t *testing.T) {
 		{release, host, true, "Release 115, held locally; the rest is mirrored from rest.example.net"},
 		{apispec.Catalogue{Release: "115", Offline: true}, host, false, "Release 115, served from stored answers"},
 	} {
-		if got := Data(&c.catalogue, c.upstream, c.localData); got != c.want {
+		if got := DescribeData(&c.catalogue, c.upstream, c.localData); got != c.want {
 			t.Errorf("%+v: got %q, want %q", c, got, c.want)
 		}
 	}

@@ -1,20 +1,18 @@
-package reach
+package route
 
 import (
 	"fmt"
 	"net/netip"
 	"strings"
 	"testing"
-
-	"mirrornet/pkg/route"
 )
 
 func TestOver(t *testing.T) {
-	serving := route.Status{Serving: true}
+	serving := Status{Serving: true}
 
 	for _, test := range []struct {
 		family    Family
-		status    route.Status
+		status    Status
 		addresses string // a leading minus marks a node that does not serve
 		want      string
 	}{
@@ -25,9 +23,9 @@ func TestOver(t *testing.T) {
 		{IPv6, serving, "::ffff:192.0.2.1", "[] not reachable over IPv6: it has no IPv6 address"},
 		{IPv6, serving, "192.0.2.1 -2001:db8::1", "[] not reachable over IPv6: no node with an IPv6 address is serving"},
 		{IPv6, serving, "-192.0.2.1 -2001:db8::1", "[2001:db8::1]"},
-		{IPv4, route.Status{}, "-192.0.2.1", "[] not reachable over IPv4: no node with an IPv4 address is serving"},
-		{IPv4, route.Status{Serving: true, NoV4: true}, "-192.0.2.1", "[] not reachable over IPv4"},
-		{IPv4, route.Status{Serving: true, NoV6: true}, "192.0.2.1", "[192.0.2.1]"},
+		{IPv4, Status{}, "-192.0.2.1", "[] not reachable over IPv4: no node with an IPv4 address is serving"},
+		{IPv4, Status{Serving: true, NoV4: true}, "-192.0.2.1", "[] not reachable over IPv4"},
+		{IPv4, Status{Serving: true, NoV6: true}, "192.0.2.1", "[192.0.2.1]"},
 	} {
 		var addresses []Address
 		for word := range strings.FieldsSeq(test.addresses) {
@@ -35,7 +33,7 @@ func TestOver(t *testing.T) {
 			addresses = append(addresses, Address{netip.MustParseAddr(text), !down})
 		}
 
-		if got := strings.TrimSpace(fmt.Sprintln(Over(test.family, test.status, addresses))); got != test.want {
+		if got := strings.TrimSpace(fmt.Sprintln(ReachableOver(test.family, test.status, addresses))); got != test.want {
 			t.Errorf("%s, %+v, %q: got %q, want %q", test.family, test.status, test.addresses, got, test.want)
 		}
 	}

@@ -1,8 +1,10 @@
-package admin
+// Package reqguard protects the admin listeners of edges and origins.
+package reqguard
 
 import (
 	"crypto/sha256"
 	"crypto/subtle"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -13,16 +15,31 @@ import (
 	"strings"
 )
 
-// Guard rejects DNS rebinding, cross-site requests, and requests that lack a required token.
-func (c Config) Guard(next http.Handler) http.Handler {
+// A Guard rejects DNS rebinding, cross-site requests, and requests that lack a required token.
+type Guard struct {
+	// Hosts lists extra names and addresses, without port, that are allowed in the Host header. localhost, loopback
+	// addresses and the connection's local address are always allowed. This check prevents DNS rebinding.
+	Hosts []string
+	// Token returns the token that all methods except GET and HEAD need, as "Authorization: Bearer …". It is called for
+	// each such request. If it is nil or fails, the request is refused.
+	Token func() (string, error)
+	// TokenFile is the file that holds the token. A refusal names it.
+	TokenFile string
+	// Reads requires Token for GET and HEAD too, except on /livez and /readyz. For reads only, browsers may send
+	// it as a Basic password.
+	Reads bool
+}
+
+// Wrap passes the requests that g allows to next.
+func (g Guard) Wrap(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		err := c.check(r)
+		err := g.check(r)
 		if errors.Is(err, errToken) {
-			c.askForToken(w, r)
+			g.askForToken(w, r)
 			return
 		}
 		if err != nil {
-			writeError(w, http.StatusForbidden, err)
+			refuse(w, http.StatusForbidden, refusal{Error: err.Error()})
 			return
 		}
 
@@ -40,21 +57,35 @@ var (
 )
 
 // askForToken refuses a request, and tells where the token is.
-func (c Config) askForToken(w http.ResponseWriter, r *http.Request) {
+func (g Guard) askForToken(w http.ResponseWriter, r *http.Request) {
 	status := http.StatusForbidden
 	if isRead(r) {
 		status = http.StatusUnauthorized
 		w.Header().Set("WWW-Authenticate", `Basic realm="mirrornet: any name, and the admin token as password"`)
 	}
 
-	writeJSON(w, status, map[string]string{
-		"error":      errToken.Error() + "; send the header Authorization: Bearer TOKEN, with the token in " + c.TokenFile,
-		"token_file": c.TokenFile,
+	refuse(w, status, refusal{
+		Error:     errToken.Error() + "; send the header Authorization: Bearer TOKEN, with the token in " + g.TokenFile,
+		TokenFile: &g.TokenFile,
 	})
 }
 
-func (c Config) check(r *http.Request) error {
-	if host := hostname(r.Host); !c.allowedHost(host) && !arrivedAt(r, host) {
+type refusal struct {
+	Error     string  `json:"error"`
+	TokenFile *string `json:"token_file,omitempty"` // only if the token is missing
+}
+
+func refuse(w http.ResponseWriter, status int, body refusal) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
+
+	out := json.NewEncoder(w)
+	out.SetIndent("", "  ")
+	_ = out.Encode(body) // it fails only if the client has left
+}
+
+func (g Guard) check(r *http.Request) error {
+	if host := hostname(r.Host); !g.allowedHost(host) && !arrivedAt(r, host) {
 		return errHost
 	}
 	if site := r.Header.Get("Sec-Fetch-Site"); site != "" && site != "same-origin" && site != "none" {
@@ -67,18 +98,18 @@ func (c Config) check(r *http.Request) error {
 		}
 	}
 
-	if isRead(r) && (!c.GuardReads || isProbe(r)) {
+	if isRead(r) && (!g.Reads || isProbe(r)) {
 		return nil
 	}
-	return c.checkToken(r)
+	return g.checkToken(r)
 }
 
-func (c Config) checkToken(r *http.Request) error {
-	if c.Token == nil {
+func (g Guard) checkToken(r *http.Request) error {
+	if g.Token == nil {
 		return errors.New("this listener accepts only GET and HEAD")
 	}
 
-	token, err := c.Token()
+	token, err := g.Token()
 	if err != nil {
 		return fmt.Errorf("this node accepts no token, because %w", err)
 	}
@@ -125,12 +156,12 @@ func arrivedAt(r *http.Request, host string) bool {
 	return ok && err == nil && ip.Unmap().WithZone("") == local.AddrPort().Addr().Unmap().WithZone("")
 }
 
-func (c Config) allowedHost(host string) bool {
+func (g Guard) allowedHost(host string) bool {
 	if host == "localhost" {
 		return true
 	}
 	if ip, err := netip.ParseAddr(host); err == nil && ip.Unmap().IsLoopback() {
 		return true
 	}
-	return slices.ContainsFunc(c.Hosts, func(h string) bool { return strings.EqualFold(h, host) })
+	return slices.ContainsFunc(g.Hosts, func(h string) bool { return strings.EqualFold(h, host) })
 }
