@@ -32,7 +32,7 @@ build: go-version ## bin/edge and bin/origin
 	@deploy/package/licenses.sh ./cmd/edge ./cmd/origin >bin/copyright || { rm bin/copyright; exit 1; }
 
 bin/demo: build
-	@go build -o bin/demo ./pkg/demo
+	@go build -o bin/demo ./pkg/edge/demo
 
 OFFSET_OPTION = $(if $(OFFSET),-offset $(OFFSET))
 DATA_OPTIONS = $(if $(UPSTREAM),-upstream '$(UPSTREAM)') $(if $(DB),-db '$(DB)') $(call option,pinned,PINNED) \
@@ -56,7 +56,7 @@ GIVEN_SITES = $(strip $(call option,rest,REST) $(call option,genomes,GENOMES) $(
 CHECKED_SITES = $(if $(GIVEN_SITES)$(findstring ://,$(MAKEOVERRIDES)),$(GIVEN_SITES),$(ENSEMBL_SITES))
 
 check-live: go-version ## test our assumptions about Ensembl's sites, in at most 100 requests (only other sites: REST=URL GENOMES=URL DUMPS=URL PLANTS=URL GRCH37=URL; RELEASE=N; releases 75 to 116: ARCHIVES=URL)
-	@go build -ldflags "-X main.version=$(VERSION)" -o bin/checklive ./cmd/origin/internal/checklive
+	@go build -ldflags "-X main.version=$(VERSION)" -o bin/checklive ./pkg/test/checklive
 	@exec bin/checklive $(CHECKED_SITES) $(call option,release,RELEASE)
 
 package: go-version ## a .deb, a tar archive and checksums in dist/ (GOARCH=arm64; an archive for macOS: GOOS=darwin)
@@ -75,8 +75,8 @@ clean: ## remove what make run, make build and make package wrote
 
 ## Release
 
-release-data: go-version tools ## write the listings and stored files of a version in pkg/cli/releases.txt (VERSION=0.6.0)
-	go test -count=1 -timeout 40m ./pkg/mirrortest/compat -run TestWriteRelease -release '$(VERSION)'
+release-data: go-version tools ## write the listings and stored files of a version in pkg/util/cli/releases.txt (VERSION=0.6.0)
+	go test -count=1 -timeout 40m ./pkg/test/compat -run TestWriteRelease -release '$(VERSION)'
 
 module-copy: go-version ## the commit that a release tags for go install: HEAD under a real module path (MODULE=example.org/mirrornet)
 	@go run ./deploy/internal/modulecopy '$(subst ','\'',$(MODULE))'

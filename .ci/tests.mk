@@ -28,20 +28,22 @@ UNWATCHED = modernc.org/sqlite/lib modernc.org/libc/... modernc.org/memory $(add
 # Sets of packages. $(call folders,ARGUMENTS) gives those of our packages that "go list" finds.
 folders = $(shell go list $1 | sed -n "s|^$$(go list -m)/|./|p")
 
-PROGRAM_PACKAGES = $(filter-out ./pkg/bench% ./pkg/conformance ./pkg/mirrortest%,$(call folders,-find ./...))
-NETWORK_SIDE = $(call folders,-deps ./cmd/edge ./pkg/upstream)
+REAL_PACKAGES = ./pkg/test/e2e/... ./pkg/test/compat ./pkg/test/sourcetree
+PROGRAM_PACKAGES = ./pkg/test/bench/loadbench \
+	$(filter-out ./pkg/test/bench% ./pkg/test/conformance $(REAL_PACKAGES:/...=%),$(call folders,-find ./...))
+NETWORK_SIDE = $(call folders,-deps ./cmd/edge ./pkg/origin/upstream)
 
 # The detector watches the network's side, and each package that starts a goroutine. registrytest holds the tests of
 # genomedb, and EDGE_TESTS those of the edge. At full size, a goroutine of a test counts too.
 GOROUTINE = ^[[:space:]]*go [^[:space:]]|\.Go\(|time\.AfterFunc\(
 with_goroutine = $(shell grep -rlE --include '*.go' $1 '$(GOROUTINE)' ./cmd ./pkg | sed 's|/[^/]*$$||')
 
-EDGE_TESTS = ./pkg/edge/internal/tests/%
+EDGE_TESTS = ./pkg/edge/tests/%
 WATCHED = $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine,--exclude '*_test.go') %/registrytest,$(PROGRAM_PACKAGES))
 WATCHED_AT_FULL_SIZE = $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine),$(PROGRAM_PACKAGES))
 
 # These rely on how net/http works inside, which can change with each series of Go.
-NET_HTTP_PACKAGES = ./pkg/lane/... ./pkg/sockets ./pkg/respond
+NET_HTTP_PACKAGES = ./pkg/transport/fastpath/... ./pkg/transport/sockets ./pkg/cache/respond
 
 ## Test
 
@@ -62,21 +64,21 @@ test-race: go-version tools
 
 # Go's cache of results cannot see the programs that these tests build.
 test-real: go-version real-tools
-	@GOGC=300 $(GO_TEST) $(SHORT) -count 1 ./pkg/mirrortest/...
+	@GOGC=300 $(GO_TEST) $(SHORT) -count 1 $(REAL_PACKAGES)
 
 # Some files are compiled only for that Go, or only for an untested one, so "make check" does not see them.
 test-release-go: export GOTOOLCHAIN = $(RELEASE_GO)
 test-release-go: go-version
 	@GOGC=300 $(GO_TEST) $(SHORT) $(NET_HTTP_PACKAGES)
-	@GOGC=300 $(GO_TEST) $(SHORT) -tags untestedgo ./pkg/lane/...
-	@$(THRIFTY_GO) vet -tags untestedgo ./pkg/lane ./pkg/sockets
+	@GOGC=300 $(GO_TEST) $(SHORT) -tags untestedgo ./pkg/transport/fastpath/...
+	@$(THRIFTY_GO) vet -tags untestedgo ./pkg/transport/fastpath ./pkg/transport/sockets
 
 test-all: ## all tests at their full size, one suite at a time: also soaks, distances, further databases and the released programs
 	@$(MAKE) -j1 --keep-going long-tests long-race compat
 
 long-tests: go-version long-tools
 	@$(GO_TEST) $(FULL_SIZE) $(filter-out %/compat,$(call folders,-find ./...)) ./.ci/lint
-	cd pkg/mirrortest/mysql8 && $(THRIFTY_GO) vet . && $(GO_TEST) $(FULL_SIZE) .
+	cd pkg/test/e2e/mysql8 && $(THRIFTY_GO) vet . && $(GO_TEST) $(FULL_SIZE) .
 
 long-race: go-version long-tools
 	@$(RACE_TEST) $(FULL_SIZE) $(WATCHED_AT_FULL_SIZE)
@@ -114,26 +116,26 @@ staticcheck:
 .PHONY: compat conformance properties keys oracle fuzz restarts soak e2e-world prove-package cover
 
 compat: go-version real-tools ## this version beside the latest release: answers, pages, a mixed network, an upgrade and a rollback
-	go test -count=1 -timeout 1h ./pkg/mirrortest/compat
+	go test -count=1 -timeout 1h ./pkg/test/compat
 
-pkg/conformance/node_modules: pkg/conformance/package-lock.json
-	npm ci --prefix pkg/conformance --no-audit --no-fund
+pkg/test/conformance/node_modules: pkg/test/conformance/package-lock.json
+	npm ci --prefix pkg/test/conformance --no-audit --no-fund
 	@touch $@
 
-conformance: build pkg/conformance/node_modules ## the public HTTP cache tests (WRITE=1: save the results; SUITE=DIR: a newer copy of the tests)
-	go run ./pkg/conformance -v $(if $(call option,write,WRITE),-write) $(if $(SUITE),-suite '$(SUITE)')
+conformance: build pkg/test/conformance/node_modules ## the public HTTP cache tests (WRITE=1: save the results; SUITE=DIR: a newer copy of the tests)
+	go run ./pkg/test/conformance -v $(if $(call option,write,WRITE),-write) $(if $(SUITE),-suite '$(SUITE)')
 
 properties: ## each property test with new random cases (CHECKS=2000, SEED=N)
 	@RAPID_CHECKS=$(or $(CHECKS),2000) RAPID_SEED=$(or $(SEED),0) .ci/properties
 
 keys: ## equal and unequal requests through an edge, with the origin as oracle (PAIRS=1000000)
-	go test ./pkg/mirrortest/keys -run TestKeys -timeout 4h -v -pairs $(or $(PAIRS),1000000)
+	go test ./pkg/test/e2e/cachekeys -run TestKeys -timeout 4h -v -pairs $(or $(PAIRS),1000000)
 
 oracle: ## random alleles beside an independent oracle (CASES=1000000, SEED=N; SAMPLE=1: all spellings of each allele)
-	go test ./pkg/mirrortest/oracle -run TestProperties -count 1 -timeout 4h -v -cases $(or $(CASES),1000000) \
+	go test ./pkg/test/e2e/oracle -run TestProperties -count 1 -timeout 4h -v -cases $(or $(CASES),1000000) \
 		-sample $(or $(SAMPLE),10) $(call option,seed,SEED)
 
-fuzz: ## each fuzz target for a minute (FUZZ=pkg/store, FUZZTIME=10s, JOBS=1)
+fuzz: ## each fuzz target for a minute (FUZZ=pkg/cache/store, FUZZTIME=10s, JOBS=1)
 	@go build -o bin/fuzz ./.ci/fuzz
 	@exec bin/fuzz $(call option,match,FUZZ) $(call option,jobs,JOBS) $(if $(FUZZTIME),-time $(FUZZTIME))
 
@@ -141,11 +143,11 @@ restarts: ## 20 restarts of a node under 1,000 requests a second
 	go test ./cmd/edge -run TestRestartUnderLoad -count 1 -v -restarts 20
 
 soak: ## five edges under load and faults, each answer checked; needs root or user namespaces (MINUTES=60, SEED=N, RATE=30, KEEP=DIR)
-	go test ./pkg/mirrortest/soak -run '^TestSoak$$' -count=1 -timeout 0 -v -strict -minutes 60 $(call option,minutes,MINUTES) \
+	go test ./pkg/test/e2e/soak -run '^TestSoak$$' -count=1 -timeout 0 -v -strict -minutes 60 $(call option,minutes,MINUTES) \
 		$(call option,seed,SEED) $(call option,rate,RATE) $(if $(call option,keep,KEEP),-keep '$(abspath $(KEEP))')
 
 e2e-world: real-tools ## five regions in network namespaces, with injected failures; an hour, as root (SCENARIOS='GeoIP.*', ROUNDS=1, RESOLVER=bind)
-	go test ./pkg/mirrortest/world -run TestWorld -count=1 -timeout 2h -v -strict -scenarios '$(or $(SCENARIOS),.*)' -rounds $(or $(ROUNDS),0) \
+	go test ./pkg/test/e2e/world -run TestWorld -count=1 -timeout 2h -v -strict -scenarios '$(or $(SCENARIOS),.*)' -rounds $(or $(ROUNDS),0) \
 		$(call option,resolver,RESOLVER)
 
 prove-package: ## install, restart, upgrade and remove the packages on a minimal Debian; as root
@@ -155,7 +157,7 @@ prove-package: ## install, restart, upgrade and remove the packages on a minimal
 cover: ## statement coverage, by package
 	@go test -cover $(filter-out ./pkg/edge $(EDGE_TESTS),$(call folders,-find ./...))
 	@mkdir -p bin
-	@go test -coverpkg ./pkg/edge -coverprofile bin/edge.cover ./pkg/edge ./pkg/edge/internal/tests/...
+	@go test -coverpkg ./pkg/edge -coverprofile bin/edge.cover ./pkg/edge ./pkg/edge/tests/...
 	@go tool cover -func bin/edge.cover | awk 'END { print "pkg/edge in all:", $$NF, "of statements" }'
 
 ## Look at the pages
@@ -164,7 +166,7 @@ cover: ## statement coverage, by package
 
 screenshots: ## each page and state, light and dark, wide and narrow, in run/screenshots
 	@rm -rf run/screenshots
-	go test ./pkg/mirrortest/browser -run 'TestScreenshots|TestResearch|TestPrefetchedPage' -count=1 -timeout 30m -screenshots $(CURDIR)/run/screenshots
+	go test ./pkg/test/e2e/browser -run 'TestScreenshots|TestResearch|TestPrefetchedPage' -count=1 -timeout 30m -screenshots $(CURDIR)/run/screenshots
 
 readme-picture: ## the pictures in docs/; the gene's needs ../shared/genomes/demo
-	go test ./pkg/mirrortest/browser -run TestDocsPictures -count=1 -v -docs-pictures $(CURDIR)/docs
+	go test ./pkg/test/e2e/browser -run TestDocsPictures -count=1 -v -docs-pictures $(CURDIR)/docs

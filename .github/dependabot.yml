@@ -25,8 +25,8 @@ updates:
 
   - package-ecosystem: gomod
     directories:
-      - /pkg/mirrortest/collector
-      - /pkg/mirrortest/mysql8
+      - /pkg/test/e2e/collector
+      - /pkg/test/e2e/mysql8
     schedule: {interval: monthly}
     groups:
       test-libraries: {patterns: ['*']}
@@ -34,9 +34,9 @@ updates:
   - package-ecosystem: npm
     directories:
       - /.ci/scripts
-      - /pkg/conformance
-      - /pkg/mirrortest/browser
-      - /pkg/mirrortest/clients
+      - /pkg/test/conformance
+      - /pkg/test/e2e/browser
+      - /pkg/test/e2e/clients
     schedule: {interval: monthly}
     groups:
       test-packages: {patterns: ['*']}

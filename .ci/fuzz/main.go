@@ -47,7 +47,7 @@ func run(pattern string, duration time.Duration, jobs int) error {
 		return err
 	}
 	if len(targets) == 0 {
-		return fmt.Errorf("no target matches %q; write a part of a name like pkg/store/FuzzDecode", pattern)
+		return fmt.Errorf("no target matches %q; write a part of a name like pkg/cache/store/FuzzDecode", pattern)
 	}
 
 	goCache, err := exec.Command("go", "env", "GOCACHE").Output()

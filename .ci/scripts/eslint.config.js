@@ -1,7 +1,7 @@
 import js from '@eslint/js';
 import globals from 'globals';
 
-const pages = ['pkg/dashboard/assets/**'];
+const pages = ['pkg/edge/dashboard/assets/**'];
 
 // The paths begin at the repository's root, from where ESLint is run.
 export default [

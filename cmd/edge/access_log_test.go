@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"testing"
 
-	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // SIGHUP turns the log on for a response that is already in the lane, changes the format, and completes a rotation
@@ -26,7 +26,7 @@ func TestAccessLogOnHangup(t *testing.T) {
 	} {
 		file := filepath.Join(filepath.Dir(e.file), step.file)
 		os.Rename(file, file+".1")
-		edgetest.WriteFile(t, e.file, []byte(step.settings))
+		edgefiles.WriteFile(t, e.file, []byte(step.settings))
 		e.process.Process.Signal(syscall.SIGHUP)
 
 		e.await(step.want, func() string {

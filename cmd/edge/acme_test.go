@@ -17,9 +17,9 @@ import (
 
 	"github.com/miekg/dns"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/settings"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // acmeNode prepares a node with a name server and automatic certificates. It does not start the node.
@@ -48,7 +48,7 @@ func makeDue(t *testing.T, n *testNode, host string) {
 		t.Fatalf("a certificate for 3 hours is due at %s: %v", saved.Due, err)
 	}
 	text := strings.Replace(string(data), saved.Due.Format(time.RFC3339Nano), time.Now().Format(time.RFC3339), 1)
-	edgetest.WriteFile(t, files[0], []byte(text))
+	edgefiles.WriteFile(t, files[0], []byte(text))
 }
 
 func TestACMENetwork(t *testing.T) {
@@ -119,7 +119,7 @@ func TestACMEStandalone(t *testing.T) {
 	t.Log("the first hostname fails validation, and nothing can be saved")
 	ca.undelegated.Store(new("europe.example.test"))
 	obstacle := filepath.Join(n.config.State, "acme")
-	edgetest.WriteFile(t, obstacle, nil)
+	edgefiles.WriteFile(t, obstacle, nil)
 	n.run()
 	ca.serves(n, "rest", "")
 	ca.serves(n, "asia", "")

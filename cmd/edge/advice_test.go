@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"mirrornet/cmd/internal/commandtest"
+	"mirrornet/pkg/test/kit/commandtest"
 )
 
 func TestMessagesNameRealCommands(t *testing.T) {

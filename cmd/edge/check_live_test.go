@@ -25,16 +25,16 @@ import (
 
 	"github.com/miekg/dns"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/livecheck"
-	"mirrornet/pkg/store/storetest"
+	"mirrornet/pkg/edge/ctl/livecheck"
+	"mirrornet/pkg/test/kit/edgefiles"
+	"mirrornet/pkg/test/kit/storetest"
 )
 
 // A liveRig is a healthy network of two regions. Europe has HTTPS, a name server and memcached.
 type liveRig struct {
 	*fleet
 	europe, asia *testNode
-	authority    *edgetest.Authority
+	authority    *edgefiles.Authority
 	memcached    *storetest.Daemon
 	originServer *httptest.Server
 
@@ -51,7 +51,7 @@ const (
 )
 
 func newLiveRig(t *testing.T) *liveRig {
-	r := &liveRig{fleet: &fleet{}, authority: edgetest.NewAuthority(t), memcached: storetest.MemcachedTCP(t)}
+	r := &liveRig{fleet: &fleet{}, authority: edgefiles.NewAuthority(t), memcached: storetest.MemcachedTCP(t)}
 	dir := t.TempDir()
 	r.caFile = r.authority.File(dir)
 	r.records.Store(&[]string{"127.0.0.1"})
@@ -74,8 +74,8 @@ func newLiveRig(t *testing.T) *liveRig {
 	c.HTTPS, c.CertFile, c.CertKeyFile = https, filepath.Join(dir, "pair.pem"), filepath.Join(dir, "pair.pem")
 	c.DNS.Listen, c.Addresses = freeAddress(t), []netip.Addr{netip.MustParseAddr("127.0.0.1")}
 	c.Memcached, c.OriginKeyFile = []string{r.memcached.Socket}, filepath.Join(dir, "origin.key")
-	edgetest.WriteFile(t, c.CertFile, pairFor(t, r.authority, inAYear, europeHost, "rest.example.test"))
-	edgetest.WriteFile(t, c.OriginKeyFile, []byte("MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=\n"))
+	edgefiles.WriteFile(t, c.CertFile, pairFor(t, r.authority, inAYear, europeHost, "rest.example.test"))
+	edgefiles.WriteFile(t, c.OriginKeyFile, []byte("MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=\n"))
 	r.europe.run()
 
 	r.asia = r.start(t, "asia", files)
@@ -83,7 +83,7 @@ func newLiveRig(t *testing.T) *liveRig {
 }
 
 // pairFor returns a certificate and its key in PEM.
-func pairFor(t *testing.T, authority *edgetest.Authority, left time.Duration, names ...string) []byte {
+func pairFor(t *testing.T, authority *edgefiles.Authority, left time.Duration, names ...string) []byte {
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: names[0]}, DNSNames: names}
 	cert, key := authority.Sign(template, time.Now().Add(left))
 	der, err := x509.MarshalPKCS8PrivateKey(key)
@@ -275,7 +275,7 @@ func TestCheckLive(t *testing.T) {
 			lines: []liveLine{{warns, "certificate", "expires on"}}},
 		{name: "another name", fault: withCertificate(pairFor(t, r.authority, inAYear, "www.example.test")),
 			lines: []liveLine{{fails, "certificate", "it names www.example.test"}}},
-		{name: "unknown issuer", fault: withCertificate(pairFor(t, edgetest.NewAuthority(t), inAYear, europeHost)),
+		{name: "unknown issuer", fault: withCertificate(pairFor(t, edgefiles.NewAuthority(t), inAYear, europeHost)),
 			lines: []liveLine{{fails, "certificate", "intermediate"}}},
 
 		{name: "HTTP/3 is announced on a closed port", flags: []string{"--timeout", "1s"},

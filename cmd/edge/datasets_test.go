@@ -13,9 +13,9 @@ import (
 
 	"github.com/miekg/dns"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/livecheck"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/ctl/livecheck"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 const oldHost = "old.rest.example.test"
@@ -144,8 +144,8 @@ func TestReloadDatasetOrigins(t *testing.T) {
 	e := newConfiguredEdge(t, "--catalogue=none", "--regions="+folder)
 
 	network := "canonical: [http://rest.example.test]\nhome: asia\n" + declareOld(namedOrigin(t, "declared"))
-	edgetest.WriteFile(t, filepath.Join(folder, "network.yaml"), []byte(network))
-	edgetest.WriteFile(t, filepath.Join(folder, "asia.yaml"), []byte(asiaFile))
+	edgefiles.WriteFile(t, filepath.Join(folder, "network.yaml"), []byte(network))
+	edgefiles.WriteFile(t, filepath.Join(folder, "asia.yaml"), []byte(asiaFile))
 
 	standard, replica := "origins: ["+namedOrigin(t, "default")+"]\n", namedOrigin(t, "replica")
 	e.serve(standard + "datasets: {old: {origins: [" + replica + "]}}")

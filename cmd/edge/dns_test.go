@@ -8,7 +8,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/edge/settings"
 )
 
 // A node returns its own address over UDP and TCP, counts the queries, and frees the port when it stops.

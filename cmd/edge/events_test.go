@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"mirrornet/pkg/status"
+	"mirrornet/pkg/protocol/status"
 )
 
 // watcher follows a node's stream of events.

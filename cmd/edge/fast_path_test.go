@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/lane"
+	"mirrornet/pkg/transport/fastpath"
 )
 
 func needFastPath(t *testing.T) {
-	if !lane.Available() {
-		t.Skip("the fast path is off with this Go; see pkg/lane/README.md")
+	if !fastpath.Available() {
+		t.Skip("the fast path is off with this Go; see pkg/transport/fastpath/README.md")
 	}
 }
 

@@ -19,14 +19,14 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/cmd/edge/internal/adminapi"
-	"mirrornet/cmd/edge/internal/admintoken"
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/node"
-	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/observe"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/edge/admin/adminapi"
+	"mirrornet/pkg/edge/admin/admintoken"
+	"mirrornet/pkg/edge/node"
+	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/test/kit/edgefiles"
+	"mirrornet/pkg/util/observe"
 )
 
 const (
@@ -190,7 +190,7 @@ func tailOf(log string) string { return log[max(0, len(log)-4000):] }
 // write replaces a region file atomically.
 func (r *testNode) write(file, text string) {
 	r.t.Helper()
-	edgetest.WriteFile(r.t, filepath.Join(r.config.Regions, file), []byte(text))
+	edgefiles.WriteFile(r.t, filepath.Join(r.config.Regions, file), []byte(text))
 }
 
 // command runs an edge command against this node and returns its output.

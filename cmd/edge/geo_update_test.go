@@ -15,7 +15,7 @@ import (
 	"github.com/maxmind/mmdbwriter"
 	"github.com/maxmind/mmdbwriter/mmdbtype"
 
-	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // dbipDatabase returns a database of DB-IP's type that places 133.0.0.0/8 in Japan.
@@ -98,7 +98,7 @@ func TestGeoUpdate(t *testing.T) {
 
 	// The node repairs a damaged file. A reload saves it the wait.
 	file := filepath.Join(filepath.Dir(r.file), "state", "geoip.mmdb")
-	edgetest.WriteFile(t, file, data[:len(data)/2])
+	edgefiles.WriteFile(t, file, data[:len(data)/2])
 	r.publish(data)
 	r.eventually("repair", func() error {
 		stored, _ := os.ReadFile(file)
@@ -120,7 +120,7 @@ func TestGeoUpdate(t *testing.T) {
 func TestInitWithADatabaseLeavesUpdatesOff(t *testing.T) {
 	dir := t.TempDir()
 	own := filepath.Join(dir, "own.mmdb")
-	edgetest.WriteFile(t, own, dbipDatabase(t))
+	edgefiles.WriteFile(t, own, dbipDatabase(t))
 
 	var out bytes.Buffer
 	runPatiently([]string{"init", "--dir", dir, "--origins", "http://127.0.0.1:8000", "--country", "GB",

@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/gossipkeys"
-	"mirrornet/pkg/keyfile"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/rollout"
+	"mirrornet/pkg/gossip/keyrotation"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/rollout"
+	"mirrornet/pkg/test/kit/edgefiles"
+	"mirrornet/pkg/util/keyfile"
 )
 
 var firstGossipKey = bytes.Repeat([]byte("first key"), 4)[:32]
@@ -26,7 +26,7 @@ var firstGossipKey = bytes.Repeat([]byte("first key"), 4)[:32]
 // gossipKeyFile returns a new file with firstGossipKey.
 func gossipKeyFile(t *testing.T) string {
 	file := filepath.Join(t.TempDir(), "gossip.key")
-	edgetest.WriteFile(t, file, []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
+	edgefiles.WriteFile(t, file, []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
 	return file
 }
 
@@ -67,7 +67,7 @@ func (f *fleet) expectOnlyKey(fingerprint string) {
 }
 
 // rotateGossip runs the command, which must succeed.
-func (r *testNode) rotateGossip() (p gossipkeys.Progress) {
+func (r *testNode) rotateGossip() (p keyrotation.Progress) {
 	r.t.Helper()
 	out := r.command("keys", "rotate", "gossip", "--yes", "--output", "json")
 	if json.Unmarshal([]byte(out), &p) != nil || !p.Finished || len(p.Nodes) != 3 {
@@ -77,7 +77,7 @@ func (r *testNode) rotateGossip() (p gossipkeys.Progress) {
 }
 
 // advance takes one step, as a command does that is then killed.
-func (r *testNode) advance(begin bool) (p gossipkeys.Progress) {
+func (r *testNode) advance(begin bool) (p keyrotation.Progress) {
 	r.t.Helper()
 	response, err := r.post("/keys/gossip/rotate", fmt.Sprintf(`{"begin": %t}`, begin))
 	must(r.t, err)
@@ -113,7 +113,7 @@ func (r *testNode) expectNoRefusal() {
 func (r *testNode) exportKeys(to string) {
 	r.t.Helper()
 	settings := filepath.Join(r.t.TempDir(), "edge.yaml")
-	edgetest.WriteFile(r.t, settings, fmt.Appendf(nil, "node: a\nregion: europe\nregions: %s\nstate: %s\n"+
+	edgefiles.WriteFile(r.t, settings, fmt.Appendf(nil, "node: a\nregion: europe\nregions: %s\nstate: %s\n"+
 		"listen: {http: 127.0.0.1:1}\norigins: [http://127.0.0.1:2]\ngossip: {listen: 127.0.0.1:3, key_file: %s}\n",
 		r.config.Regions, r.config.State, r.config.GossipKeyFile))
 
@@ -127,10 +127,10 @@ func TestExportWarnsOfAFileThatAllCanRead(t *testing.T) {
 	parallelWithoutDetector(t)
 	dir := t.TempDir()
 	settings, to := filepath.Join(dir, "edge.yaml"), filepath.Join(dir, "copy.key")
-	edgetest.WriteFile(t, filepath.Join(dir, "gossip.key"), []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
-	edgetest.WriteFile(t, settings, []byte("node: a\nregion: europe\nregions: .\nstate: .\nlisten: {http: 127.0.0.1:1}\n"+
+	edgefiles.WriteFile(t, filepath.Join(dir, "gossip.key"), []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
+	edgefiles.WriteFile(t, settings, []byte("node: a\nregion: europe\nregions: .\nstate: .\nlisten: {http: 127.0.0.1:1}\n"+
 		"origins: [http://127.0.0.1:2]\ngossip: {listen: 127.0.0.1:3, key_file: gossip.key}\n"))
-	edgetest.WriteFile(t, to, nil)
+	edgefiles.WriteFile(t, to, nil)
 
 	for mode, warns := range map[os.FileMode]bool{0o600: false, 0o640: false, 0o644: true} {
 		must(t, os.Chmod(to, mode))
@@ -148,7 +148,7 @@ func TestGossipKeyRotates(t *testing.T) {
 	f, europe, asia, africa := startKeyed(t)
 	asia.expectOutput("give --yes", "keys", "rotate", "gossip")
 
-	var first gossipkeys.Progress
+	var first keyrotation.Progress
 	rotated := make(chan struct{})
 	go func() {
 		defer close(rotated)
@@ -187,7 +187,7 @@ func TestGossipKeyRotates(t *testing.T) {
 	}
 	f.expectOnlyKey(second.ID)
 
-	keys, err := gossipkeys.Read(f.keyFile, europe.config.State)
+	keys, err := keyrotation.Read(f.keyFile, europe.config.State)
 	must(t, err)
 	for _, n := range f.nodes {
 		shown := n.log.String() + n.get(n.config.Admin, "/status.json") + n.command("keys", "list")
@@ -202,7 +202,7 @@ func TestGossipKeyRotationIsInterrupted(t *testing.T) {
 	f, europe, asia, africa := startKeyed(t)
 
 	for steps := 1; steps <= 2; steps++ {
-		var begun gossipkeys.Progress
+		var begun keyrotation.Progress
 		for i := range steps {
 			begun = europe.advance(i == 0)
 		}
@@ -243,14 +243,14 @@ func TestGossipKeyWaitsForEveryMember(t *testing.T) {
 	africa.run()
 	f.expectWhole()
 
-	obstacle := filepath.Join(state, gossipkeys.FileName)
+	obstacle := filepath.Join(state, keyrotation.FileName)
 	must(t, os.Mkdir(obstacle, 0o700))
 	asia.expectHeldUp("africa-1", "cannot save")
 	os.Remove(obstacle)
 
 	// Two operators finish it at once.
 	var commands sync.WaitGroup
-	var results [2]gossipkeys.Progress
+	var results [2]keyrotation.Progress
 	for i, n := range []*testNode{europe, africa} {
 		commands.Go(func() { results[i] = n.rotateGossip() })
 	}
@@ -331,7 +331,7 @@ func TestGossipKeyAndHandover(t *testing.T) {
 	r.fleet.keyFile = gossipKeyFile(t)
 	text, err := os.ReadFile(r.file)
 	r.check(err)
-	edgetest.WriteFile(t, r.file, bytes.Replace(text, []byte("label: restart}"),
+	edgefiles.WriteFile(t, r.file, bytes.Replace(text, []byte("label: restart}"),
 		fmt.Appendf(nil, "label: restart, key_file: %q}\nstate: state", r.fleet.keyFile), 1))
 
 	r.startProcess()

@@ -15,8 +15,8 @@ import (
 	"github.com/quic-go/quic-go"
 	"github.com/quic-go/quic-go/http3"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // protocolOrigin responds with a cacheable text, except on the paths that test one feature.
@@ -127,7 +127,7 @@ func TestAltSvc(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			config, trust := httpsConfig(t, protocolOrigin)
 			config.HTTP3 = c.http3
-			edgetest.WriteFile(t, filepath.Join(config.Regions, "asia.yaml"),
+			edgefiles.WriteFile(t, filepath.Join(config.Regions, "asia.yaml"),
 				[]byte("url: https://asia.test:444\nlocation: {lat: 1, lon: 103}\n"))
 			if name == "port taken" {
 				taken, err := net.ListenPacket("udp", config.HTTPS)

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/settings"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 func TestServeHTTPS(t *testing.T) {
@@ -91,9 +91,9 @@ func TestServeHTTPS(t *testing.T) {
 // Nodes in different regions use HTTPS between them, with certificates from a private authority.
 func TestHopsOverHTTPS(t *testing.T) {
 	parallelWithoutDetector(t)
-	authority, dir := edgetest.NewAuthority(t), t.TempDir()
+	authority, dir := edgefiles.NewAuthority(t), t.TempDir()
 	pair := filepath.Join(dir, "pair.pem")
-	edgetest.WriteFile(t, pair, slices.Concat(authority.Pair(time.Now().Add(time.Hour))))
+	edgefiles.WriteFile(t, pair, slices.Concat(authority.Pair(time.Now().Add(time.Hour))))
 	roots, err := settings.LoadRoots(authority.File(dir))
 	must(t, err)
 

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/cmd/edge/internal/invite"
-	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/gossip/invite"
 )
 
 // A joinRig is a network whose nodes are made by edge init and edge join.

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"testing"
 
-	"mirrornet/cmd/edge/internal/livecheck"
+	"mirrornet/pkg/edge/ctl/livecheck"
 )
 
 // offLoopback returns a URL that needs a link, although it leads to a listener on 127.0.0.1.

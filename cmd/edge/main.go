@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirrornet/cmd/edge/internal/ctl"
-	"mirrornet/cmd/internal/flaggroup"
-	"mirrornet/pkg/cli"
+	"mirrornet/pkg/edge/ctl"
+	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/cli/flaggroup"
 )
 
 var version = "dev" // set by the linker

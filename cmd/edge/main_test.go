@@ -21,20 +21,20 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"mirrornet/cmd/edge/internal/adminapi"
-	"mirrornet/cmd/edge/internal/gossipkeys"
-	"mirrornet/cmd/edge/internal/node"
-	"mirrornet/pkg/admin"
-	"mirrornet/pkg/cli"
-	"mirrornet/pkg/drain"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/reqguard"
-	"mirrornet/pkg/rtt"
-	"mirrornet/pkg/status"
+	"mirrornet/pkg/edge/admin"
+	"mirrornet/pkg/edge/admin/adminapi"
+	"mirrornet/pkg/edge/node"
+	"mirrornet/pkg/gossip/keyrotation"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/route/drain"
+	"mirrornet/pkg/route/rtt"
+	"mirrornet/pkg/transport/reqguard"
+	"mirrornet/pkg/util/cli"
 )
 
 func TestMain(m *testing.M) {
-	gossipkeys.MemberTimeout = 25 * time.Second // a command waits 30 seconds for a step
+	keyrotation.MemberTimeout = 25 * time.Second // a command waits 30 seconds for a step
 
 	// Nodes that share one thread can miss probes for seconds. They would then distrust each other for minutes.
 	if raced {

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/rollout"
-	"mirrornet/pkg/status"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/rollout"
+	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // startMembers starts a node for each region. All join only the first, as edge init advises.
@@ -171,7 +171,7 @@ func TestDamagedListOfNodes(t *testing.T) {
 	europe, asia := nodes[0], nodes[1]
 	stopTogether(nodes...)
 
-	edgetest.WriteFile(t, filepath.Join(europe.config.State, "members.json"), []byte(`{"version": 1, "nod`))
+	edgefiles.WriteFile(t, filepath.Join(europe.config.State, "members.json"), []byte(`{"version": 1, "nod`))
 	europe.run() // it has no join address
 	europe.shows("/readyz?verbose", "alone: it could not read its list of nodes")
 	europe.expectOutput("it knows no other node", "purge", "--all")

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"testing"
 
-	"mirrornet/pkg/store/storetest"
+	"mirrornet/pkg/test/kit/storetest"
 )
 
 // Two nodes have no other tier than one memcached.

@@ -18,8 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/cmd/edge/internal/node"
-	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/edge/node"
+	"mirrornet/pkg/edge/settings"
 )
 
 // TestMemoryOfManyLongResponses has 500 clients fetch different long responses at once. The edge must stay below the

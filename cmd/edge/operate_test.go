@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // healthz returns the status of the node's public health check.
@@ -87,7 +87,7 @@ func TestBadFiles(t *testing.T) {
 	parallelWithoutDetector(t)
 	n := newFleet(t).start(t, "europe", map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile})
 	n.expectOutput("europe  serving", "regions")
-	bad, err := filepath.Glob("../../pkg/region/testdata/*.bad.yaml")
+	bad, err := filepath.Glob("../../pkg/protocol/region/testdata/*.bad.yaml")
 	if err != nil || len(bad) < 30 {
 		t.Fatalf("%d bad files, %v", len(bad), err)
 	}
@@ -143,10 +143,10 @@ func TestKeysList(t *testing.T) {
 	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
 	const one, two = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=", "YWJjZGVmZ2hpamtsbW5vcHFyc3R1dnd4eXoxMjM0NTY="
 	f.keyFile = filepath.Join(t.TempDir(), "gossip.key")
-	edgetest.WriteFile(t, f.keyFile, []byte(one+"\n"))
+	edgefiles.WriteFile(t, f.keyFile, []byte(one+"\n"))
 	europe, asia := f.start(t, "europe", files), f.start(t, "asia", files)
 	asia.expectOutput("All 2 nodes use 861009ec.", "keys", "list")
-	edgetest.WriteFile(t, f.keyFile, []byte(one+"\n"+two+"\n"))
+	edgefiles.WriteFile(t, f.keyFile, []byte(one+"\n"+two+"\n"))
 	must(t, contains(europe.command("reload"), "reloaded"))
 	asia.expectOutput("f6d527e6 is also accepted, by 1 node", "keys", "list")
 }

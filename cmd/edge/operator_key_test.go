@@ -14,9 +14,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"mirrornet/cmd/edge/internal/admintoken"
-	"mirrornet/cmd/edge/internal/revision"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/edge/admin/admintoken"
+	"mirrornet/pkg/gossip/revision"
+	"mirrornet/pkg/protocol/region"
 )
 
 // A signedNetwork has two revisions, which title asia First and Second. Each node has its own operator.pub.

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // Two virtual hosts share one HTTP/2 server. Its certificate covers *.example.com.
@@ -35,7 +35,7 @@ func TestOriginOptions(t *testing.T) {
 	s.EnableHTTP2 = true
 	s.StartTLS()
 	t.Cleanup(s.Close)
-	edgetest.WriteFile(t, filepath.Join(filepath.Dir(e.file), "ca.pem"),
+	edgefiles.WriteFile(t, filepath.Join(filepath.Dir(e.file), "ca.pem"),
 		pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw}))
 	e.serve(fmt.Sprintf(`advertise_ca_file: ca.pem
 origins:

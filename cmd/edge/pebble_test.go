@@ -18,8 +18,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // pebble is a certificate authority that validates every order against the edges' name servers.
@@ -48,11 +48,11 @@ func startPebble(t *testing.T) *pebble {
 	go dns.ActivateAndServe(nil, socket, p)
 	t.Cleanup(func() { socket.Close() })
 
-	authority := edgetest.NewAuthority(t)
+	authority := edgefiles.NewAuthority(t)
 	p.account.Roots.AddCert(authority.Cert)
 	cert, key := authority.Pair(time.Now().Add(time.Hour))
-	edgetest.WriteFile(t, filepath.Join(dir, "pair.pem"), append(cert, key...))
-	edgetest.WriteFile(t, filepath.Join(dir, "pebble.json"), fmt.Appendf(nil, `{"pebble": {
+	edgefiles.WriteFile(t, filepath.Join(dir, "pair.pem"), append(cert, key...))
+	edgefiles.WriteFile(t, filepath.Join(dir, "pebble.json"), fmt.Appendf(nil, `{"pebble": {
 		"listenAddress": %q, "managementListenAddress": %q, "certificate": "pair.pem", "privateKey": "pair.pem",
 		"certificateValidityPeriod": 10800, "externalAccountBindingRequired": true, "externalAccountMACKeys": {"ops": %q}}}`,
 		listen, management, p.account.MACKey))

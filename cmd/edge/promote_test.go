@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // releaseOrigin starts an origin of one release. It responds with 503 while down is set.

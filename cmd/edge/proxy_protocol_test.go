@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/pkg/lane"
+	"mirrornet/pkg/test/kit/edgefiles"
+	"mirrornet/pkg/transport/fastpath"
 )
 
 // startBalancer runs nginx, which connects to target from 127.0.0.2 with the PROXY protocol.
@@ -24,7 +24,7 @@ func startBalancer(t *testing.T, listen, target string) {
 		t.Skip("libnginx-mod-stream is not installed; run .ci/tools all")
 	}
 	dir := t.TempDir()
-	edgetest.WriteFile(t, filepath.Join(dir, "conf"), fmt.Appendf(nil, `load_module %s;
+	edgefiles.WriteFile(t, filepath.Join(dir, "conf"), fmt.Appendf(nil, `load_module %s;
 		daemon off; master_process off; pid pid; events {}
 		stream { server { listen %s; proxy_pass %s; proxy_bind 127.0.0.2; proxy_protocol on; } }`, module, listen, target))
 	nginx := exec.CommandContext(t.Context(), "/usr/sbin/nginx", "-p", dir, "-c", "conf", "-e", "stderr")
@@ -46,7 +46,7 @@ func clientAt(address string, trust *tls.Config) *http.Transport {
 // balancedNetwork starts asia behind nginx, and europe, which serves 127.0.0.9. It returns asia and nginx's addresses.
 func balancedNetwork(t *testing.T) (asia *testNode, front map[string]string, trust *tls.Config) {
 	c, trust := httpsConfig(t, protocolOrigin)
-	edgetest.WriteFile(t, filepath.Join(c.Regions, "europe.yaml"), []byte("url: https://europe.test\n"+
+	edgefiles.WriteFile(t, filepath.Join(c.Regions, "europe.yaml"), []byte("url: https://europe.test\n"+
 		"http_url: http://europe.test\nlocation: {lat: 52, lon: 0}\nserves: {networks: [127.0.0.9/32]}\n"))
 	c.ProxyProtocol = []netip.Prefix{netip.MustParsePrefix("127.0.0.2/32")}
 	run := func() *testNode {
@@ -89,7 +89,7 @@ func TestClientAddressAndSchemeBehindNginx(t *testing.T) {
 		client.DisableKeepAlives = false
 		waitUntilTrue(t, "lane hit for "+nearest, func() bool {
 			resp, _ := getVia(t, client, "http://"+front["http"]+"/a")
-			return servedByLane(resp) == lane.Available() && resp.Header.Get("Mirror-Nearest") == nearest
+			return servedByLane(resp) == fastpath.Available() && resp.Header.Get("Mirror-Nearest") == nearest
 		})
 		client.CloseIdleConnections()
 	}

@@ -19,8 +19,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/pkg/lane"
+	"mirrornet/pkg/test/kit/edgefiles"
+	"mirrornet/pkg/transport/fastpath"
 )
 
 // A configuredEdge is the real binary with an edge.yaml that the test rewrites.
@@ -61,7 +61,7 @@ func (e *configuredEdge) awaitLog(text string) {
 
 func (e *configuredEdge) serve(yaml string) {
 	e.t.Helper()
-	edgetest.WriteFile(e.t, e.file, []byte(yaml))
+	edgefiles.WriteFile(e.t, e.file, []byte(yaml))
 	e.launch()
 	e.awaitLog(`"msg":"serving"`)
 	e.config.HTTP, _ = servingAt(e.t, strings.NewReader(e.log.String()))
@@ -69,7 +69,7 @@ func (e *configuredEdge) serve(yaml string) {
 
 // apply replaces edge.yaml and returns the output of edge reload.
 func (e *configuredEdge) apply(yaml string) string {
-	edgetest.WriteFile(e.t, e.file, []byte(yaml))
+	edgefiles.WriteFile(e.t, e.file, []byte(yaml))
 	return e.command("reload")
 }
 
@@ -123,7 +123,7 @@ func TestReloadSettings(t *testing.T) {
 	e.serve(a)
 	e.expect(client(), "Client:[127.0.0.1]")
 	e.send("GET", "/kept")
-	if lane.Available() {
+	if fastpath.Available() {
 		e.eventually("an alias", func() error { return contains(e.send("GET", "/x?utm_a=1"), "lane") })
 	}
 
@@ -138,7 +138,7 @@ func TestReloadSettings(t *testing.T) {
 	e.expect(e.send("GET", "/x?utm_a=1"), "<b /x>")
 	e.expect(e.send("GET", "/kept"), "<b /kept>") // the stored response is another site's
 	e.expect(client(), "Client:[192.0.2.1]")
-	if lane.Available() { // it takes a quarter of the memory
+	if fastpath.Available() { // it takes a quarter of the memory
 		e.expect(e.get(e.config.Admin, "/status.json"), fmt.Sprint(`"Limit": `, 48<<20))
 	}
 	e.awaitLog(`"setting":"gossip.label"`)
@@ -195,7 +195,7 @@ func TestReloadUnderLoad(t *testing.T) {
 
 	for i := range reloads {
 		name := fmt.Sprint("origin-", i)
-		edgetest.WriteFile(t, e.file, fmt.Appendf(nil, "origins: [%s]\ntimeouts: {connect: %ds}\n"+
+		edgefiles.WriteFile(t, e.file, fmt.Appendf(nil, "origins: [%s]\ntimeouts: {connect: %ds}\n"+
 			"cache: {memory: %dMiB}\ntrusted_proxies: [127.0.0.%d]", namedOrigin(t, name), 61+i, 64-i, i%2))
 		e.process.Process.Signal(syscall.SIGHUP)
 		for until := sent.Load() + 100; sent.Load() < until; {

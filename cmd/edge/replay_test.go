@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // Two folders and a log are enough, so replay works in a repository without edge.yaml.
@@ -13,16 +13,16 @@ func TestReplayFolders(t *testing.T) {
 	parallelWithoutDetector(t)
 	folder := func(networks string) string {
 		dir := t.TempDir()
-		edgetest.WriteFile(t, filepath.Join(dir, "network.yaml"), []byte("canonical: [http://rest.test]\nhome: asia\n"))
-		edgetest.WriteFile(t, filepath.Join(dir, "asia.yaml"),
+		edgefiles.WriteFile(t, filepath.Join(dir, "network.yaml"), []byte("canonical: [http://rest.test]\nhome: asia\n"))
+		edgefiles.WriteFile(t, filepath.Join(dir, "asia.yaml"),
 			[]byte("url: http://asia.test\nlocation: {lat: 1.35, lon: 103.8}\n"))
-		edgetest.WriteFile(t, filepath.Join(dir, "europe.yaml"),
+		edgefiles.WriteFile(t, filepath.Join(dir, "europe.yaml"),
 			[]byte("url: http://europe.test\nlocation: {lat: 52.2, lon: 0.1}\nserves: {networks: ["+networks+"]}\n"))
 		return dir
 	}
 	before, after := folder(""), folder("192.0.2.0/24")
 	log := filepath.Join(t.TempDir(), "access.log")
-	edgetest.WriteFile(t, log,
+	edgefiles.WriteFile(t, log,
 		[]byte(
 			`{"time":"2026-11-25T17:13:45Z","level":"INFO","msg":"request","client":"192.0.2.7","method":"GET","host":"rest.test","target":"/x","status":200,"action":"serve"}`+"\n"))
 	var out, stderr strings.Builder

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/net/http2"
 
-	"mirrornet/pkg/sockets"
+	"mirrornet/pkg/transport/sockets"
 )
 
 func (r *restartRig) http3Client() *http.Client {

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"mirrornet/pkg/store/storetest"
+	"mirrornet/pkg/test/kit/storetest"
 )
 
 // connect opens a connection. The result sends one request on it and reports whether that was a hit.

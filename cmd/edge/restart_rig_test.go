@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // restartRig runs the only node of asia as a process, and plays systemd's part for it. The node of europe joins it.
@@ -58,7 +58,7 @@ func newLoneRig(t *testing.T, activated bool) *restartRig {
 	}
 	c.CertFile, c.CertKeyFile = filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
 	r.tls = addCertificate(t, c)
-	edgetest.WriteFile(t, r.file, fmt.Appendf(nil, `node: asia-1
+	edgefiles.WriteFile(t, r.file, fmt.Appendf(nil, `node: asia-1
 region: asia
 regions: %q
 origins: [%q]

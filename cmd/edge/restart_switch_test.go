@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // switchingOrigin starts an origin whose release is the value of current. It responds to the genes cached and

@@ -17,9 +17,9 @@ import (
 	"github.com/oschwald/maxminddb-golang/v2"
 	"go.yaml.in/yaml/v4"
 
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/mirrortest"
-	"mirrornet/pkg/status"
+	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/test/e2e"
+	"mirrornet/pkg/util/geo"
 )
 
 // This file holds a brute-force reference router. It works directly from the region files, the GeoIP records and the
@@ -194,7 +194,7 @@ func (b *brute) nearest(client netip.Addr, country, self string) string {
 
 // sharedGeo returns the path of a reference data file, or skips the test if it is missing.
 func sharedGeo(t testing.TB, name string) string {
-	return mirrortest.Shared(t, "geo/"+name)
+	return e2e.Shared(t, "geo/"+name)
 }
 
 // bruteFiles writes region files with every kind of rule that works with a country database.

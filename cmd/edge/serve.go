@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirrornet/cmd/edge/internal/node"
-	"mirrornet/cmd/edge/internal/settings"
-	"mirrornet/cmd/internal/flaggroup"
-	"mirrornet/pkg/cli"
-	"mirrornet/pkg/observe"
-	"mirrornet/pkg/sockets"
+	"mirrornet/pkg/edge/node"
+	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/transport/sockets"
+	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/cli/flaggroup"
+	"mirrornet/pkg/util/observe"
 )
 
 // serveGroups orders the help by what the operator wants to do, the usual things first.

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/store/storetest"
+	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/test/kit/edgefiles"
+	"mirrornet/pkg/test/kit/storetest"
 )
 
 // A node serves from either tier alone, and from both.
@@ -72,10 +72,10 @@ func addCertificate(t *testing.T, c *settings.Config) *tls.Config {
 		c.CertFile, c.CertKeyFile = filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
 	}
 
-	authority := edgetest.NewAuthority(t)
+	authority := edgefiles.NewAuthority(t)
 	cert, key := authority.Pair(time.Now().Add(time.Hour))
-	edgetest.WriteFile(t, c.CertFile, cert)
-	edgetest.WriteFile(t, c.CertKeyFile, key)
+	edgefiles.WriteFile(t, c.CertFile, cert)
+	edgefiles.WriteFile(t, c.CertKeyFile, key)
 
 	roots := x509.NewCertPool()
 	roots.AddCert(authority.Cert)
@@ -92,8 +92,8 @@ func start(t *testing.T, c settings.Config) *testNode {
 func regionFolder(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	edgetest.WriteFile(t, filepath.Join(dir, "network.yaml"), []byte("canonical: [http://rest.test]\nhome: asia\n"))
-	edgetest.WriteFile(t, filepath.Join(dir, "asia.yaml"),
+	edgefiles.WriteFile(t, filepath.Join(dir, "network.yaml"), []byte("canonical: [http://rest.test]\nhome: asia\n"))
+	edgefiles.WriteFile(t, filepath.Join(dir, "asia.yaml"),
 		[]byte("title: Asia\nurl: http://asia.test\nlocation: {lat: 1.35, lon: 103.8, country: SG}\n"))
 	return dir
 }

@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/lane"
+	"mirrornet/pkg/transport/fastpath"
 )
 
 // narrowClient reaches a node by one protocol. It takes only a few kilobytes without reading.
@@ -68,7 +68,7 @@ func (c narrowClient) open(t *testing.T, method, path string) *http.Response {
 // openOnFastPath repeats a request until the fast path serves it, if this Go has one.
 func (c narrowClient) openOnFastPath(t *testing.T, path string) *http.Response {
 	t.Helper()
-	if !lane.Available() {
+	if !fastpath.Available() {
 		return c.open(t, "GET", path)
 	}
 

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/cmd/edge/internal/adminapi"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/edge/admin/adminapi"
 )
 
 func TestListStoredFiles(t *testing.T) {

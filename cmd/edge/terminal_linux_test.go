@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 // The printed URLs work. The stream that is no terminal has only JSON lines.
@@ -21,7 +21,7 @@ func TestServePrintsURLsOnTerminal(t *testing.T) {
 	for _, redirected := range []string{"stdout", "stderr"} {
 		t.Run(redirected, func(t *testing.T) {
 			config, trust := httpsConfig(t, protocolOrigin)
-			terminal, screen := edgetest.Terminal(t)
+			terminal, screen := edgefiles.Terminal(t)
 
 			var log strings.Builder
 			process := &exec.Cmd{Stdout: &log, Stderr: terminal}

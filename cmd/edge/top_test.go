@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/pkg/test/kit/edgefiles"
 )
 
 func TestTop(t *testing.T) {
@@ -15,7 +15,7 @@ func TestTop(t *testing.T) {
 	f := newFleet(t)
 	europe, asia := f.start(t, "europe", twoRegionFiles), f.prepare(t, "asia", twoRegionFiles)
 	asia.config.TokenFile = filepath.Join(t.TempDir(), "token") // which the commands do not know
-	edgetest.WriteFile(t, asia.config.TokenFile, []byte("the token of asia"))
+	edgefiles.WriteFile(t, asia.config.TokenFile, []byte("the token of asia"))
 	asia.run()
 	awaitRegions("asia serving, europe serving", europe, asia)
 

@@ -10,23 +10,23 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/cmd/internal/commandtest"
+	"mirrornet/pkg/test/kit/commandtest"
 )
 
 // notAdvice lists the texts that look like a recommended command, by file.
 var notAdvice = map[string]string{
 	// These name a flag, or the command that has made something.
-	"cmd/origin/internal/mirror/contents.go": "origin serve --upstream has filled",
+	"pkg/origin/upstream/mirror/contents.go": "origin serve --upstream has filled",
 	"pkg/origin/noforward.go":                "(origin serve --no-forward)",
-	"cmd/origin/internal/vepflags/table.go":  "which origin load --annotation writes",
+	"pkg/origin/command/vepflags/table.go":   "which origin load --annotation writes",
 
-	// This recognises a command that pkg/advice has built, and is never printed.
-	"cmd/origin/internal/hostroute/gaps.go": "origin load --from http",
+	// This recognises a command that pkg/protocol/advice has built, and is never printed.
+	"pkg/origin/intercept/hostroute/gaps.go": "origin load --from http",
 
 	// An edge prints these inside a sentence. They are complete, and CheckWords checks their flags.
-	"cmd/edge/internal/settings/warnings.go":  `"origin serve --upstream %[2]s --cache-dir DIR"`,
-	"cmd/edge/internal/settings/document.go":  "the keys of origin serve --edge-key-file",
-	"pkg/edge/internal/leader/nocatalogue.go": `"origin serve --upstream %s --cache-dir DIR"`,
+	"pkg/edge/settings/warnings.go":  `"origin serve --upstream %[2]s --cache-dir DIR"`,
+	"pkg/edge/settings/document.go":  "the keys of origin serve --edge-key-file",
+	"pkg/edge/leader/nocatalogue.go": `"origin serve --upstream %s --cache-dir DIR"`,
 }
 
 // TestOnlyAdviceRecommends keeps commands out of other packages' messages, where TestAdvice would not run them.
@@ -51,8 +51,8 @@ func TestOnlyAdviceRecommends(t *testing.T) {
 		value := strings.Replace(text.Value, notAdvice[text.File], "", 1)
 		value = repeats.ReplaceAllString(value, "")
 
-		if !text.IsHelp && !strings.HasPrefix(text.File, "pkg/advice/") && recommends.MatchString(value) {
-			t.Errorf("%s: build this command in pkg/advice, and add a case to adviceCases: %q", text.File, text.Value)
+		if !text.IsHelp && !strings.HasPrefix(text.File, "pkg/protocol/advice/") && recommends.MatchString(value) {
+			t.Errorf("%s: build this command in pkg/protocol/advice, and add a case to adviceCases: %q", text.File, text.Value)
 		}
 	}
 }
@@ -65,7 +65,7 @@ func TestEachAdviceHasCase(t *testing.T) {
 		covered = append(covered, strings.Fields(c.covers)...)
 	}
 
-	paths, err := filepath.Glob("../../pkg/advice/*.go")
+	paths, err := filepath.Glob("../../pkg/protocol/advice/*.go")
 	must(t, err)
 
 	var functions []string

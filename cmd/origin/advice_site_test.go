@@ -9,8 +9,8 @@ import (
 	"sync"
 	"testing"
 
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/sample"
 )
 
 // writeSite writes the sample as dumps, laid out as on Ensembl's sites, and the settings of its VCF files.
@@ -105,7 +105,7 @@ func writeCollection(t *testing.T, dir string) {
 
 // writeGenomeSite writes an index of genomes, and small files for its yeast.
 func writeGenomeSite(t *testing.T, root string) {
-	must(t, os.CopyFS(root, os.DirFS("internal/organisms/testdata")))
+	must(t, os.CopyFS(root, os.DirFS("../../pkg/genome/load/organismsite/testdata")))
 
 	const yeast = "GCA/000/146/045/2/community/2018_10/"
 	for path, name := range map[string]string{"geneset/genes.gtf.gz": "genes.gtf", "genome/unmasked.fa.gz": "genome.fa"} {

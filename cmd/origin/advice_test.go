@@ -20,8 +20,8 @@ import (
 	"syscall"
 	"testing"
 
-	"mirrornet/pkg/genomedb/tabix/tabixtest"
-	"mirrornet/pkg/mirrortest/standin"
+	"mirrornet/pkg/test/kit/tabixtest"
+	"mirrornet/pkg/test/sim/standin"
 )
 
 // An adviceCase provokes a message, runs the command that ends it, and checks that the fault is gone. All commands are
@@ -422,7 +422,7 @@ func adviceEnvironment(t *testing.T) []string {
 		"## CADD GRCh38-v1.7\n#Chrom\tPos\tRef\tAlt\tRawScore\tPHRED\n7\t43812\tG\tC\t3.5\t25.30\n", 1, 2, 2)
 	genotypes := writeSite(t, filepath.Join(files, "site"))
 
-	caches, err := filepath.Abs("../../pkg/genomedb/vepcache/testdata")
+	caches, err := filepath.Abs("../../pkg/genome/reader/vepcache/testdata")
 	must(t, err)
 
 	site := httptest.NewServer(http.FileServer(http.Dir(filepath.Join(files, "site"))))

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/cmd/origin/internal/data"
-	"mirrornet/cmd/origin/internal/display"
-	"mirrornet/pkg/cli"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
-	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/manifest"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/origin/command/data"
+	"mirrornet/pkg/origin/display"
+	"mirrornet/pkg/protocol/manifest"
+	"mirrornet/pkg/util/cli"
 )
 
 // folderOfSpecies returns a data folder with an empty core database for each species.

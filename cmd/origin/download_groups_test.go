@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genome/load"
 )
 
 func loadOnlyGenes(sh *shell) {

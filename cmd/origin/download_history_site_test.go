@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genome/genomedb"
 )
 
 const (

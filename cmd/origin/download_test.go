@@ -16,10 +16,10 @@ import (
 	"syscall"
 	"testing"
 
-	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/origin/ensembl/all"
 )
 
 const (

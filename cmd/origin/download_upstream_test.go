@@ -10,10 +10,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/mirrortest/standin"
+	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/origin/ensembl/all"
+	"mirrornet/pkg/test/sim/standin"
 )
 
 const askVariant, variantName = "GET " + rest115 + "/variation/human/rs699", `"rs699"`

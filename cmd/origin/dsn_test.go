@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/mariadbtest"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/test/kit/mariadbtest"
 )
 
 // release is the SQL that creates a small core database. Its argument is the release number.

@@ -15,7 +15,7 @@ import (
 func TestCommandsOnSite(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
-	server := httptest.NewServer(http.FileServer(http.Dir("internal/organisms/testdata")))
+	server := httptest.NewServer(http.FileServer(http.Dir("../../pkg/genome/load/organismsite/testdata")))
 	defer server.Close()
 
 	for _, c := range []struct {
@@ -54,7 +54,7 @@ func TestFlagForStaleChecksums(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 
-	index, err := os.ReadFile("internal/organisms/testdata/species.json")
+	index, err := os.ReadFile("../../pkg/genome/load/organismsite/testdata/species.json")
 	must(t, err)
 	files := fstest.MapFS{"species.json": {Data: index}}
 

@@ -19,7 +19,7 @@ func hugeSite(t *testing.T) (url string, downloads *atomic.Int64) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch name := path.Base(r.URL.Path); {
 		case name == "species.json":
-			http.ServeFile(w, r, "internal/organisms/testdata/species.json")
+			http.ServeFile(w, r, "../../pkg/genome/load/organismsite/testdata/species.json")
 		case name == "ape_variation_115_1":
 			io.WriteString(w, `<html><a href="table.sql">s</a> <a href="transcript_variation.txt.gz">t</a></html>`)
 		case name == "table.sql":

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/mirrortest"
+	"mirrornet/pkg/test/e2e"
 )
 
 // writeTestRelease lays out Ensembl's test databases as a release on its site. It adds a GO term and an orthologue.
 func writeTestRelease(t *testing.T, release string) {
-	databases := mirrortest.Shared(t, "ensembl/test-genome-DBs")
+	databases := e2e.Shared(t, "ensembl/test-genome-DBs")
 	for name, dump := range map[string]string{
 		"homo_sapiens_core_115_37": "homo_sapiens/core",
 		"gallus_gallus_core_115_7": "gallus_gallus/core",

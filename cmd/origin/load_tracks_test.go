@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/origin/ensembl/all"
 )
 
 // trackRequests add to the golden requests what the sample lacks. They have the same form.
@@ -105,7 +105,7 @@ func originOf(t *testing.T, dir string, upstream *origin.Handler) *origin.Handle
 
 // goldenRequests returns the lines "> METHOD TARGET TYPE [BODY]" of the sample's golden answers.
 func goldenRequests(t *testing.T) (lines []string) {
-	files, err := filepath.Glob("../../pkg/ensembl/all/testdata/answers/sample/*.txt")
+	files, err := filepath.Glob("../../pkg/origin/ensembl/all/testdata/answers/sample/*.txt")
 	must(t, err)
 
 	for _, file := range files {

@@ -12,15 +12,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirrornet/cmd/internal/flaggroup"
-	"mirrornet/cmd/origin/internal/annotate"
-	"mirrornet/cmd/origin/internal/data"
-	"mirrornet/cmd/origin/internal/loadcmd"
-	"mirrornet/cmd/origin/internal/prefetchcmd"
-	"mirrornet/cmd/origin/internal/runcmd"
-	"mirrornet/cmd/origin/internal/serve"
-	"mirrornet/cmd/origin/internal/vepflags"
-	"mirrornet/pkg/cli"
+	"mirrornet/pkg/origin/command/annotate"
+	"mirrornet/pkg/origin/command/data"
+	"mirrornet/pkg/origin/command/loadcmd"
+	"mirrornet/pkg/origin/command/prefetchcmd"
+	"mirrornet/pkg/origin/command/runcmd"
+	"mirrornet/pkg/origin/command/serve"
+	"mirrornet/pkg/origin/command/vepflags"
+	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/cli/flaggroup"
 )
 
 var version = "dev" // set by the linker

@@ -17,9 +17,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"mirrornet/cmd/origin/internal/serve"
-	"mirrornet/pkg/genomedb/tabix"
-	"mirrornet/pkg/genomedb/tabix/tabixtest"
+	"mirrornet/pkg/genome/format/tabix"
+	"mirrornet/pkg/origin/command/serve"
+	"mirrornet/pkg/test/kit/tabixtest"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected outputs in testdata/script")
@@ -66,9 +66,9 @@ func TestScripts(t *testing.T) {
 		UpdateScripts: *update,
 		Setup: func(env *testscript.Env) error {
 			env.Values[running{}] = new(*exec.Cmd)
-			caches, err := filepath.Abs("../../pkg/genomedb/vepcache/testdata")
+			caches, err := filepath.Abs("../../pkg/genome/reader/vepcache/testdata")
 			env.Setenv("VEPCACHES", caches)
-			env.Setenv("GENOME", filepath.Join(caches, "../../../ensembl/all/testdata/genome"))
+			env.Setenv("GENOME", filepath.Join(caches, "../../../../origin/ensembl/all/testdata/genome"))
 			env.Setenv("TABLES", tables)
 			env.Setenv("SAMPLE", sampleGenome)
 			env.Vars = append(env.Vars, thriftyVariables()...)

@@ -10,17 +10,17 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"mirrornet/cmd/origin/internal/mirror"
-	"mirrornet/cmd/origin/internal/source"
-	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/mirrortest/standin"
-	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/origin/command/datasource"
+	"mirrornet/pkg/origin/ensembl/all"
+	"mirrornet/pkg/origin/upstream/mirror"
+	"mirrornet/pkg/test/sim/standin"
+	"mirrornet/pkg/util/observe"
 )
 
 // openOffline serves a folder as origin serve --offline does.
 func openOffline(t *testing.T, dir string) http.Handler {
-	var flags source.UpstreamFlags
+	var flags datasource.UpstreamFlags
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.Add(set)
 	must(t, set.Parse([]string{"--offline", "--cache-dir", dir}))

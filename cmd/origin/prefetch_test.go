@@ -7,13 +7,13 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/cmd/origin/internal/prefetchcmd"
-	"mirrornet/pkg/cli"
-	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/mirrortest/standin"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/sample"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/origin/command/prefetchcmd"
+	"mirrornet/pkg/origin/ensembl/all"
+	"mirrornet/pkg/test/sim/standin"
+	"mirrornet/pkg/util/cli"
 )
 
 // prefetchFrom runs origin prefetch on standard input, and returns the exit code and all output.

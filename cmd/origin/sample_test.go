@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/genome/sample"
 )
 
 // sampleBytes generates the sample genome once, because that takes longer than most tests.

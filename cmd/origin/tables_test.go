@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/genomedb/tabix"
+	"mirrornet/pkg/genome/format/tabix"
 )
 
 const (

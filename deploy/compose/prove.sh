@@ -19,7 +19,7 @@ shopt -s inherit_errexit
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
 suite=trixie
-release=${PROVE_RELEASE:-$(awk '/^[0-9]/ && NF == 2 { commit = $2 } END { print commit }' "$root/pkg/cli/releases.txt")}
+release=${PROVE_RELEASE:-$(awk '/^[0-9]/ && NF == 2 { commit = $2 } END { print commit }' "$root/pkg/util/cli/releases.txt")}
 parts=${PROVE_PARTS:-replica faults upgrade features}
 go_image=golang:1.27-trixie
 memcached_image=memcached:1.6-trixie

@@ -60,7 +60,7 @@ tag_copy() {
   make -s module-copy MODULE=$module >"$work/printed"
   read -r _ _ tag commit < <(grep '^  git tag ' "$work/printed")
   git tag --no-sign "$tag" "$commit"
-  version=$(tail -n 1 pkg/cli/releases.txt)
+  version=$(tail -n 1 pkg/util/cli/releases.txt)
 }
 
 # become_user leaves the repository, and leads Go to the clone for our module and to the module cache for all others.

@@ -14,7 +14,7 @@ cd "$(dirname "$0")/../.."
 
 platforms=(linux-amd64 linux-arm64 macos-amd64 macos-arm64)
 dist=${DIST:-dist}
-version=$(tail -n 1 pkg/cli/releases.txt)
+version=$(tail -n 1 pkg/util/cli/releases.txt)
 tag=v${version/\~/-}
 
 # The names spell the version as the tag does. GitHub would replace a ~, and SHA256SUMS would then name no file.
@@ -24,8 +24,8 @@ die() { echo "$*" >&2; exit 1; }
 
 require_tagged_copy() {
   [[ $version != *~dev ]] ||
-    die "pkg/cli/releases.txt ends in $version, which is no release; write ${version%~dev} or ${version%~dev}~rc1"
-  [ "${TAG:-}" = "$tag" ] || die "TAG=${TAG:-}: write $tag, because pkg/cli/releases.txt ends in $version"
+    die "pkg/util/cli/releases.txt ends in $version, which is no release; write ${version%~dev} or ${version%~dev}~rc1"
+  [ "${TAG:-}" = "$tag" ] || die "TAG=${TAG:-}: write $tag, because pkg/util/cli/releases.txt ends in $version"
 
   [ "$(git rev-parse --quiet --verify "refs/tags/$tag^{commit}")" = "$(git rev-parse HEAD)" ] ||
     die "the tag $tag does not name this commit; create the tag as make module-copy says, and check it out"

@@ -1,9 +1,9 @@
 #!/bin/sh
-# Prints the version of the checkout in the current folder: the last line of pkg/cli/releases.txt. In a git clone, a
+# Prints the version of the checkout in the current folder: the last line of pkg/util/cli/releases.txt. In a git clone, a
 # version in development also names its commit, so that a later commit has a higher version. For Debian, 0.6.0~dev sorts
 # before 0.6.0.
 set -eu
-version=$(tail -n 1 pkg/cli/releases.txt)
+version=$(tail -n 1 pkg/util/cli/releases.txt)
 
 if [ -e .git ] && commit=$(git rev-parse --short HEAD 2>/dev/null); then
   case $version in

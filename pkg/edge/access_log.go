@@ -7,8 +7,8 @@ import (
 	"net/netip"
 	"unsafe"
 
-	"mirrornet/pkg/lane"
-	"mirrornet/pkg/observe"
+	"mirrornet/pkg/transport/fastpath"
+	"mirrornet/pkg/util/observe"
 )
 
 // requestLogs gives access to Config.Access and Config.AccessLog.
@@ -48,7 +48,7 @@ func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
 }
 
 // logResponse notes the sender of a fast-path response, and logs the response without allocating.
-func (al *aliases) logResponse(peer netip.AddrPort, a *lane.Alias, head []byte, sent int64) {
+func (al *aliases) logResponse(peer netip.AddrPort, a *fastpath.Alias, head []byte, sent int64) {
 	if !al.clients.watch.Paused() {
 		al.watchSender(peer, head)
 	}

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"net/http"
 
-	"mirrornet/pkg/edge/internal/assemble"
-	"mirrornet/pkg/edge/internal/miss"
-	"mirrornet/pkg/internal/cache/elements"
-	"mirrornet/pkg/internal/cache/gather"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/batch/elements"
+	"mirrornet/pkg/cache/batch/gather"
+	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/edge/miss/assemble"
+	"mirrornet/pkg/protocol/rfc9111"
 )
 
 // serveElements handles another edge's request for the separate results of a batch. It reports whether it has

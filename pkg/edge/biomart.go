@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"slices"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/genomics/martquery"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/martquery"
 )
 
 // translatesMart reports whether r is a request of BioMart's web service that this node translates. It needs the whole

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/drain"
-	"mirrornet/pkg/observe"
-	"mirrornet/pkg/ratelimit"
+	"mirrornet/pkg/route/drain"
+	"mirrornet/pkg/util/limit/ratelimit"
+	"mirrornet/pkg/util/observe"
 )
 
 // blocker applies the operators' blocks.

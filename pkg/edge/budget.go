@@ -6,10 +6,10 @@ import (
 	"io"
 	"net/http"
 
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/parts"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/turns"
+	"mirrornet/pkg/cache/fileparts"
+	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/fairqueue"
 )
 
 // DefaultBudgetBytes is the default of Config.BudgetBytes.
@@ -96,7 +96,7 @@ func (ad *admission) receive(r *http.Request, ex *exchange, mayBeKey bool) (*htt
 		return nil, err
 	}
 
-	body, err := intake.Receive(r.Context(), turns.ClientOf(ex.client), r.Body, r.ContentLength)
+	body, err := intake.Receive(r.Context(), fairqueue.ClientOf(ex.client), r.Body, r.ContentLength)
 	if err != nil {
 		return nil, ad.uploadError(err)
 	}
@@ -159,7 +159,7 @@ func (ad *admission) claimPassed(r *http.Request, ex *exchange) error {
 	}
 
 	var err error
-	client := turns.ClientOf(ex.client)
+	client := fairqueue.ClientOf(ex.client)
 	ex.held.buffers, err = ad.intake.Budget.Await(r.Context(), client, budget.Passed, passedBodyBytes)
 	if err != nil {
 		return ad.uploadError(err)
@@ -171,7 +171,7 @@ func (ad *admission) claimPassed(r *http.Request, ex *exchange) error {
 func (ad *admission) claimUpload(ex *exchange, cost int64) error {
 	ex.held.claim.Release()
 
-	ex.held.claim = ad.intake.Budget.Try(turns.ClientOf(ex.client), budget.Upload, budget.RequestBytes+cost)
+	ex.held.claim = ad.intake.Budget.Try(fairqueue.ClientOf(ex.client), budget.Upload, budget.RequestBytes+cost)
 	if ex.held.claim == nil {
 		return ad.refuseForMemory()
 	}
@@ -194,7 +194,7 @@ func (ad *admission) claimMiss(ex *exchange) error {
 	}
 
 	cost := budget.RequestBytes + 2*budget.HeaderBytes(ex.held.request) // the header is sent on
-	ex.held.claim = ad.intake.Budget.Try(turns.ClientOf(ex.client), budget.Miss, cost)
+	ex.held.claim = ad.intake.Budget.Try(fairqueue.ClientOf(ex.client), budget.Miss, cost)
 	if ex.held.claim == nil {
 		return ad.refuseForMemory()
 	}
@@ -206,12 +206,12 @@ func (ad *admission) claimMiss(ex *exchange) error {
 // bcftools takes a refused seek for the end of the data. So a range waits for its memory, and a request without one
 // must leave room for the seeks of the earlier readers. Another edge's request must not wait in a circle.
 func (ad *admission) claimPart(r *http.Request, ex *exchange) error {
-	memory, client := ad.intake.Budget, turns.ClientOf(ex.client)
+	memory, client := ad.intake.Budget, fairqueue.ClientOf(ex.client)
 
 	if r.Header["Range"] != nil && !ex.fromEdge() {
-		ex.held.part, _ = memory.Await(r.Context(), client, budget.Download, parts.Size) // nil after an error
+		ex.held.part, _ = memory.Await(r.Context(), client, budget.Download, fileparts.Size) // nil after an error
 	} else if room := memory.Try(client, budget.Download, budget.Short); room != nil {
-		room.Shrink(parts.Size)
+		room.Shrink(fileparts.Size)
 		ex.held.part = room
 	}
 

@@ -8,10 +8,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/spill"
-	"mirrornet/pkg/observe"
+	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/spill"
+	"mirrornet/pkg/util/observe"
 )
 
 func admissionWithBudget(t *testing.T) *admission {

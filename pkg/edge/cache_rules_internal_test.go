@@ -12,12 +12,12 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/miss"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/rfc9111"
+	"mirrornet/pkg/transport/fetch"
 )
 
 func TestWhichFieldsAnAliasRepeats(t *testing.T) {

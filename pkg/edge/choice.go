@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
 )
 
 // This file reads and writes the routing cookie. choice.go describes how a user's choice of a region gets into it.

@@ -5,8 +5,8 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
 )
 

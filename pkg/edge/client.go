@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unsafe"
 
-	"mirrornet/pkg/edge/internal/unlocated"
+	"mirrornet/pkg/route/unlocated"
 )
 
 // clientResolver finds a request's client address. Only trusted proxies may name another client.

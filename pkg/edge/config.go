@@ -9,22 +9,22 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/drain"
-	"mirrornet/pkg/edge/internal/leader"
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/lane"
-	"mirrornet/pkg/observe"
-	"mirrornet/pkg/purge"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/rollout"
-	"mirrornet/pkg/status"
-	"mirrornet/pkg/store"
-	"mirrornet/pkg/tracing"
-	"mirrornet/pkg/vouch"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/edge/leader"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/clientsig"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/rollout"
+	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/route/drain"
+	"mirrornet/pkg/transport/fastpath"
+	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/util/geo"
+	"mirrornet/pkg/util/observe"
+	"mirrornet/pkg/util/observe/tracing"
 )
 
 // Locator finds the location of an address. The zero Place means unknown.
@@ -108,7 +108,7 @@ type Config struct {
 	HopKeys func() *fetch.HopKeys
 	// ClientKeys returns the current keys for signing the client's address, so that origins can rate-limit each client.
 	// Without keys, an origin's limit applies to this node as a whole.
-	ClientKeys func() *vouch.Keys
+	ClientKeys func() *clientsig.Keys
 	Catalogue  Mode   // defaults to Auto
 	State      string // folder for the last catalogue; may be empty
 
@@ -133,7 +133,7 @@ type Config struct {
 	// PrivateClients also measures round-trip times of private and loopback addresses.
 	PrivateClients bool
 	// Aliases is the table of the fast path; see [Edge.Lane]. Nil disables the fast path.
-	Aliases *lane.Table
+	Aliases *fastpath.Table
 	// AliasHeads keeps only headers in Aliases and reads each body from Store. It suits a node without a memory tier.
 	// Fresh 304 and HEAD responses then need no read.
 	AliasHeads bool

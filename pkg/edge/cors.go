@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/protocol/rfc9111"
 )
 
 // opensCORS reports whether any website may read this node's responses. An API with a catalogue is public. Other APIs

@@ -4,10 +4,10 @@ import (
 	"context"
 	"net/http"
 
-	"mirrornet/pkg/edge/internal/filesite"
-	"mirrornet/pkg/edge/internal/miss"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/edge/filesite"
+	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // Many private sites send CORS headers only when a request has an Origin that they know. A file is fetched without

@@ -1,6 +1,6 @@
 package edge
 
-import "mirrornet/pkg/edge/internal/costs"
+import "mirrornet/pkg/edge/costs"
 
 type (
 	// Costs tell which networks, endpoints and user agents spend the most time on misses.

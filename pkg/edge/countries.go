@@ -3,10 +3,10 @@ package edge
 import (
 	"net/http"
 
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/geo"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route"
-	"mirrornet/pkg/status"
+	"mirrornet/pkg/util/geo"
 )
 
 // Countries returns each country's first and second region for page loads, with the reason.

@@ -8,17 +8,17 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/filesite"
-	"mirrornet/pkg/edge/internal/leader"
-	"mirrornet/pkg/edge/internal/miss"
-	"mirrornet/pkg/edge/internal/outage"
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/limit/turns"
-	"mirrornet/pkg/observe"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/edge/filesite"
+	"mirrornet/pkg/edge/leader"
+	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/edge/outage"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/util/limit/fairqueue"
+	"mirrornet/pkg/util/observe"
 )
 
 // dataset is the state that belongs to one body of data, such as a release or an assembly. All datasets share the
@@ -35,7 +35,7 @@ type dataset struct {
 
 	topology *topology.View
 	keeper   *leader.Keeper
-	gate     turns.Gate // a slow origin delays only the misses of its own dataset
+	gate     fairqueue.Gate // a slow origin delays only the misses of its own dataset
 	cache    *httpcache.Cache
 	misses   *miss.Fetcher
 	outages  outage.Counter

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route"
-	"mirrornet/pkg/status"
 )
 
 // A Dataset is a node's view of one dataset, for its name server and its operators. It is safe for concurrent use.

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/genomics/martquery"
-	"mirrornet/pkg/internal/transport/urlpath"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/respond"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/martquery"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/transport/urlpath"
 )
 
 // datasetsPath is reserved while the region map declares datasets.

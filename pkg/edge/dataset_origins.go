@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // This file keeps what a dataset has stored apart from what other origins have supplied.

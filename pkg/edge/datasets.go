@@ -7,8 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mirrornet/pkg/internal/limit/wake"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/wake"
 )
 
 // datasets holds the datasets that this node serves. They come and go with the region map.

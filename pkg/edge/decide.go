@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/genomics/martquery"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/martquery"
 	"mirrornet/pkg/route"
 )
 

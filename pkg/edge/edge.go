@@ -9,15 +9,15 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/filesite"
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/wake"
-	"mirrornet/pkg/ratelimit"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/edge/filesite"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/ratelimit"
+	"mirrornet/pkg/util/wake"
 )
 
 // Edge is the HTTP handler of a node. It is safe for concurrent use.

@@ -11,13 +11,13 @@ import (
 	"strconv"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/miss"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/transport/author"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/provenance"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/rfc9111"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // failure is an error response that the edge generates itself.
@@ -202,7 +202,7 @@ func classifyNoResponse(err error) *failure {
 		return noSourceReachable()
 	}
 
-	foreign, isForeign := errors.AsType[*author.Foreign](err)
+	foreign, isForeign := errors.AsType[*provenance.Foreign](err)
 
 	switch {
 	// In these three cases the origin may have carried out the request. Retry-After would invite the client to repeat it.
@@ -228,7 +228,7 @@ func classifyNoResponse(err error) *failure {
 	return noSourceReachable()
 }
 
-func inOriginsPlace(foreign *author.Foreign) string {
+func inOriginsPlace(foreign *provenance.Foreign) string {
 	return "another server has answered in the origin's place, with " + foreign.What()
 }
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/edge/internal/miss"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // failureOf returns the response to a request that has failed with an error of the edge's own.

@@ -12,11 +12,11 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route"
-	"mirrornet/pkg/status"
+	"mirrornet/pkg/util/geo"
 )
 
 // maxExplained is the maximum number of addresses in one request to the admin listener.

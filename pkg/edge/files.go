@@ -9,12 +9,12 @@ import (
 	"strings"
 	"sync"
 
-	"mirrornet/pkg/edge/internal/filesite"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/status"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/edge/filesite"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // MaxFileConnections is the default and the limit of [Files.Connections].

@@ -3,8 +3,8 @@ package edge
 import (
 	"net/http"
 
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/transport/siteproxy"
+	"mirrornet/pkg/transport/egress"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // wayToSites returns the transport below all requests to download sites. Only a [fetch.Pool] can be led through the
@@ -14,5 +14,5 @@ func (e *Edge) wayToSites() http.RoundTripper {
 	if !isPool {
 		return e.fetcher.Transport()
 	}
-	return siteproxy.New(pool, e.Logger)
+	return egress.New(pool, e.Logger)
 }

@@ -3,7 +3,7 @@ package edge
 import (
 	"net/http"
 
-	"mirrornet/pkg/internal/transport/htslib"
+	"mirrornet/pkg/transport/htslib"
 )
 
 // The whole file would not help, because wget skips the bytes that it has.

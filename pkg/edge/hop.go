@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"time"
 
-	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // warnEvery is the minimum interval between log lines for the same hop error.

@@ -3,7 +3,7 @@ package edge
 import (
 	"net/http"
 
-	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/cache/httpcache"
 )
 
 var errOtherIndex = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/cache/cachekey"
 )
 
 // withoutIgnored returns r without the parameters of [Config.IgnoreQuery]. The cache key and the request to the source

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"sync"
 
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/protocol/rfc9111"
 )
 
 // interim forwards 1xx responses to the client that caused the fetch (RFC 9110 §15.2). Collapsed requests do not get

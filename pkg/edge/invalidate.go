@@ -6,9 +6,9 @@ import (
 	"net/url"
 	"slices"
 
-	"mirrornet/pkg/cachekey"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/cachekey"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/rfc9111"
 )
 
 // invalidateStored deletes the responses that an unsafe request may have changed (RFC 9111 §4.4).

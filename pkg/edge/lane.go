@@ -8,11 +8,11 @@ import (
 	"time"
 	"unsafe"
 
-	"mirrornet/pkg/edge/internal/warm"
-	"mirrornet/pkg/lane"
-	"mirrornet/pkg/observe"
-	"mirrornet/pkg/purge"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/warm"
+	"mirrornet/pkg/transport/fastpath"
+	"mirrornet/pkg/util/observe"
 )
 
 // aliases feeds package lane, the fast path below net/http. An alias is a recorded response, which the lane replays
@@ -41,7 +41,7 @@ type aliases struct {
 	clients   *clientResolver
 	datasets  *datasets
 	admission *admission
-	table     *lane.Table // nil if the fast path is off
+	table     *fastpath.Table // nil if the fast path is off
 	// generation is incremented at a purge and a reload, and when the catalogue, the datasets or the GeoIP database
 	// change. A change of health increments it if it affects routing.
 	generation atomic.Uint64
@@ -51,10 +51,10 @@ type aliases struct {
 }
 
 // Lane returns the configuration of the fast path below net/http. Its Table is nil if the fast path is off.
-func (e *Edge) Lane() lane.Config {
+func (e *Edge) Lane() fastpath.Config {
 	al := e.aliases
 
-	return lane.Config{
+	return fastpath.Config{
 		Table:        al.table,
 		Disabled:     al.table == nil,
 		Generation:   &al.generation,
@@ -115,7 +115,7 @@ func (al *aliases) newMetrics(o observe.Outcome, status int) (*aliasMetrics, int
 
 // countResponse counts a response of the fast path, and writes it to Config.AccessLog. target is nil unless it is a
 // redirect. logResponse writes the other access log, Config.Access.
-func (al *aliases) countResponse(peer netip.AddrPort, a *lane.Alias, target []byte, sent int64) {
+func (al *aliases) countResponse(peer netip.AddrPort, a *fastpath.Alias, target []byte, sent int64) {
 	metrics := a.Data.(*aliasMetrics)
 
 	// The store does not see these hits. The most popular responses would look unused to it, and to a warm start.

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/lane"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/route"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/transport/fastpath"
 )
 
 // This file turns a repeated cache hit into an alias. The responder takes three steps:
@@ -130,7 +130,7 @@ func (al *aliases) keyIfRepeated(r *http.Request, ex *exchange, stored *store.Re
 	var buffer [512]byte
 
 	// The lane leaves some requests to the handler, such as those with credentials or cache directives.
-	key, isEligible := lane.AppendForwardedKey(buffer[:0], ex.asSent(r), nil, ex.viaProxy)
+	key, isEligible := fastpath.AppendForwardedKey(buffer[:0], ex.asSent(r), nil, ex.viaProxy)
 	if !isEligible {
 		return nil
 	}
@@ -146,7 +146,7 @@ func (al *aliases) keyIfRepeated(r *http.Request, ex *exchange, stored *store.Re
 	// This call checks that, and returns the same key again. It comes late because only repeated requests are worth
 	// the parsing of Vary.
 	vary, variesOnAnything := rfc9111.VaryFields(stored.Header)
-	key, coversVary := lane.AppendForwardedKey(buffer[:0], ex.asSent(r), vary, ex.viaProxy)
+	key, coversVary := fastpath.AppendForwardedKey(buffer[:0], ex.asSent(r), vary, ex.viaProxy)
 	if !coversVary || variesOnAnything {
 		return nil
 	}
@@ -221,7 +221,7 @@ func (al *aliases) addHit(rec *recorder, ex *exchange, p *plan, resp *httpcache.
 		size += int64(len(metrics.cacheKey))
 	}
 
-	al.table.Put(&lane.Alias{
+	al.table.Put(&fastpath.Alias{
 		Key: key, Class: al.classOf(ex), Cookie: lacksRoutingCookie,
 		Status: rec.status, Head: head, Body: body.bytes, Fetch: body.read,
 		At: now, Age: rfc9111.CurrentAge(httpcache.ForRules(resp.Entry), now), TTL: resp.Reuse.TTL,
@@ -299,7 +299,7 @@ func (al *aliases) bodyOf(rec *recorder, p *plan, stored *store.Response) (body 
 
 	// The lane sends no body of this length over HTTP/2. Without an alias, each later hit would be copied in vain. So it
 	// gets a placeholder, which stops further recording and hands each request to the handler.
-	if rec.http2 && len(rec.body) > lane.MaxHTTP2Body {
+	if rec.http2 && len(rec.body) > fastpath.MaxHTTP2Body {
 		placeholder := aliasBody{read: func() ([]byte, bool) { return nil, false }}
 		return placeholder, true
 	}

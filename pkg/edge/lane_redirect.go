@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/genomics/martquery"
-	"mirrornet/pkg/lane"
+	"mirrornet/pkg/protocol/martquery"
+	"mirrornet/pkg/transport/fastpath"
 )
 
 // This file lets the fast path replay a redirect, because net/http costs far more than the routing decision. The alias
@@ -30,7 +30,7 @@ func (al *aliases) addRedirect(r *http.Request, ex *exchange, h http.Header, tex
 	}
 
 	// The lane leaves some requests to the handler, such as those with credentials, a range or two Cookie headers.
-	key, isEligible := lane.AppendForwardedAnyKey(make([]byte, 0, 256), r, ex.viaProxy)
+	key, isEligible := fastpath.AppendForwardedAnyKey(make([]byte, 0, 256), r, ex.viaProxy)
 	if !isEligible {
 		return
 	}
@@ -58,7 +58,7 @@ func (al *aliases) addRedirect(r *http.Request, ex *exchange, h http.Header, tex
 
 	metrics, size := al.newMetrics(ex.outcome, http.StatusTemporaryRedirect)
 	beforeURL, _, _ := strings.Cut(text, base)
-	al.table.Put(&lane.Alias{
+	al.table.Put(&fastpath.Alias{
 		Key: key, Class: class, Alike: sharesRedirect,
 		Status: http.StatusTemporaryRedirect, Head: head, Body: []byte(beforeURL + base),
 		At: now, Until: now.Add(redirectAliasTTL), Generation: ex.generation,

@@ -11,15 +11,15 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/genomics/martquery"
-	"mirrornet/pkg/lane"
-	"mirrornet/pkg/observe"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/martquery"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/route"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/transport/fastpath"
+	"mirrornet/pkg/util/observe"
 )
 
 // aliasScene is a request and its response, as the handler passes them to the aliases. Unchanged, they get an alias.
@@ -63,7 +63,7 @@ func newAliasScene() *aliasScene {
 		now:         func() time.Time { return now },
 		requestLogs: requestLogs{access: live(new(*observe.AccessLog)), accessLog: live(new(*slog.Logger))},
 		datasets:    newDatasets(standard),
-		table:       lane.NewTable(2 << 20),
+		table:       fastpath.NewTable(2 << 20),
 	}
 	s.al.writes.seed = maphash.MakeSeed()
 	return s
@@ -72,7 +72,7 @@ func newAliasScene() *aliasScene {
 func (s *aliasScene) key() []byte { return s.al.considerRecording(s.r, s.ex, s.p, s.resp) }
 
 // hitAlias sends the hit twice, and returns its alias or nil.
-func (s *aliasScene) hitAlias() *lane.Alias {
+func (s *aliasScene) hitAlias() *fastpath.Alias {
 	s.key()
 	key := s.key()
 	if key == nil {
@@ -217,7 +217,7 @@ func TestAliasKeepsALongBodyOnlyForHTTP1(t *testing.T) {
 		http2  bool
 		length int
 		kept   bool
-	}{{false, lane.MaxHTTP2Body + 1, true}, {true, lane.MaxHTTP2Body, true}, {true, lane.MaxHTTP2Body + 1, false}} {
+	}{{false, fastpath.MaxHTTP2Body + 1, true}, {true, fastpath.MaxHTTP2Body, true}, {true, fastpath.MaxHTTP2Body + 1, false}} {
 		s := newAliasScene()
 		s.body = strings.Repeat("a", c.length)
 		if c.http2 {
@@ -312,7 +312,7 @@ func TestSecondRedirectGetsAnAliasByTheLanesClock(t *testing.T) {
 	}
 
 	s.redirect()
-	key, _ := lane.AppendForwardedAnyKey(nil, s.r, false)
+	key, _ := fastpath.AppendForwardedAnyKey(nil, s.r, false)
 	if s.al.table.Get(key, s.al.classOf(s.ex), 0, later) == nil {
 		t.Error("the second redirect has no valid alias")
 	}

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/cache/store"
 )
 
 // This file ends an alias when its stored response is replaced or deleted. The alias notes the write counter of its

@@ -10,11 +10,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/edge/internal/costs"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/turns"
-	"mirrornet/pkg/observe"
-	"mirrornet/pkg/ratelimit"
+	"mirrornet/pkg/edge/costs"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/fairqueue"
+	"mirrornet/pkg/util/limit/ratelimit"
+	"mirrornet/pkg/util/observe"
 )
 
 // Limits keeps one client from using up a node or its origins. With the zero value, clients take turns and have no
@@ -86,28 +86,28 @@ func (ad *admission) admitRequest(r *http.Request, ex *exchange) error {
 }
 
 // awaitTurn counts a request that needs another server, and waits for its client's turn.
-func (ad *admission) awaitTurn(ctx context.Context, ex *exchange) (turns.Turn, error) {
+func (ad *admission) awaitTurn(ctx context.Context, ex *exchange) (fairqueue.Turn, error) {
 	rules := ad.rules.Load()
 	if err := ad.count(ctx, rules, ex); err != nil {
-		return turns.Turn{}, err
+		return fairqueue.Turn{}, err
 	}
 
 	if err := ad.claimMiss(ex); err != nil {
-		return turns.Turn{}, err
+		return fairqueue.Turn{}, err
 	}
 
 	// Two nodes that queued each other's requests could wait for each other. Without an origin, requests fail quickly.
 	if rules.NoTurns || ex.fromEdge() || ex.snapshot.Down {
-		return turns.Turn{}, nil
+		return fairqueue.Turn{}, nil
 	}
 
 	// The client's turns may all belong to downloads that wait for a connection to the site.
 	if ex.hasFile {
-		return turns.Turn{}, nil
+		return fairqueue.Turn{}, nil
 	}
 
-	turn, err := ex.dataset.gate.Enter(ctx, turns.ClientOf(ex.client))
-	if errors.Is(err, turns.ErrFull) {
+	turn, err := ex.dataset.gate.Enter(ctx, fairqueue.ClientOf(ex.client))
+	if errors.Is(err, fairqueue.ErrFull) {
 		ad.metrics().Limited("queue_full")
 		return turn, errQueueFull
 	}
@@ -119,7 +119,7 @@ func (ad *admission) awaitTurn(ctx context.Context, ex *exchange) (turns.Turn, e
 }
 
 var errQueueFull = &failure{status: http.StatusTooManyRequests, retryAfter: 2,
-	message: fmt.Sprintf("%d of your requests are waiting; send fewer at a time", turns.MaxWaiting)}
+	message: fmt.Sprintf("%d of your requests are waiting; send fewer at a time", fairqueue.MaxWaiting)}
 
 // count counts a request against its client's rate limit, unless it is counted already.
 func (ad *admission) count(ctx context.Context, rules *admissionRules, ex *exchange) error {
@@ -151,11 +151,11 @@ func (c caller) Processing() { c.exchange.sendProcessing() }
 
 func (c caller) ClaimMemory() error { return c.admission.claimMiss(c.exchange) }
 
-func (c caller) AwaitTurn(ctx context.Context, allStored func(context.Context) bool) (turns.Turn, error) {
+func (c caller) AwaitTurn(ctx context.Context, allStored func(context.Context) bool) (fairqueue.Turn, error) {
 	ad, ex := c.admission, c.exchange
 
-	if allStored != nil && ex.dataset.gate.HasUsedShare(turns.ClientOf(ex.client)) && allStored(ctx) {
-		return turns.Turn{}, ad.count(ctx, ad.rules.Load(), ex)
+	if allStored != nil && ex.dataset.gate.HasUsedShare(fairqueue.ClientOf(ex.client)) && allStored(ctx) {
+		return fairqueue.Turn{}, ad.count(ctx, ad.rules.Load(), ex)
 	}
 	return ad.awaitTurn(ctx, ex)
 }

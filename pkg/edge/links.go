@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/limit/wake"
-	"mirrornet/pkg/link"
+	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/transport/link"
+	"mirrornet/pkg/util/wake"
 )
 
 // A new link takes two round trips, and probes open none. So a node keeps idle links for its clients' requests.

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"net/http"
 
-	"mirrornet/pkg/edge/internal/miss"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/respond"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/protocol/rfc9111"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // pass serves a request for which the cache has and fetches no whole response. That is a range, or a request that is

@@ -3,8 +3,8 @@ package edge
 import (
 	"context"
 
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/status"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
 )
 
 // PromotionTopic is the statement topic of a [status.Promotion], which is shared as JSON.

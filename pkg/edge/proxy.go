@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"slices"
 
-	"mirrornet/pkg/edge/internal/miss"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/transport/author"
+	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/protocol/provenance"
 	"mirrornet/pkg/route"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // proxy forwards the request to the region that routing has chosen, nearest node first. If that region fails, this one
@@ -110,7 +110,7 @@ func (srv *apiServer) askRegion(w http.ResponseWriter, r *http.Request, ex *exch
 	header := srv.planner.forwardedHeader(r, ex)
 	req := srv.proxiedRequest(r, ex, header)
 	req.Long = isLong(r, resolved)
-	req.ForData = author.AsksForData(resolved, r.URL, header)
+	req.ForData = provenance.AsksForData(resolved, r.URL, header)
 
 	// A client of HTTP/1.0 does not understand 1xx responses (RFC 9110 §15.2).
 	if r.ProtoAtLeast(1, 1) {

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"testing"
 
-	"mirrornet/pkg/edge/internal/miss"
-	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/transport/fetch"
 )
 
 func TestWhichResponsesOfAnotherRegionAreRetriedHere(t *testing.T) {

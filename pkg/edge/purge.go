@@ -9,14 +9,14 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/cachekey"
-	"mirrornet/pkg/edge/internal/filesite"
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/purge"
-	"mirrornet/pkg/rollout"
+	"mirrornet/pkg/cache/cachekey"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/edge/filesite"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/rollout"
+	"mirrornet/pkg/route/health"
 )
 
 // maxMissingSegments is the largest number of path parameters that may follow a prefix with an alias.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/purge"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/protocol/region"
 )
 
 // purgeParts sorts the items of one purge by their datasets.

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/cachekey"
-	"mirrornet/pkg/internal/cache/gather"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/limit/wake"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/cache/batch/gather"
+	"mirrornet/pkg/cache/cachekey"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/util/wake"
 )
 
 const (

@@ -3,7 +3,7 @@ package edge
 import (
 	"testing"
 
-	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/cache/httpcache"
 )
 
 // These keys are on the disks of released versions.

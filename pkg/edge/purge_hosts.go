@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
 )
 
 // hostProblem returns the reason to refuse a purge URL with this host, or "". A node without region files has no

@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/purge"
-	"mirrornet/pkg/rollout"
+	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/protocol/rollout"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // handlesPurge reports whether r is a PURGE for this node. Any other PURGE goes to the origin.

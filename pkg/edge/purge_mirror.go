@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/purge"
-	"mirrornet/pkg/rollout"
+	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/rollout"
 )
 
 // This file fails a purge that would leave a mirror's old answers. The mirror keeps its answers, and only the edges'

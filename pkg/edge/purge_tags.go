@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/transport/fetch"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/words"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/words"
 )
 
 // maxPurgeWarnings limits the warnings in a receipt. Further ones are only counted.

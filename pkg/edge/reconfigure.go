@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"time"
 
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
 )
 
 // Settings are the fields of [Config] that [Edge.Reconfigure] replaces. They have the same meanings and defaults.

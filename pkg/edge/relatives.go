@@ -4,10 +4,10 @@ import (
 	"net/http"
 	"net/url"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/leader"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/edge/leader"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // relatives returns the name of this process, and where the node's other processes serve a dataset's catalogue.

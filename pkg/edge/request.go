@@ -12,23 +12,23 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/edge/internal/costs"
-	"mirrornet/pkg/edge/internal/filesite"
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/collection/ttlmap"
-	"mirrornet/pkg/internal/limit/spill"
-	"mirrornet/pkg/internal/transport/noproxy"
-	"mirrornet/pkg/internal/transport/packed"
-	"mirrornet/pkg/internal/transport/urlpath"
-	"mirrornet/pkg/observe"
-	"mirrornet/pkg/redact"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/respond"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/edge/costs"
+	"mirrornet/pkg/edge/filesite"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
-	"mirrornet/pkg/tracing"
+	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/transport/gzipbody"
+	"mirrornet/pkg/transport/notaproxy"
+	"mirrornet/pkg/transport/urlpath"
+	"mirrornet/pkg/util/geo"
+	"mirrornet/pkg/util/limit/spill"
+	"mirrornet/pkg/util/observe"
+	"mirrornet/pkg/util/observe/tracing"
+	"mirrornet/pkg/util/redact"
+	"mirrornet/pkg/util/ttlmap"
 )
 
 // dispatcher accepts a request, identifies its client and decides which region serves it.
@@ -105,7 +105,7 @@ type exchange struct {
 	delivery   *filesite.Delivery // the mirrored file that is being sent, or nil
 	siteCORS   http.Header        // the CORS headers that a mirrored site has for the client's website, or nil
 	sender     *spill.Writer      // holds the rest of the body for a slow client; may be nil
-	unpacker   *packed.Writer     // between sender and a client that does not accept gzip, or nil
+	unpacker   *gzipbody.Writer   // between sender and a client that does not accept gzip, or nil
 
 	pinCheck func(http.Header) string // see [apispec.Pin.AnswerCheck]; nearly always nil
 }
@@ -120,7 +120,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, sent *http.Request) {
 		ex := dp.newExchange(w, sent)
 		r, refusal := dp.chooseDataset(sent, ex)
-		if noproxy.Applies(sent) {
+		if notaproxy.Applies(sent) {
 			refusal = cmp.Or(refuseAsProxy(sent, ex, dp.begin(next)), refusal)
 		}
 		if refusal == nil {
@@ -172,7 +172,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 
 // refuseAsProxy returns nil if the dataset may answer a request in a proxy's form. The fast path takes no such request.
 func refuseAsProxy(sent *http.Request, ex *exchange, edge http.Handler) *failure {
-	server := noproxy.Server{Handler: edge, Prefix: ex.dataset.prefix}
+	server := notaproxy.Server{Handler: edge, Prefix: ex.dataset.prefix}
 	if current := ex.dataset.keeper.Settled(func() {}).Current; current != nil {
 		server.Catalogue = current.Index.Catalogue()
 	}

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/rfc9111"
 )
 
 // selectingHeader returns h without hop-by-hop headers and the network's own cookies. Sources never see those, so they

@@ -11,14 +11,14 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/edge/internal/filesite"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/spill"
-	"mirrornet/pkg/redact"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/respond"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/edge/filesite"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/rfc9111"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/spill"
+	"mirrornet/pkg/util/redact"
 )
 
 // responder writes responses to clients.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/respond"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/protocol/rfc9111"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // adaptHeader rewrites an origin's response header for this node's clients. now is the arrival time. Other edges have

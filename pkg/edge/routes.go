@@ -7,9 +7,9 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/warm"
-	"mirrornet/pkg/purge"
+	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/cache/warm"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // ServeHTTP handles a request on the public listener.

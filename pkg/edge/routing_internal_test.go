@@ -10,11 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route"
-	"mirrornet/pkg/status"
+	"mirrornet/pkg/util/geo"
 )
 
 func TestTargetsThatShareARedirect(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"mirrornet/pkg/status"
+	"mirrornet/pkg/protocol/status"
 )
 
 // clientScheme returns the scheme that the client used.

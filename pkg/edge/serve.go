@@ -5,13 +5,13 @@ import (
 	"net/http"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/turns"
-	"mirrornet/pkg/internal/transport/htslib"
-	"mirrornet/pkg/purge"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/transport/htslib"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/fairqueue"
 )
 
 // apiServer gets the response to an API request: from the cache, from the origins or from another region.
@@ -83,7 +83,7 @@ func (srv *apiServer) serveByKey(w http.ResponseWriter, r *http.Request, ex *exc
 	began := srv.now()
 	ex.writeCount = srv.aliases.writes.of(p.Key).Load()
 
-	reading := &budget.Scope{Context: r.Context(), Budget: srv.responder.bodies, Client: turns.ClientOf(ex.client)}
+	reading := &budget.Scope{Context: r.Context(), Budget: srv.responder.bodies, Client: fairqueue.ClientOf(ex.client)}
 	defer reading.End()
 
 	stored := ex.dataset.cache.LookUp(reading, &p.Request)

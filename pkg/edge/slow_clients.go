@@ -6,10 +6,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/spill"
-	"mirrornet/pkg/internal/limit/turns"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/fairqueue"
+	"mirrornet/pkg/util/limit/spill"
 )
 
 const (
@@ -117,7 +117,7 @@ func (s *slowClients) convert(r *http.Request, body store.Body, jsonp bool) (pat
 		return spill.Patience, func() {}
 	}
 
-	client := turns.ClientOf(exchangeOf(r).client)
+	client := fairqueue.ClientOf(exchangeOf(r).client)
 	if claim := s.budget.Try(client, budget.Response, cost); claim != nil {
 		return spill.Patience, claim.Release
 	}

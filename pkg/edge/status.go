@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/edge/internal/leader"
-	"mirrornet/pkg/health"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/status"
+	"mirrornet/pkg/edge/leader"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/route/health"
 )
 
 // Status reports the current snapshot of the default dataset. The caller must not modify its maps.

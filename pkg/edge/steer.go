@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/region"
 )
 
 // steering holds the client's routing preferences.

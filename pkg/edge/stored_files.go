@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/region"
 )
 
 // FileList is what a node could serve of its mirrored sites during an outage.

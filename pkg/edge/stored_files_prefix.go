@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/edge/internal/filesite"
-	"mirrornet/pkg/purge"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/edge/filesite"
+	"mirrornet/pkg/protocol/region"
 )
 
 // This file turns the prefix that an operator has typed into the files that it means.

@@ -7,13 +7,13 @@ import (
 	"io"
 	"net/http"
 
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/fanout"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/limit/spill"
-	"mirrornet/pkg/internal/transport/packed"
-	"mirrornet/pkg/respond"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/fanout"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/protocol/rfc9111"
+	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/transport/gzipbody"
+	"mirrornet/pkg/util/limit/spill"
 )
 
 var (
@@ -48,7 +48,7 @@ func (rs *responder) stream(w http.ResponseWriter, r *http.Request, ex *exchange
 		return
 	}
 	if !asIs {
-		ex.unpacker = packed.NewWriter(w)
+		ex.unpacker = gzipbody.NewWriter(w)
 		w = unpackingWriter{w, ex.unpacker}
 	}
 
@@ -81,7 +81,7 @@ func (rs *responder) stream(w http.ResponseWriter, r *http.Request, ex *exchange
 // so that file holds gzip too.
 type unpackingWriter struct {
 	http.ResponseWriter
-	gzip *packed.Writer
+	gzip *gzipbody.Writer
 }
 
 func (w unpackingWriter) Write(p []byte) (int, error) { return w.gzip.Write(p) }

@@ -3,7 +3,7 @@ package edge
 import (
 	"net/http"
 
-	"mirrornet/pkg/tracing"
+	"mirrornet/pkg/util/observe/tracing"
 )
 
 // startSpan starts the request's span, unless tracing is off or the request is about this node.

@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"strings"
 
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/rfc9111"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // wantsTrailers reports whether the client asks for trailers (RFC 9110 §10.1.4). Stored responses never have trailers

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"net/netip"
 
-	"mirrornet/pkg/edge/internal/unlocated"
+	"mirrornet/pkg/route/unlocated"
 )
 
 // Unlocated returns the share of recent requests whose client has no location, and the likely cause. Both are zero

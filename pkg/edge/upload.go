@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/genomics/martquery"
-	"mirrornet/pkg/respond"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/protocol/martquery"
 )
 
 const (

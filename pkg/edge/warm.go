@@ -10,13 +10,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/cachekey"
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/edge/internal/warm"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/cache/cachekey"
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/warm"
+	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/transport/fetch"
 )
 
 const (

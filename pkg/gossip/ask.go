@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirrornet/pkg/gossip/internal/statements"
+	"mirrornet/pkg/gossip/statements"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/gossip/internal/statements"
+	"mirrornet/pkg/gossip/statements"
 )
 
 // Decoded requests and responses survive a round trip.

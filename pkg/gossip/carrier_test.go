@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirrornet/pkg/internal/testkit/simnet"
+	"mirrornet/pkg/test/sim/simnet"
 )
 
 // simCarrier is a transport with the sockets of a simulated host.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/internal/limit/wake"
+	"mirrornet/pkg/util/wake"
 )
 
 const (

@@ -13,9 +13,9 @@ import (
 	"github.com/hashicorp/memberlist"
 	"go.uber.org/goleak"
 
-	"mirrornet/pkg/internal/limit/wake"
-	"mirrornet/pkg/internal/testkit/logtest"
-	"mirrornet/pkg/internal/testkit/simnet"
+	"mirrornet/pkg/test/kit/logtest"
+	"mirrornet/pkg/test/sim/simnet"
+	"mirrornet/pkg/util/wake"
 )
 
 func TestMain(m *testing.M) {

@@ -13,9 +13,9 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirrornet/pkg/gossip/internal/statements"
-	"mirrornet/pkg/region"
-	"mirrornet/pkg/sockets"
+	"mirrornet/pkg/gossip/statements"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/transport/sockets"
 )
 
 // maxLabel leaves room in a packet for the longest statement.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testkit/logtest"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/test/kit/logtest"
 )
 
 func TestNewRefuses(t *testing.T) {

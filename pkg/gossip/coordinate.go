@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/serf/coordinate"
 
-	"mirrornet/pkg/gossip/internal/statements"
+	"mirrornet/pkg/gossip/statements"
 )
 
 const (

@@ -1,7 +1,7 @@
 package gossip
 
 import (
-	"mirrornet/pkg/keyfile"
+	"mirrornet/pkg/util/keyfile"
 	"time"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirrornet/pkg/gossip/internal/statements"
-	"mirrornet/pkg/internal/limit/wake"
+	"mirrornet/pkg/gossip/statements"
+	"mirrornet/pkg/util/wake"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/limit/wake"
+	"mirrornet/pkg/util/wake"
 )
 
 // This file keeps a node in the network, by rounds of join attempts. The rounds never stop, even if all is well.

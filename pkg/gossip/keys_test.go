@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/memberlist"
 	"pgregory.net/rapid"
 
-	"mirrornet/pkg/keyfile"
+	"mirrornet/pkg/util/keyfile"
 )
 
 func key(c byte) []byte { return bytes.Repeat([]byte{c}, 32) }

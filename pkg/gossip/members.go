@@ -13,8 +13,8 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirrornet/pkg/gossip/internal/statements"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/gossip/statements"
+	"mirrornet/pkg/protocol/region"
 )
 
 // State is a node's SWIM membership state.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"mirrornet/pkg/gossip/internal/statements"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/gossip/statements"
+	"mirrornet/pkg/protocol/region"
 )
 
 const (

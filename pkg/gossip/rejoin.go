@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/internal/limit/wake"
+	"mirrornet/pkg/util/wake"
 )
 
 const (

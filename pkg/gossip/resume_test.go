@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirrornet/pkg/drain"
+	"mirrornet/pkg/route/drain"
 )
 
 // drainBoard adapts a node to package drain.

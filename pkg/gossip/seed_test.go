@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testkit/logtest"
+	"mirrornet/pkg/test/kit/logtest"
 )
 
 var (

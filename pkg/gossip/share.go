@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirrornet/pkg/gossip/internal/statements"
+	"mirrornet/pkg/gossip/statements"
 )
 
 // A Statement is a value that one node published with [Gossip.Share]. For each Topic and Subject, the statement with

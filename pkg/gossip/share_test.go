@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirrornet/pkg/gossip/internal/statements"
+	"mirrornet/pkg/gossip/statements"
 )
 
 // holds formats the topic's statements as subject=value.

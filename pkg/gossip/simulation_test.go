@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/test/kit/race"
 )
 
 var simNodes = flag.Int("nodes", 30, "nodes of TestSimulation, five in each region")

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirrornet/pkg/sockets"
+	"mirrornet/pkg/transport/sockets"
 )
 
 // dialTimeout limits one dial, so that a join address that drops packets causes little delay.

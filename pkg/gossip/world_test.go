@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testkit/simnet"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/test/sim/simnet"
 )
 
 const worldLoss = 0.01 // of packets

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/turns"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/fairqueue"
 )
 
 // admission limits concurrency. One endpoint may use at most half of the capacity. Canaries have their own pool, so
@@ -26,20 +26,20 @@ type admission struct {
 	memory       *budget.Budget
 	waitingBytes atomic.Int64 // of the responses that wait for memory
 
-	processShort func() bool                 // Config.MemoryShort
-	gates        map[string]*turns.Semaphore // by endpoint ID; see permit.start
+	processShort func() bool                     // Config.MemoryShort
+	gates        map[string]*fairqueue.Semaphore // by endpoint ID; see permit.start
 }
 
 // pool limits the requests in progress, and those of them that are computing.
 type pool struct {
 	slots   *slots
-	workers *turns.Semaphore
+	workers *fairqueue.Semaphore
 }
 
 func newPool(requests, workers int) pool {
 	return pool{
-		slots:   &slots{limit: max(requests, 1), byClient: map[turns.Client]int{}, inShares: map[turns.Network]int{}},
-		workers: turns.NewSemaphore(max(workers, 1)),
+		slots:   &slots{limit: max(requests, 1), byClient: map[fairqueue.Client]int{}, inShares: map[fairqueue.Network]int{}},
+		workers: fairqueue.NewSemaphore(max(workers, 1)),
 	}
 }
 
@@ -50,17 +50,17 @@ type slots struct {
 
 	mu       sync.Mutex
 	used     int
-	byClient map[turns.Client]int
-	inShares map[turns.Network]int // the requests that are within their clients' shares
+	byClient map[fairqueue.Client]int
+	inShares map[fairqueue.Network]int // the requests that are within their clients' shares
 }
 
-func (s *slots) tryTake(client turns.Client) bool {
+func (s *slots) tryTake(client fairqueue.Client) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	limit := s.limit
-	inShare := s.byClient[client] < turns.Share
-	if inShare && s.inShares[client.Network()] < turns.NetworkShare {
+	inShare := s.byClient[client] < fairqueue.Share
+	if inShare && s.inShares[client.Network()] < fairqueue.NetworkShare {
 		limit += limit / 4
 	}
 	if s.used >= limit {
@@ -75,7 +75,7 @@ func (s *slots) tryTake(client turns.Client) bool {
 	return true
 }
 
-func (s *slots) release(client turns.Client) {
+func (s *slots) release(client fairqueue.Client) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -86,7 +86,7 @@ func (s *slots) release(client turns.Client) {
 	}
 
 	network := client.Network()
-	if s.byClient[client] < turns.Share {
+	if s.byClient[client] < fairqueue.Share {
 		s.inShares[network]--
 	}
 	if s.inShares[network] == 0 {
@@ -106,11 +106,11 @@ func newAdmission(cfg Config, endpoints []apispec.Endpoint) *admission {
 		activity:     &cfg.Budget.activity,
 		workerLimit:  cfg.Workers,
 		processShort: cfg.MemoryShort,
-		gates:        make(map[string]*turns.Semaphore, len(endpoints)),
+		gates:        make(map[string]*fairqueue.Semaphore, len(endpoints)),
 	}
 	for i := range endpoints {
 		a.endpoints[endpoints[i].ID] = newPool((cfg.MaxConcurrent+1)/2, (cfg.Workers+1)/2)
-		a.gates[endpoints[i].ID] = turns.NewSemaphore(1)
+		a.gates[endpoints[i].ID] = fairqueue.NewSemaphore(1)
 	}
 	return a
 }
@@ -140,7 +140,7 @@ func (a *admission) pools(id string, canary bool) []pool {
 }
 
 // enter takes a slot without waiting and reports whether one was free. If so, the caller must call leave.
-func (a *admission) enter(id string, canary bool, client turns.Client) bool {
+func (a *admission) enter(id string, canary bool, client fairqueue.Client) bool {
 	pools := a.pools(id, canary)
 
 	for i, p := range pools {
@@ -157,7 +157,7 @@ func (a *admission) enter(id string, canary bool, client turns.Client) bool {
 	return true
 }
 
-func (a *admission) leave(id string, canary bool, client turns.Client) {
+func (a *admission) leave(id string, canary bool, client fairqueue.Client) {
 	for _, p := range a.pools(id, canary) {
 		p.slots.release(client)
 	}
@@ -169,14 +169,14 @@ type permit struct {
 	id        string
 	canary    bool
 
-	client   turns.Client
+	client   fairqueue.Client
 	held     []pool
 	computes bool // it holds a worker of each of its pools
 }
 
 // take waits for a worker. Clients take turns.
 func (p *permit) take(ctx context.Context) error {
-	p.client = turns.ClientFrom(ctx)
+	p.client = fairqueue.ClientFrom(ctx)
 	pools := p.admission.pools(p.id, p.canary)
 
 	for i, next := range pools {

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/limit/turns"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/limit/fairqueue"
 )
 
 // busyModule has a blocking endpoint, a fast one, a canary and one with a long response.
@@ -129,7 +129,7 @@ func TestClientsTakeTurns(t *testing.T) {
 
 func TestRefusedRequestKeepsNoSlot(t *testing.T) {
 	cfg := Config{MaxConcurrent: 3, Budget: NewBudget(1)}
-	a, client := newAdmission(cfg, []apispec.Endpoint{{ID: "a"}, {ID: "b"}}), turns.Client{}
+	a, client := newAdmission(cfg, []apispec.Endpoint{{ID: "a"}, {ID: "b"}}), fairqueue.Client{}
 
 	// An endpoint gets half of the slots, rounded up.
 	for i, id := range []string{"a", "a", "a", "b", "b", "b"} {

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/genomics/datakind"
-	"mirrornet/pkg/origin/internal/coverage"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/coverage"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/shared/datakind"
 )
 
 // beforeElements returns what each separate result of a batch lacks.

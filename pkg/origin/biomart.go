@@ -4,10 +4,10 @@ import (
 	"io"
 	"net/http"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/genomics/martquery"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/martquery"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // matchMartService matches a request of BioMart's web service before its body has arrived. The match names the endpoint

@@ -7,11 +7,11 @@ import (
 	"net/http"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/spill"
-	"mirrornet/pkg/internal/limit/turns"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/fairqueue"
+	"mirrornet/pkg/util/limit/spill"
 )
 
 const (
@@ -48,7 +48,7 @@ func (cfg *Config) bodyReceiver() budget.Intake {
 // serveWithinBudget claims the memory of a request's header and body, and serves the request. The body arrives first,
 // so that a slow upload occupies no slot. r is the caller's own copy.
 func (h *Handler) serveWithinBudget(w http.ResponseWriter, r *http.Request, s *state, m match) {
-	client := turns.ClientFrom(r.Context())
+	client := fairqueue.ClientFrom(r.Context())
 	streams := m.ok && m.Streams()
 	hasBody := r.ContentLength != 0 && !streams && (h.forwards() || (m.ok && r.Method == http.MethodPost))
 
@@ -126,7 +126,7 @@ func (a *admission) reserve(ctx context.Context, kind budget.Kind, n int) (*budg
 		return nil, nil
 	}
 
-	client, size := turns.ClientFrom(ctx), int64(n)
+	client, size := fairqueue.ClientFrom(ctx), int64(n)
 	if claim := a.memory.Try(client, kind, size); claim != nil {
 		return claim, nil
 	}

@@ -12,10 +12,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/test/kit/race"
+	"mirrornet/pkg/util/limit/budget"
 )
 
 // smallestBudget belongs to the smallest value of --memory.

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
 )
 
 // burstingServer fails all requests for data while it has a status. It has stored its answer for the gene hkept for an

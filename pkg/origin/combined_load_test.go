@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/advice"
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 const offersLoads = " " + advice.OptionalField + "=yes"

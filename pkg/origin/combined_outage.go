@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // outagePoll is how often a request that waits for the upstream server looks whether that server counts as down.

@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"strings"
 
-	"mirrornet/pkg/internal/collection/lists"
-	"mirrornet/pkg/respond"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/util/lists"
 )
 
 // forwardUnlessEmpty forwards a request that reads a lab's own files. The response names what it lacks of them. If it is

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/cache/batch/elements"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // failingServer lists its species, and has stored the results of the IDs that begin with "stored". It fails the rest.

@@ -6,9 +6,9 @@ import (
 	"net/netip"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/limit/turns"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/limit/fairqueue"
 )
 
 func TestDefaultsOfAnOrigin(t *testing.T) {
@@ -44,9 +44,9 @@ func TestNewNetworksMayExceedTheLimitByAQuarter(t *testing.T) {
 	for networks, want := range map[byte]int{1: 16, 40: 20} {
 		s := newPool(16, 1).slots
 
-		var admitted []turns.Client
+		var admitted []fairqueue.Client
 		for i := range byte(40) {
-			client := turns.ClientOf(netip.AddrFrom4([4]byte{10, 0, i % networks, i}))
+			client := fairqueue.ClientOf(netip.AddrFrom4([4]byte{10, 0, i % networks, i}))
 			if s.tryTake(client) {
 				admitted = append(admitted, client)
 			}

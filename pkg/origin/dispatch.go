@@ -7,14 +7,14 @@ import (
 	"log/slog"
 	"net/http"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/origin/internal/coverage"
-	"mirrornet/pkg/origin/internal/render"
-	"mirrornet/pkg/redact"
-	"mirrornet/pkg/spool"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/coverage"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/spool"
+	"mirrornet/pkg/util/redact"
 )
 
 // dispatcher runs API requests through the modules.

@@ -6,12 +6,12 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"mirrornet/pkg/apidoc"
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/page/frame"
-	"mirrornet/pkg/origin/internal/describe"
-	"mirrornet/pkg/origin/internal/render"
+	"mirrornet/pkg/origin/describe"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/apidoc"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/pageframe"
 )
 
 // serveHome lists the endpoints: as HTML if the client prefers it, otherwise as the JSON catalogue.
@@ -44,7 +44,7 @@ func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 		servePage(w, r, s, page, policy)
 	case unserved != nil:
 		page := h.described(r, s).UnservedPage(*unserved)
-		servePage(w, r, s, page, frame.Policy)
+		servePage(w, r, s, page, pageframe.Policy)
 	default:
 		w.Header().Set("Cache-Control", "public, max-age=60")
 		writeError(w, r, s, apispec.HTML,
@@ -61,7 +61,7 @@ func servePage(w http.ResponseWriter, r *http.Request, s *state, body []byte, po
 func serveIcon(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "image/svg+xml")
 	w.Header().Set("Cache-Control", "public, max-age=86400")
-	write(w, r, http.StatusOK, []byte(frame.Logo))
+	write(w, r, http.StatusOK, []byte(pageframe.Logo))
 }
 
 // serveCatalogue serves the catalogue. Its ETag is the hash that health probes see, so edges can revalidate cheaply.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/page/frame"
-	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/test/kit/fixture"
+	"mirrornet/pkg/util/pageframe"
 )
 
 // The home page links to each endpoint's page, which shows its declaration.
@@ -55,7 +55,7 @@ func TestDocs(t *testing.T) {
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, r)
 		if !strings.HasPrefix(w.Header().Get("Content-Type"), "text/html") ||
-			w.Header().Get("Content-Security-Policy") != frame.Policy {
+			w.Header().Get("Content-Security-Policy") != pageframe.Policy {
 			t.Errorf("%s: %v", path, w.Header())
 		}
 		return w.Code, w.Body.String()

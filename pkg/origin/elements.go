@@ -10,11 +10,11 @@ import (
 	"net/http"
 	"slices"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/cache/elements"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/origin/internal/render"
+	"mirrornet/pkg/cache/batch/elements"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/limit/budget"
 )
 
 // errWhole means that a batch must be handled as a whole.

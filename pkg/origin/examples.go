@@ -16,11 +16,11 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/origin/internal/coverage"
-	"mirrornet/pkg/origin/internal/describe"
-	"mirrornet/pkg/origin/internal/examples"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/coverage"
+	"mirrornet/pkg/origin/describe"
+	"mirrornet/pkg/origin/examples"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 const (

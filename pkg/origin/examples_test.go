@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // exampleModule has one endpoint, whose behaviour depends on the requested ID.

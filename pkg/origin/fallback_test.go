@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/cache/batch/elements"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // completeServer has the data of which fourSpecies is a part. It lacks the yeti, and has another mouse.

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/transport/urlpath"
-	"mirrornet/pkg/origin/internal/render"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/transport/urlpath"
 )
 
 // Response headers. Only an origin with an upstream server sends the first.

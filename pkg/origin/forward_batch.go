@@ -9,10 +9,10 @@ import (
 	"net/http"
 	"slices"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/cache/elements"
-	"mirrornet/pkg/origin/internal/coverage"
+	"mirrornet/pkg/cache/batch/elements"
+	"mirrornet/pkg/origin/coverage"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // forwardElements forwards an edge's request for the separate results of a batch, and labels each of them.

@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"slices"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/batch"
-	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/shared/batch"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/limit/budget"
 )
 
 // liftParam names the assembly of the variants for /vep, and eitherOrderParam lets their alleles be swapped.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 const exposedToScripts = "ETag, Ensembl-Data, Ensembl-Release, Retry-After, X-RateLimit-Limit, X-RateLimit-Period, " +

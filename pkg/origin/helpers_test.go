@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/test/kit/fixture"
 )
 
 // tinyFile returns a private copy of the SQLite file of tiny.

@@ -5,10 +5,10 @@ import (
 	"net/url"
 	"strings"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/transport/noproxy"
-	"mirrornet/pkg/respond"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/transport/notaproxy"
 )
 
 // forHost returns the handler for a request's Host header. It ignores case, the port and a final dot.
@@ -53,7 +53,7 @@ func (h *Handler) serveNamedData(w http.ResponseWriter, r *http.Request) {
 func (h *Handler) refusesAsProxy(w http.ResponseWriter, r *http.Request) bool {
 	s := h.state.Load()
 
-	refusal := noproxy.Server{Catalogue: s.catalogue, Handler: h.router}.Check(r)
+	refusal := notaproxy.Server{Catalogue: s.catalogue, Handler: h.router}.Check(r)
 	if refusal == nil {
 		return false
 	}

@@ -17,14 +17,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/biomart"
-	"mirrornet/pkg/ensembl/table"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/genomedb/mariadbtest"
-	"mirrornet/pkg/internal/genomics/sqlwatch"
-	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/genomedb/sqlwatch"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/biomart"
+	"mirrornet/pkg/origin/ensembl/table"
+	"mirrornet/pkg/test/kit/fixture"
+	"mirrornet/pkg/test/kit/mariadbtest"
 )
 
 // useCores lets a test read ahead on any machine, and under the race detector's -cpu 1.

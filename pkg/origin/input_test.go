@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // In this table, refused is a substring of the expected error.

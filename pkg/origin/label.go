@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/lists"
 )
 
 // label says which data a response comes from.

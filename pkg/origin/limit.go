@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/ratelimit"
-	"mirrornet/pkg/vouch"
+	"mirrornet/pkg/protocol/clientsig"
+	"mirrornet/pkg/util/limit/ratelimit"
 )
 
 // LimitConfig configures the rate limit per client. The zero value sets no limit.
@@ -24,9 +24,9 @@ type LimitConfig struct {
 	// Edges lists the addresses of edges. If EdgeKeys is set, an edge may name its client in a signed header, and the
 	// edge's own requests are not counted.
 	Edges    []netip.Prefix
-	EdgeKeys *vouch.Keys
+	EdgeKeys *clientsig.Keys
 	// EdgeKeyFile, if not nil, replaces EdgeKeys.
-	EdgeKeyFile *vouch.File
+	EdgeKeyFile *clientsig.File
 	Now         func() time.Time // nil: time.Now
 }
 
@@ -56,8 +56,8 @@ func newLimiter(c LimitConfig, logger *slog.Logger) *limiter {
 // client returns the client's address and reports whether the request is an edge's own. It always removes the signed
 // client header from r.
 func (l *limiter) client(r *http.Request) (client netip.Addr, edge bool) {
-	fields := r.Header[vouch.Field]
-	delete(r.Header, vouch.Field)
+	fields := r.Header[clientsig.Field]
+	delete(r.Header, clientsig.Field)
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil {
 		return netip.Addr{}, false
@@ -90,7 +90,7 @@ func (l *limiter) warn(edge netip.Addr, why string) {
 	if now-last < 60 || !l.warned.CompareAndSwap(last, now) {
 		return
 	}
-	l.logger.Warn("edge sent no valid "+vouch.Field+
+	l.logger.Warn("edge sent no valid "+clientsig.Field+
 		" header; set its origin_key_file to a copy of --edge-key-file and check its clock,"+
 		" unless another client on its machine sent the request", "edge", edge, "why", why)
 }

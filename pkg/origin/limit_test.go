@@ -10,15 +10,15 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ratelimit"
-	"mirrornet/pkg/vouch"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/clientsig"
+	"mirrornet/pkg/util/limit/ratelimit"
 )
 
 // TestLimits checks which client each request counts against, and the X-RateLimit headers.
 func TestLimits(t *testing.T) {
 	now := time.Date(2026, 11, 25, 12, 59, 57, 500e6, time.UTC)
-	keys, err := vouch.New([][]byte{[]byte("a key of the edges")})
+	keys, err := clientsig.New([][]byte{[]byte("a key of the edges")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +65,7 @@ func TestLimits(t *testing.T) {
 		r.RemoteAddr = tc.from + ":99"
 		r.Header.Set("Accept", "application/json")
 		if tc.field != "" {
-			r.Header.Set(vouch.Field, tc.field)
+			r.Header.Set(clientsig.Field, tc.field)
 		}
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, r)
@@ -91,7 +91,7 @@ func TestLimits(t *testing.T) {
 
 func TestWhichRequestsOfAnEdgeAreWarnedOf(t *testing.T) {
 	now := time.Unix(1e9, 0)
-	keys, err := vouch.New([][]byte{[]byte("a key of the edges")})
+	keys, err := clientsig.New([][]byte{[]byte("a key of the edges")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,10 +118,10 @@ func TestWhichRequestsOfAnEdgeAreWarnedOf(t *testing.T) {
 		now = now.Add(c.later)
 		log.Reset()
 		r := httptest.NewRequest("GET", c.target, nil)
-		r.Header = http.Header{"User-Agent": {c.agent}, vouch.Field: c.fields}
+		r.Header = http.Header{"User-Agent": {c.agent}, clientsig.Field: c.fields}
 
 		client, isOwn := l.client(r)
-		if client.String() != "192.0.2.1" || isOwn != c.isOwn || (log.Len() > 0) != c.warns || r.Header[vouch.Field] != nil {
+		if client.String() != "192.0.2.1" || isOwn != c.isOwn || (log.Len() > 0) != c.warns || r.Header[clientsig.Field] != nil {
 			t.Errorf("request %d: %s, %v: %s", i, client, isOwn, &log)
 		}
 	}

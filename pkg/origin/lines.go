@@ -10,15 +10,15 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/genomics/datakind"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/turns"
-	"mirrornet/pkg/origin/internal/coverage"
-	"mirrornet/pkg/origin/internal/render"
-	"mirrornet/pkg/respond"
-	"mirrornet/pkg/spool"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/coverage"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/shared/datakind"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/fairqueue"
+	"mirrornet/pkg/util/limit/spool"
 )
 
 const (
@@ -80,7 +80,7 @@ func (d *dispatcher) serveLines(
 	defer lines.release()
 
 	if lines.isObject {
-		body, err := d.cfg.bodyReceiver().Receive(ctx, turns.ClientFrom(ctx), lines.in, -1)
+		body, err := d.cfg.bodyReceiver().Receive(ctx, fairqueue.ClientFrom(ctx), lines.in, -1)
 		if errors.Is(err, budget.ErrFull) {
 			w.Header().Set("Retry-After", "5")
 			return unavailable(noMemoryMessage)

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testkit/simnet"
+	"mirrornet/pkg/test/sim/simnet"
 )
 
 func TestBrokenChunkClosesTheConnection(t *testing.T) {

@@ -12,11 +12,11 @@ import (
 	"runtime"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/origin/internal/coverage"
-	"mirrornet/pkg/spool"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/coverage"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/limit/spool"
 )
 
 // Batch is a streamed POST that is answered in this process, on all cores and without HTTP.

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/turns"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/fairqueue"
 )
 
 const (
@@ -128,7 +128,7 @@ func (w *worker) next() bool {
 
 // addWorker starts another worker if the client has memory for it. The caller holds q.mu.
 func (q *queue) addWorker() {
-	claim := q.admission.memory.Try(turns.ClientFrom(q.ctx), budget.Batch, lineWorkerCost)
+	claim := q.admission.memory.Try(fairqueue.ClientFrom(q.ctx), budget.Batch, lineWorkerCost)
 	if claim == nil {
 		return
 	}

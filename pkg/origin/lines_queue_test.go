@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // If its client stops reading, a batch holds no permit and buffers only as much as it has reserved.

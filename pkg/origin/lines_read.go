@@ -14,10 +14,10 @@ import (
 	"strings"
 	"sync"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/respond"
-	"mirrornet/pkg/textfile"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/textfile"
 )
 
 const (

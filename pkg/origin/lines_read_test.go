@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/origin/ensembl"
 )
 
 func TestNumbersAndLengthsOfLines(t *testing.T) {

@@ -1,6 +1,6 @@
 package origin
 
-import "mirrornet/pkg/ensembl"
+import "mirrornet/pkg/origin/ensembl"
 
 // surveyGroup shows the new group to Survey, and lengthens it while its results depend on later lines. The caller
 // holds w.mu.

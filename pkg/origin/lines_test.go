@@ -20,11 +20,11 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/testkit/pools"
-	"mirrornet/pkg/internal/testkit/simnet"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/test/kit/pools"
+	"mirrornet/pkg/test/sim/simnet"
 )
 
 // echoed is the test endpoint's result for one line.

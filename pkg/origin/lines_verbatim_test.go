@@ -12,10 +12,10 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/testkit/race"
-	"mirrornet/pkg/internal/testkit/simnet"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/test/kit/race"
+	"mirrornet/pkg/test/sim/simnet"
 )
 
 // copyFormat marks errors in a copy of the input.

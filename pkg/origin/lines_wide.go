@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/util/limit/budget"
 )
 
 // maxVerbatim limits a line, and the header, of a batch whose response repeats them.

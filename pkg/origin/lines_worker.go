@@ -11,11 +11,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/origin/internal/render"
-	"mirrornet/pkg/redact"
-	"mirrornet/pkg/textfile"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/util/redact"
+	"mirrornet/pkg/util/textfile"
 )
 
 // lineBuffers holds output buffers for all batches.

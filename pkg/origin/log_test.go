@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 func TestLogOfAFailedRequestHasNoVariant(t *testing.T) {

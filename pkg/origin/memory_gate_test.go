@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/util/limit/budget"
 )
 
 func TestShortMemoryStartsRequestsOneAtATime(t *testing.T) {

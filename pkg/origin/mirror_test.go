@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 func moduleOf(endpoints ...ensembl.Endpoint) []ensembl.Module {

@@ -7,11 +7,11 @@ import (
 	"net/http"
 	"net/netip"
 
-	"mirrornet/pkg/advice"
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/page/frame"
-	"mirrornet/pkg/origin/internal/describe"
-	"mirrornet/pkg/origin/internal/render"
+	"mirrornet/pkg/origin/describe"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/pageframe"
 )
 
 var errFirstPull = unavailable("This replica is making its first pull, and has no data yet. Ask another server.")
@@ -45,7 +45,7 @@ func ListenDuringFirstPull(cfg ServeConfig, progress func() apispec.Pull) (*NoDa
 		}
 
 		w.Header().Set("Content-Type", render.ContentType(apispec.HTML))
-		w.Header().Set("Content-Security-Policy", frame.Policy)
+		w.Header().Set("Content-Security-Policy", pageframe.Policy)
 		write(w, r, errFirstPull.Status, describe.FirstPullPage(progress()))
 	})
 }

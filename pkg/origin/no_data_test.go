@@ -7,8 +7,8 @@ import (
 	"net/netip"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 func TestFirstPullHandsOverItsListeners(t *testing.T) {

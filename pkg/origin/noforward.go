@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/lists"
 )
 
 const keptAdvice = "Its operator does not forward such requests to the upstream server (origin serve --no-forward)."

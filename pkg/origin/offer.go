@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/spill"
-	"mirrornet/pkg/internal/limit/turns"
-	"mirrornet/pkg/origin/internal/render"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/fairqueue"
+	"mirrornet/pkg/util/limit/spill"
 )
 
 const (
@@ -36,7 +36,7 @@ func (h *Handler) servePublishedFile(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	err := h.sendPublishedFile(rec, r, turns.ClientOf(address), strings.TrimPrefix(r.URL.Path, offerPrefix))
+	err := h.sendPublishedFile(rec, r, fairqueue.ClientOf(address), strings.TrimPrefix(r.URL.Path, offerPrefix))
 	switch {
 	case errors.Is(err, errManyDownloads):
 		rec.Header().Set("Retry-After", "5")
@@ -53,7 +53,7 @@ func (h *Handler) servePublishedFile(w http.ResponseWriter, r *http.Request) {
 var errManyDownloads = unavailable("The server is at its limit of downloads. Try again in a few seconds.")
 
 // sendPublishedFile sends a file or the requested ranges of it. If it returns an error, it has sent nothing.
-func (h *Handler) sendPublishedFile(w http.ResponseWriter, r *http.Request, client turns.Client, path string) error {
+func (h *Handler) sendPublishedFile(w http.ResponseWriter, r *http.Request, client fairqueue.Client, path string) error {
 	s := h.use()
 	f, err := s.genome.OpenPublished(path)
 	s.leave() // a long download must not keep a replaced release open

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/manifest"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/protocol/manifest"
 )
 
 func TestSingleFilePublishesNothing(t *testing.T) {

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"sync"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/shared/datakind"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // Switch atomically replaces the genome and the catalogue. Each request sees either the old release or the new one.

@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // tinyOf is like tiny, with the given release.

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/collection/lists"
-	"mirrornet/pkg/origin/internal/coverage"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/coverage"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/lists"
 )
 
 // describePublished returns the catalogue's description of a signed folder or replica. For other data it returns nil.

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"testing"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // replicaWithout returns a copy of a folder that lacks some databases, which are named like "yeti core".

@@ -12,14 +12,14 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/advice"
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/collection/lists"
-	"mirrornet/pkg/internal/page/frame"
-	"mirrornet/pkg/origin/internal/render"
-	"mirrornet/pkg/respond"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/lists"
+	"mirrornet/pkg/util/pageframe"
 )
 
 // writeBatchError writes a batch's error as JSONP. The Perl server sends such errors with status 200, so an edge wraps
@@ -69,7 +69,7 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 	head.Set("Content-Type", render.ContentType(req.Format))
 	if req.Format == apispec.HTML {
 		varyByRoot(head, req.Root)
-		head.Set("Content-Security-Policy", frame.Policy)
+		head.Set("Content-Security-Policy", pageframe.Policy)
 	}
 }
 
@@ -133,7 +133,7 @@ func writeLabelledError(
 	body, format := render.Error(format, l.data, root, e)
 	if format == apispec.HTML {
 		varyByRoot(head, root)
-		head.Set("Content-Security-Policy", frame.Policy)
+		head.Set("Content-Security-Policy", pageframe.Policy)
 	}
 	head.Set("Content-Type", render.ContentType(format))
 	write(w, r, e.Status, body)

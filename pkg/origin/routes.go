@@ -9,23 +9,23 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/genomics/datakind"
-	"mirrornet/pkg/internal/genomics/martquery"
-	"mirrornet/pkg/internal/limit/turns"
-	"mirrornet/pkg/internal/transport/noproxy"
-	"mirrornet/pkg/internal/transport/urlpath"
-	"mirrornet/pkg/origin/internal/render"
-	"mirrornet/pkg/redact"
-	"mirrornet/pkg/reqguard"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/shared/datakind"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/martquery"
+	"mirrornet/pkg/transport/notaproxy"
+	"mirrornet/pkg/transport/reqguard"
+	"mirrornet/pkg/transport/urlpath"
+	"mirrornet/pkg/util/limit/fairqueue"
+	"mirrornet/pkg/util/redact"
 )
 
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h = h.forHost(r.Host)
 	h.cfg.Budget.activity.arrivals.Add(1)
 	h.state.Load().markData(w.Header()) // also on errors and the origin's own routes
-	if noproxy.Applies(r) && h.refusesAsProxy(w, r) {
+	if notaproxy.Applies(r) && h.refusesAsProxy(w, r) {
 		return
 	}
 	h.serveNamedData(w, r)
@@ -130,7 +130,7 @@ func (h *Handler) serveWithinLimits(w http.ResponseWriter, r *http.Request, s *s
 		return
 	}
 
-	r = r.WithContext(turns.WithClient(r.Context(), turns.ClientOf(address)))
+	r = r.WithContext(fairqueue.WithClient(r.Context(), fairqueue.ClientOf(address)))
 	h.serveWithinBudget(w, r, s, m)
 }
 
@@ -209,7 +209,7 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 func (h *Handler) enter(w http.ResponseWriter, r *http.Request, s *state, m match) (leave func(), ok bool) {
 	id := m.id()
 	canary := s.canaries[r.RequestURI]
-	client := turns.ClientFrom(r.Context())
+	client := fairqueue.ClientFrom(r.Context())
 	if h.cfg.Upstream != nil { // clients that wait for a slow server must not take the probes' slots
 		canary = canary && r.UserAgent() == probeAgent
 	}

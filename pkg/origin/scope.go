@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // singleSpecies lists the tags of endpoints that read only one species and the multi-species databases. Other

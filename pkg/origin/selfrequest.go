@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"runtime/debug"
 
-	"mirrornet/pkg/redact"
+	"mirrornet/pkg/util/redact"
 )
 
 // canary returns the status of a GET for target in state s.

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"time"
 
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/internal/limit/spill"
-	"mirrornet/pkg/internal/limit/turns"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/limit/fairqueue"
+	"mirrornet/pkg/util/limit/spill"
 )
 
 // directCopies is how many times its length a response takes while it is written straight to its client. The length
@@ -24,7 +24,7 @@ const senderBytes = 256 << 10
 type sender struct {
 	http.ResponseWriter
 	budget   *Budget
-	client   turns.Client
+	client   fairqueue.Client
 	forwards bool // the response may come from a mirror's store
 
 	written int64

@@ -11,9 +11,9 @@ import (
 	"net/netip"
 	"time"
 
-	"mirrornet/pkg/lane"
-	"mirrornet/pkg/link"
-	"mirrornet/pkg/sockets"
+	"mirrornet/pkg/transport/fastpath"
+	"mirrornet/pkg/transport/link"
+	"mirrornet/pkg/transport/sockets"
 )
 
 // ServeConfig configures a [Server].
@@ -42,8 +42,8 @@ type ServeConfig struct {
 type Server struct {
 	cfg          ServeConfig
 	public       net.Listener
-	lane         *lane.Listener // wraps public
-	admin        net.Listener   // may be nil
+	lane         *fastpath.Listener // wraps public
+	admin        net.Listener       // may be nil
 	publicServer *http.Server
 	adminServer  *http.Server
 	sockets      *sockets.Set
@@ -108,7 +108,7 @@ func (s *Server) attach(h *Handler) (_ *Server, err error) {
 	s.connections.Track(s.publicServer)
 	s.public = s.connections.Pausable(s.public)
 
-	s.lane, err = lane.Wrap(s.public, s.publicServer, lane.Config{CallHandler: true, Disabled: cfg.NoFastPath,
+	s.lane, err = fastpath.Wrap(s.public, s.publicServer, fastpath.Config{CallHandler: true, Disabled: cfg.NoFastPath,
 		BBR: !cfg.NoBBR, Budget: &cfg.Handler.cfg.Budget.memory, Link: link.Server(link.NoKeys)})
 	if err != nil {
 		s.closeListeners()
@@ -212,7 +212,7 @@ func (s *Server) Run(ctx context.Context) error {
 }
 
 // stop waits for the requests of srv and of its fast path, which may be nil.
-func (s *Server) stop(ctx context.Context, srv *http.Server, fast *lane.Listener) error {
+func (s *Server) stop(ctx context.Context, srv *http.Server, fast *fastpath.Listener) error {
 	err := srv.Shutdown(ctx)
 	if fast != nil {
 		err = errors.Join(err, fast.Drain(ctx))

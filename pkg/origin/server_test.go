@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/lane"
-	"mirrornet/pkg/upstream"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/upstream"
+	"mirrornet/pkg/transport/fastpath"
 )
 
 func TestServerDrains(t *testing.T) {
@@ -112,12 +112,12 @@ func TestServerCutsOffAfterDrain(t *testing.T) {
 }
 
 func TestServerFastPath(t *testing.T) {
-	if !lane.Available() {
-		t.Skip("the fast path is off with this Go; see pkg/lane/README.md")
+	if !fastpath.Available() {
+		t.Skip("the fast path is off with this Go; see pkg/transport/fastpath/README.md")
 	}
 
 	h, err := New(Config{Upstream: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprint(w, strings.Contains(string(debug.Stack()), "/pkg/lane.(*conn)."))
+		fmt.Fprint(w, strings.Contains(string(debug.Stack()), "/pkg/transport/fastpath.(*conn)."))
 	})})
 	if err != nil {
 		t.Fatal(err)

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"slices"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 const speciesListPath = "/info/species"

@@ -15,11 +15,11 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/cache/batch/elements"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // fourSpecies returns a folder of release 115 without genes. The zebrafish has an older release, and the yeti is

@@ -7,11 +7,11 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/origin/internal/coverage"
-	"mirrornet/pkg/origin/internal/describe"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/coverage"
+	"mirrornet/pkg/origin/describe"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // state is one release: its data, its catalogue and the documents derived from them. Each request uses a single state.

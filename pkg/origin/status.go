@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/observe"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/observe"
 )
 
 // counts holds the number of API requests since start-up, in total and per endpoint.

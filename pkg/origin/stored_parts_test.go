@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"testing"
 
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
 )
 
 // aged gives the server's responses an age by their path, as a mirror does. After no-cache they have none.

@@ -15,15 +15,15 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/genomics/martquery"
-	"mirrornet/pkg/internal/limit/ahead"
-	"mirrornet/pkg/internal/limit/budget"
-	"mirrornet/pkg/origin/internal/coverage"
-	"mirrornet/pkg/origin/internal/render"
-	"mirrornet/pkg/respond"
+	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/coverage"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/martquery"
+	"mirrornet/pkg/util/limit/budget"
+	"mirrornet/pkg/util/workahead"
 )
 
 const (
@@ -91,7 +91,7 @@ func (d *dispatcher) deliver(
 
 	// Other modules may pass functions to genetable that must stay on their own goroutine.
 	if isExport {
-		out.ctx = ahead.WithIdleCores(ctx, d.admission.newIdleCores().count)
+		out.ctx = workahead.WithIdleCores(ctx, d.admission.newIdleCores().count)
 	}
 
 	err := out.render()

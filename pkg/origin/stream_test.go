@@ -13,10 +13,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/testkit/race"
-	"mirrornet/pkg/internal/testkit/simnet"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/test/kit/race"
+	"mirrornet/pkg/test/sim/simnet"
 )
 
 const (

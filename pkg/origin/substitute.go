@@ -11,10 +11,10 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/transport/urlpath"
-	"mirrornet/pkg/origin/internal/render"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/transport/urlpath"
 )
 
 // lackLifetime is how long the upstream server is taken to lack an endpoint. It may be upgraded.

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"net/netip"
 
-	"mirrornet/pkg/tracing"
+	"mirrornet/pkg/util/observe/tracing"
 )
 
 // startSpan starts the span of an API request. If the request is not traced, it returns r and nil.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync"
 
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/origin/internal/describe"
+	"mirrornet/pkg/origin/describe"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
 )
 
 // documentedIndex indexes all endpoints of the Ensembl REST API. It ignores extra path segments.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/geo"
 )
 
 // In threeRegions, the request arrives at c, and the order for a client without a location is a, c, b.

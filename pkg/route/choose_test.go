@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/geo"
 )
 
 var someClient = netip.MustParseAddr("192.0.2.1")

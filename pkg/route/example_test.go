@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"net/netip"
 
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
+	"mirrornet/pkg/util/geo"
 )
 
 func Example() {

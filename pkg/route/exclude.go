@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
 )
 
 // exclusion is the reason why a region cannot be chosen for a request. If several apply, the first one is given.

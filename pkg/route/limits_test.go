@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/geo"
 )
 
 // threeRegions returns a healthy network whose home is a, as c sees it.

@@ -5,11 +5,11 @@ import (
 	"net/netip"
 	"testing"
 
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/geoip"
-	"mirrornet/pkg/internal/testkit/sharedtest"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
+	"mirrornet/pkg/route/geoip"
+	"mirrornet/pkg/test/kit/sharedtest"
+	"mirrornet/pkg/util/geo"
 )
 
 // located returns a router for ten regions, the real country database and random addresses.

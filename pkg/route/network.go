@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
 )
 
 // networks finds the rule networks that contain an address. Two prefixes are either nested or disjoint. Their

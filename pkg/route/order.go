@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"sync/atomic"
 
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/collection/boolean"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/boolean"
+	"mirrornet/pkg/util/geo"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/geo"
 )
 
 var names = []region.Name{"africa", "asia", "europe", "oceania", "useast"}

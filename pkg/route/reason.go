@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/collection/boolean"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/boolean"
 )
 
 // why identifies the reason for a Decision.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/geo"
 )
 
 func TestNavigation(t *testing.T) {

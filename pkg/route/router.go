@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
 )
 
 // A Router makes decisions for one World. It is immutable except for its order cache, and safe for concurrent

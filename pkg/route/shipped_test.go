@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"testing"
 
-	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/testkit/sharedtest"
-	"mirrornet/pkg/region"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/test/kit/sharedtest"
+	"mirrornet/pkg/util/geo"
 )
 
 // With the shipped region files, each measured country gets its fastest region. If that region is down, the

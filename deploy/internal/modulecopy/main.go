@@ -17,7 +17,7 @@ import (
 )
 
 // releasesFile ends in the version that the programs report. The tag is derived from it, so that the two agree.
-const releasesFile = "pkg/cli/releases.txt"
+const releasesFile = "pkg/util/cli/releases.txt"
 
 const pathAdvice = "write the repository's address without https://, such as MODULE=example.org/mirrornet"
 

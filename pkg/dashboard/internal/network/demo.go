@@ -1,8 +1,0 @@
-package network
-
-import "mirrornet/pkg/status"
-
-// MadeUp reports whether this node belongs to a demo that sends made-up traffic.
-func (v *View) MadeUp() bool {
-	return v.own().GeoIP != nil && v.own().GeoIP.Type == status.DemoGeoIPType
-}

@@ -1,0 +1,88 @@
+package ctl
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+
+	"mirrornet/pkg/edge/admin/adminapi"
+	"mirrornet/pkg/edge/ctl/livecheck"
+	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/protocol/region"
+)
+
+// runningDelegation asks the node at where for the network's hostnames and name servers. node is its status.
+func (cl *client) runningDelegation(where string, node livecheck.Node) (livecheck.Delegation, error) {
+	var live adminapi.Map
+	if err := cl.get(cl.command, where, "/map", &live); err != nil {
+		return livecheck.Delegation{}, err
+	}
+
+	m, _, err := live.Parse()
+	if err != nil {
+		return livecheck.Delegation{}, err
+	}
+
+	// The node runs without gossip.
+	addresses := live.NameServers
+	if addresses == nil && node.Setup.DNS != "" {
+		addresses = map[region.Name][]netip.Addr{node.Region: node.Setup.Addresses}
+		maps.Copy(addresses, live.Addresses)
+	}
+
+	names := settings.ServerNames(m, node.Setup.DNSNames)
+	return livecheck.Delegation{Zones: settings.Zones(m), Names: names, Addresses: addresses}, nil
+}
+
+// delegationNotes returns the records that a revision's new hostnames need, if the network answers DNS. Probes go to
+// addresses, so no node would notice that it redirects browsers to a name that does not resolve.
+func (r *reviser) delegationNotes(before, after *region.Map) []string {
+	known := settings.Zones(before)
+	added := slices.DeleteFunc(settings.Zones(after), func(zone string) bool { return slices.Contains(known, zone) })
+	if len(added) == 0 {
+		return nil
+	}
+
+	running, err := r.askForDelegation()
+	answersDNS, names := running.AnswersDNS(), running.Names
+
+	// The node has not told, which must not hold back the revision. Its file may be at hand.
+	if err != nil {
+		file, _ := r.config()
+		answersDNS, names = file.DNS.Listen != "", file.DNS.Names
+	}
+
+	if !answersDNS {
+		return nil
+	}
+	return []string{settings.NewZonesAdvice(added, settings.ServerNames(after, names))}
+}
+
+func (r *reviser) askForDelegation() (livecheck.Delegation, error) {
+	where, err := r.address()
+	if err != nil {
+		return livecheck.Delegation{}, err
+	}
+
+	node := livecheck.Node{Setup: &adminapi.Setup{}}
+	if err := r.get(r.command, where, "/status.json", &node); err != nil {
+		return livecheck.Delegation{}, err
+	}
+	return r.runningDelegation(where, node)
+}
+
+// delegationAdvice tells a newcomer's operator which records to add, if the network answers DNS. m has the newcomer's
+// region, and isNew is set if this join has added it.
+func (i *invitation) delegationAdvice(m *region.Map, isNew bool) (lines []string) {
+	if !i.AnswersDNS {
+		return nil
+	}
+
+	if zone := settings.ZoneOf(m, i.Region); zone != "" && isNew {
+		names := settings.WithoutServerOf(i.Region, settings.ServerNames(m, i.DNSNames))
+		lines = append(lines, settings.NewZonesAdvice([]string{zone}, names))
+	}
+	return append(lines,
+		"DNS gives this node no clients until you add its public addresses to edge.yaml, as in addresses: [192.0.2.10].",
+		"Once this node answers DNS too, edge check prints the records that make it a name server.")
+}

@@ -1,0 +1,196 @@
+package ctl
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"net/netip"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/settings"
+)
+
+const (
+	originKeyFile    = "origin.key"
+	originKeySetting = "origin_key_file"
+	originKeyFlag    = "origin-key-file"
+	noOriginKey      = "none"
+
+	// origin.service reads this file. The package's own settings stay unchanged, or dpkg would ask about them in an
+	// upgrade.
+	originFlagsFile     = "origin-edges.env"
+	originFlagsVariable = "ORIGIN_EDGE_FLAGS"
+	originUser          = "mirrornet-origin"
+)
+
+const originFlagsText = `# Written by edge init or edge join. origin.service adds these flags to those of origin.env.
+# Add the address of each further edge to --edges, with commas. Apply changes with: systemctl restart origin
+` + originFlagsVariable + `="%s"
+`
+
+func originKeyQuestion() question {
+	check := func(file string) error {
+		if file == noOriginKey {
+			return nil
+		}
+
+		_, err := settings.ReadKeys(file)
+		return err
+	}
+
+	return question{flag: originKeyFlag, check: check,
+		help: "copy the origins' --edge-key-file from this `file`, or none for no key; a new network gets a new key"}
+}
+
+// originKey returns the content of origin.key, or nil if the node gets none.
+func (s *setup) originKey() ([]byte, error) {
+	chosen := s.values[originKeyFlag]
+	existing := s.existingFile(originKeyFile)
+	foreignAPI := s.given["catalogue"] == string(edge.None)
+
+	switch {
+	case chosen == noOriginKey:
+		return nil, nil
+	case chosen != "":
+		return os.ReadFile(chosen)
+	case foreignAPI: // it has no use for the clients' addresses
+		return nil, nil
+	case existing != "":
+		return os.ReadFile(existing)
+	case s.invitation != nil && s.invitation.HasOriginKey:
+		s.invitation.standInOriginKey = newSecret()
+		return s.invitation.standInOriginKey, nil
+	case s.network != nil: // its origins would not know a new key
+		return nil, nil
+	}
+
+	return newSecret(), nil
+}
+
+// originFiles returns origin.key, and the flags for the installed origin if this node uses that.
+func (s *setup) originFiles(key []byte) (files []newFile, err error) {
+	var flags []string
+	if key != nil {
+		path, err := filepath.Abs(filepath.Join(s.dir, originKeyFile))
+		if err != nil {
+			return nil, err
+		}
+
+		files = append(files, newFile{name: originKeyFile, data: key, mode: serviceMode})
+		flags = append(flags, "--edges", s.edgeAddresses(), "--edge-key-file", path)
+	}
+
+	needed := key != nil && s.hasLocalOrigin() && s.existingFile(originFlagsFile) == ""
+	if s.replica != nil {
+		needed = true
+		flags = append(flags, s.replica.followFlags(s.values["listen-http"], replicaFolder))
+	}
+	if !needed || !s.installation.hasOrigin() {
+		return files, nil
+	}
+
+	text := fmt.Appendf(nil, originFlagsText, strings.Join(flags, " "))
+	return append(files, newFile{name: originFlagsFile, data: text, mode: publicMode}), nil
+}
+
+// originHosts returns the hosts of --origins.
+func (s *setup) originHosts() (hosts []string) {
+	for _, text := range listItems(s.values["origins"]) {
+		origin, err := url.Parse(text)
+		if err == nil {
+			hosts = append(hosts, origin.Hostname())
+		}
+	}
+	return hosts
+}
+
+// ownAddress returns the address at which other machines know this one, or "".
+func (s *setup) ownAddress() string {
+	gossip, err := netip.ParseAddrPort(cmp.Or(s.values["gossip-advertise"], s.values["gossip-listen"]))
+	if err != nil || isLoopbackHost(gossip.Addr().String()) {
+		return ""
+	}
+	return gossip.Addr().Unmap().WithZone("").String()
+}
+
+func (s *setup) hasLocalOrigin() bool {
+	return slices.ContainsFunc(s.originHosts(), func(host string) bool {
+		return isLoopbackHost(host) || host == s.ownAddress() || host == s.addressBehindNAT()
+	})
+}
+
+// addressBehindNAT returns the address of this machine's interface if other machines know it by another one, or "".
+func (s *setup) addressBehindNAT() string {
+	listen, err := netip.ParseAddrPort(s.values["gossip-listen"])
+	if err != nil || isLoopbackHost(listen.Addr().String()) {
+		return ""
+	}
+
+	address := listen.Addr().Unmap().String()
+	return textIf(address != s.ownAddress(), address)
+}
+
+// edgeAddresses returns the addresses from which the origins see this node, or "" if none is known.
+func (s *setup) edgeAddresses() string {
+	var addresses []string
+	if slices.ContainsFunc(s.originHosts(), isLoopbackHost) {
+		addresses = append(addresses, "127.0.0.1", "::1")
+	}
+
+	own := s.ownAddress()
+	if own != "" {
+		addresses = append(addresses, own)
+	}
+
+	// A request to an origin on this machine does not pass the NAT.
+	if inner := s.addressBehindNAT(); inner != "" && slices.Contains(s.originHosts(), inner) {
+		addresses = append(addresses, inner)
+	}
+	return strings.Join(addresses, ",")
+}
+
+// printOriginFlags tells the operator how the origins come to trust this node.
+func (s *setup) printOriginFlags(out io.Writer, cfg settings.Config) {
+	if cfg.OriginKeyFile == "" {
+		return
+	}
+
+	const purpose = "So that the origins can tell this node's clients apart"
+	addresses := s.edgeAddresses()
+	fmt.Fprintf(out, "%s, give each of them this key file and these flags:\n  --edges %s --edge-key-file %s\n",
+		purpose, cmp.Or(addresses, "ADDRESS"), shellWord(cfg.OriginKeyFile))
+
+	if addresses == "" {
+		fmt.Fprintln(out, "ADDRESS is the IP address from which this machine connects to them.")
+	}
+	if s.network != nil {
+		fmt.Fprintln(out, "An origin that has the key needs only this node's address in its --edges.")
+	}
+
+	flags := s.existingFile(originFlagsFile)
+	if flags != "" && s.replica == nil {
+		fmt.Fprintf(out, "This machine's origin reads its flags for edges from %s. Run: systemctl try-restart origin\n", flags)
+	}
+}
+
+// takeOriginKey writes the network's origin key in the place of the stand-in. It keeps a key that the operator gave.
+func (s *setup) takeOriginKey(w *writer, key []byte) error {
+	i := s.invitation
+	if i.standInOriginKey != nil && key != nil {
+		return w.add(newFile{originKeyFile, keyLine(key), serviceMode, i.standInOriginKey})
+	}
+
+	path := filepath.Join(s.dir, originKeyFile)
+	own, _ := settings.ReadKeys(path) // a node without the file has no key to compare
+	if i.HasOriginKey && len(own) > 0 && !bytes.Equal(own[0], key) {
+		i.warnings = append(i.warnings, fmt.Sprintf("%s differs from the origin key of %s; "+
+			"replace it, unless the origins accept it too", path, i.Inviter))
+	}
+	return nil
+}

@@ -1,0 +1,164 @@
+package livecheck
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"mirrornet/pkg/edge/admin/adminapi"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/route/health"
+	"mirrornet/pkg/test/kit/storetest"
+)
+
+func TestAdviceForAnOriginWithOtherData(t *testing.T) {
+	origin := status.Origin{Order: 3, State: "serving", Role: status.OtherData}
+	expect(t, newChecker().judgeOrigin(originGroup{}, origin, ""), Warning, "edge promote 3")
+
+	origin.Replica = true
+	expect(t, newChecker().judgeOrigin(originGroup{}, origin, ""), Warning, "Correct replicas")
+}
+
+func TestOriginThatMustNotLead(t *testing.T) {
+	leading := status.Origin{Order: 1, State: "serving", Role: status.Leading, Published: &status.Published{Serial: 1}}
+
+	for want, standby := range map[string]status.Origin{
+		"edge promote 2": {State: "unused", Role: status.Excluded, BarredSample: true},
+		"sample": {State: "unused", Role: status.Excluded, BarredSample: true, Replica: true,
+			Unused: status.ReplicaOtherData},
+		"another key": {State: "serving", Role: status.SameData, OtherKey: true},
+	} {
+		standby.Order, standby.Published = 2, &status.Published{Serial: 9}
+		group := originGroup{states: []status.Origin{leading, standby}}
+
+		results := newChecker().judgeOrigins(group, make([]adminapi.Origin, 2))
+		if len(results) != 2 || results[0].State != OK {
+			t.Fatalf("%+v: got %+v, want one line for each origin, and no fault of the first", standby, results)
+		}
+		expect(t, results[1], Warning, want)
+	}
+}
+
+func TestOnlyOriginHasTheSample(t *testing.T) {
+	group := originGroup{states: []status.Origin{{Order: 1, State: "unused", Role: status.Excluded, BarredSample: true}}}
+	expect(t, newChecker().judgeOrigins(group, make([]adminapi.Origin, 1))[0], Failed, "edge promote 1")
+}
+
+func TestReplicaThatTakesNoMisses(t *testing.T) {
+	pulling := status.Origin{State: "unreachable", FirstPull: true, Pull: &apispec.Pull{Serial: 7, Done: 5e8, Total: 2e9}}
+	failing := status.Origin{State: "unreachable", FirstPull: true, Pull: &apispec.Pull{Failing: true}}
+	differing := status.Origin{State: "serving", Role: status.OtherData, Near: true, Unused: status.ReplicaOtherData,
+		Published: &status.Published{Serial: 2}}
+
+	for _, c := range []struct {
+		leading *status.Published
+		replica status.Origin
+		state   State
+		want    string
+	}{
+		{nil, pulling, OK, "serial 7, 25% of 2.0 GB"},
+		{nil, failing, Warning, "fails to pull"},
+		{nil, differing, Warning, "run origin publish"},
+		{&status.Published{Serial: 1}, differing, Warning, "wait for the leading origin's pull"},
+		{&status.Published{Serial: 3}, differing, Warning, "Let the replica pull"},
+	} {
+		c.replica.Order = 2
+		states := []status.Origin{{Order: 1, State: "serving", Role: status.Leading, Published: c.leading}, c.replica}
+
+		results := newChecker().judgeOrigins(originGroup{states: states}, make([]adminapi.Origin, 2))
+		expect(t, results[len(results)-1], c.state, c.want)
+	}
+}
+
+func TestEachFaultOfTheDiskHasALine(t *testing.T) {
+	c := newChecker()
+	c.Node.Warnings = []string{"cache.disk: it is full; free space", "cache.files_size: /a was too large; raise it"}
+
+	results := c.checkDisk(t.Context())
+	if len(results) != 2 {
+		t.Fatalf("got %+v, want two warnings", results)
+	}
+	expect(t, results[0], Warning, "free space")
+	expect(t, results[1], Warning, "raise it")
+	expect(t, c.checkWarnings(t.Context())[0], OK, "")
+}
+
+func TestAdviceForAnUnreachableSite(t *testing.T) {
+	c := newChecker()
+	c.Node.Sites = []status.Site{{OriginURLs: []string{"https://ftp.example.test/pub"}}}
+	down := status.Origin{State: "unreachable"}
+
+	expect(t, c.judgeOrigin(originGroup{}, down, "https://ftp.example.test/pub"), Failed, "Stored files")
+	expect(t, c.judgeOrigin(originGroup{}, down, "https://api.example.test"), Failed, "Start the origin")
+}
+
+func TestAdviceForAnOriginThatFailsItsProbes(t *testing.T) {
+	const base = "http://origin.example.test"
+
+	for cause, want := range map[string]string{
+		"status 503 Service Unavailable": "MariaDB",
+		"status 404 Not Found":           "correct origins",
+		"connection refused":             "Start the origin",
+		"timeout":                        "database hangs",
+	} {
+		c := newChecker()
+		c.Node.Health = []health.TargetStatus{{Target: health.Target{Kind: health.Origin, URL: base}, Err: cause}}
+		expect(t, c.judgeOrigin(originGroup{}, status.Origin{State: "unreachable"}, base), Failed, want)
+	}
+}
+
+func TestAdviceForMemcachedWithAPassword(t *testing.T) {
+	passwords := filepath.Join(t.TempDir(), "passwords")
+	if err := os.WriteFile(passwords, []byte("edge:secret\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	daemon, c := storetest.Memcached(t, "--auth-file", passwords), newChecker()
+	c.Local = true
+	expect(t, c.judgeMemcached(t.Context(), daemon.Socket), Failed, "without a password")
+
+	daemon.Kill()
+	expect(t, c.judgeMemcached(t.Context(), daemon.Socket), Failed, "Start memcached")
+}
+
+func TestSiteThatDeliversNoFile(t *testing.T) {
+	c := newChecker()
+	c.Node.Denials = []status.Denial{{Dataset: "default", Origin: 1, Status: 404, Type: "text/html"},
+		{Dataset: "ftp", Origin: 1, Status: 301, MovedTo: "https://new.example.test/pub"}}
+
+	judge := func(group originGroup) Result {
+		group.states = []status.Origin{{Order: 1, State: "serving"}}
+		return worst(c.judgeOrigins(group, []adminapi.Origin{{URL: "https://ftp.example.test"}})...)
+	}
+	expect(t, judge(originGroup{}), Warning, "404 (text/html)")
+	expect(t, judge(originGroup{dataset: "ftp"}), Warning, "https://new.example.test/pub")
+	expect(t, judge(originGroup{dataset: "other"}), OK, "serving")
+}
+
+func TestClosedRegionIsToldOfTheWaitAfterRepair(t *testing.T) {
+	c := newChecker()
+	c.Node.State, c.region.Closed = "serving", true
+	expect(t, c.checkState(t.Context())[0], Failed, "After a repair")
+}
+
+func TestUntestedGo(t *testing.T) {
+	c := newChecker()
+	if results := c.checkGo(t.Context()); len(results) != 0 {
+		t.Errorf("a tested Go gives %+v, want no line", results)
+	}
+
+	c.setup.UntestedGo = "go1.99.2"
+	expect(t, c.checkGo(t.Context())[0], Warning, "go1.99.2")
+}
+
+func TestAnotherServerInAnOriginsPlace(t *testing.T) {
+	foreign := status.Origin{Order: 1, State: "unreachable", Instead: &status.Foreign{Status: 200, Type: "text/html"}}
+	origins := []adminapi.Origin{{URL: "http://a.example.test"}, {URL: "http://b.example.test"}}
+
+	judge := func(states ...status.Origin) Result {
+		return worst(newChecker().judgeOrigins(originGroup{states: states}, origins)...)
+	}
+	expect(t, judge(foreign), Failed, "status 200 and type text/html")
+	expect(t, judge(foreign, status.Origin{Order: 2, State: "serving"}), Warning, "status 200 and type text/html")
+}

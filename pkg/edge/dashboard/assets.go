@@ -1,0 +1,164 @@
+package dashboard
+
+import (
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"embed"
+	"encoding/hex"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/protocol/columntitles"
+	"mirrornet/pkg/util/textfile/idtitles"
+)
+
+// AssetPath is the URL prefix of the pages' style sheets, scripts and images.
+const AssetPath = "/-/assets/"
+
+//go:embed assets
+var assetFiles embed.FS
+
+// assets serves the embedded files. All URLs contain one hash of all files, so modules can import each other by
+// relative name and a browser never uses cached files of another version.
+type assets struct {
+	base  string // AssetPath + hash + "/"
+	files map[string]asset
+}
+
+type asset struct {
+	mediaType string
+	plain     []byte
+
+	// These do their work at the first call, so that a node starts sooner.
+	zipped  func() []byte
+	imports func() []string // modules that a script imports statically
+}
+
+var mediaTypes = map[string]string{".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8",
+	".svg": "image/svg+xml"}
+
+// forReaders matches what only readers of a script need: a line that has only a comment or a part of one, a comment
+// after a statement, and the indentation. Browsers get the same number of lines, so that errors keep their line numbers.
+var forReaders = regexp.MustCompile(`(?m)^ *(?://|/\*\*| \*/?)(?: .*)?$|^ +|([;,{]) // .*$`)
+
+var styleComment = regexp.MustCompile(`(?s)/\*.*?\*/`)
+
+// sharedLists holds the JSON of the modules whose lists Go reads too. Not every browser imports JSON, so it is served
+// as a script, in place of the file of that name.
+var sharedLists = map[string]string{"id-titles.js": idtitles.JSON, "column-titles.js": columntitles.JSON}
+
+func newAssets() (*assets, error) {
+	a := &assets{files: map[string]asset{}}
+	sum := sha256.New()
+	err := fs.WalkDir(assetFiles, "assets", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		text, err := assetFiles.ReadFile(name)
+		if err != nil {
+			return err
+		}
+		mediaType := mediaTypes[path.Ext(name)]
+		if mediaType == "" {
+			return fmt.Errorf("%s: unknown media type", name)
+		}
+		name = path.Base(name)
+		if lists, isShared := sharedLists[name]; isShared {
+			text = []byte("export default " + lists)
+		}
+
+		switch path.Ext(name) {
+		case ".js":
+			text = forReaders.ReplaceAll(text, []byte("$1"))
+		case ".css":
+			text = styleComment.ReplaceAll(text, nil)
+		}
+		fmt.Fprintf(sum, "%s %d\n%s", name, len(text), text)
+
+		zipped := sync.OnceValue(func() []byte { return zipAsset(text) })
+		imports := sync.OnceValue(func() []string { return importsOf(text) })
+		a.files[name] = asset{mediaType, text, zipped, imports}
+		return nil
+	})
+	a.base = AssetPath + hex.EncodeToString(sum.Sum(nil)[:8]) + "/"
+	return a, err
+}
+
+func zipAsset(text []byte) []byte {
+	var zipped bytes.Buffer
+	z := newZipper(gzip.BestCompression)
+	z.Reset(&zipped)
+	writeAndClose(z, text)
+	return zipped.Bytes()
+}
+
+var importStatement = regexp.MustCompile(`(?m)^(?:import|import [^;']*from|export [^;'=]*from) '\./([^']+)';`)
+
+func importsOf(script []byte) (names []string) {
+	for _, match := range importStatement.FindAllSubmatch(script, -1) {
+		names = append(names, string(match[1]))
+	}
+	return names
+}
+
+// imports returns all modules that the scripts import, directly or not. A page preloads them, so that the browser needs
+// no round trip for each level of imports.
+func (a *assets) imports(scripts []string) []string {
+	all := slices.Clone(scripts)
+
+	for i := 0; i < len(all); i++ {
+		script, found := a.files[all[i]]
+		if !found {
+			continue // url reports it
+		}
+
+		for _, name := range script.imports() {
+			if !slices.Contains(all, name) {
+				all = append(all, name)
+			}
+		}
+	}
+	return all[len(scripts):]
+}
+
+// url returns the URL of an asset. An error means that a template names a missing file.
+func (a *assets) url(name string) (string, error) {
+	if _, ok := a.files[name]; !ok {
+		return "", fmt.Errorf("no asset %s", name)
+	}
+	return a.base + name, nil
+}
+
+// ServeHTTP serves an asset. During an upgrade, a page from another node may request a different hash. That request
+// gets this version's file with Cache-Control: no-store.
+func (a *assets) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	f, found := a.files[path.Base(r.URL.Path)]
+	h := w.Header()
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Cache-Control", "public, max-age=31536000, immutable")
+	if path.Dir(r.URL.Path)+"/" != a.base {
+		h.Set("Cache-Control", "no-store")
+	}
+	if !found || !strings.HasPrefix(r.URL.Path, AssetPath) {
+		h.Set("Cache-Control", "no-store")
+		http.Error(w, "asset not found; reload the page", http.StatusNotFound)
+		return
+	}
+	h.Set("Content-Type", f.mediaType)
+	h.Set("Vary", "Accept-Encoding")
+	body, tag := f.plain, strings.Trim(strings.TrimPrefix(a.base, AssetPath), "/")
+	if acceptsGzip(r) {
+		h.Set("Content-Encoding", "gzip")
+		body, tag = f.zipped(), tag+"-gzip"
+	}
+	h.Set("ETag", `"`+tag+`"`)
+	http.ServeContent(w, r, path.Base(r.URL.Path), time.Time{}, bytes.NewReader(body))
+}

@@ -1,0 +1,232 @@
+package network
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
+)
+
+// datasetRow is a row of the table of datasets.
+type datasetRow struct {
+	status.Dataset
+	Current bool   // the page belongs to this dataset
+	State   string // of its origins, as this node sees them
+	Served  string // by which regions
+	Mirrors string // the URL of its download site; empty for an API
+}
+
+// Datasets returns the table of datasets. It is empty if the network has only one API.
+func (v *View) Datasets() (rows []datasetRow) {
+	r := &v.visit.Report
+
+	add := func(d status.Dataset, mirrors string) {
+		row := datasetRow{Dataset: d, State: bestState(d.Origins), Served: servedBy(d, r.Regions), Mirrors: mirrors}
+		row.Current = d.Name == cmp.Or(r.Dataset, region.DefaultDataset)
+		if row.Title == string(d.Name) {
+			row.Title = ""
+		}
+		rows = append(rows, row)
+	}
+
+	for _, d := range r.Datasets {
+		add(d, "")
+	}
+	for _, site := range r.Sites {
+		add(site.Dataset, strings.Join(site.OriginURLs, ", "))
+	}
+	return rows
+}
+
+func bestState(origins []status.Origin) string {
+	for _, state := range [...]string{"serving", "unknown"} {
+		if slices.ContainsFunc(origins, func(o status.Origin) bool { return o.State == state }) {
+			return state
+		}
+	}
+	return "unreachable"
+}
+
+func servedBy(d status.Dataset, regions []status.Region) string {
+	var without []string
+	for _, r := range regions {
+		if r.State != string(region.Retired) && !slices.Contains(d.Regions, r.Name) {
+			without = append(without, string(r.Name))
+		}
+	}
+
+	switch {
+	case len(d.Regions) == 0:
+		return "none"
+	case len(without) == 0:
+		return "all"
+	}
+	return "all but " + listed(without)
+}
+
+// checkDatasets adds the problems of datasets and of replicas.
+func (p *problems) checkDatasets(r *status.Report) {
+	var down []string
+	for _, d := range r.AllDatasets() {
+		shown := d.Name == cmp.Or(r.Dataset, region.DefaultDataset) // its problems have their own messages
+		if !shown && bestState(d.Origins) == "unreachable" {
+			down = append(down, string(d.Name))
+		}
+	}
+	if len(down) > 0 {
+		p.add(ofOrigins, 3, "This node reaches no origin of %s.", listed(down))
+	}
+
+	p.checkDenials(r)
+
+	var failing []string
+	for _, row := range holdings(r) {
+		if row.Pull != nil && row.Pull.Failing && !slices.Contains(failing, string(row.Region)) {
+			failing = append(failing, string(row.Region))
+		}
+	}
+	if len(failing) > 0 {
+		p.add(ofOrigins, 2, "A replica in %s cannot pull. It keeps its present data.", listed(failing))
+	}
+}
+
+// checkDenials adds the download sites that deliver no file. Often only the shield asks a site, so any node counts.
+func (p *problems) checkDenials(r *status.Report) {
+	var named []region.DatasetName
+
+	for _, n := range r.Nodes {
+		for _, d := range r.DenialsAt(n) {
+			if !slices.Contains(named, d.Dataset) {
+				named = append(named, d.Dataset)
+				p.add(ofOrigins, 3, "The download site of the dataset %s %s.", d.Dataset, d)
+			}
+		}
+	}
+}
+
+// holdingRow is a row of the table "Data in each region": one origin in a region, or a region without one.
+type holdingRow struct {
+	status.Origin
+	Key     string
+	Region  region.Name
+	Dataset region.DatasetName // empty if the network has only one
+}
+
+// Holdings returns the table of the data in each region. It is empty if no origin serves a published folder.
+func (v *View) Holdings() []holdingRow {
+	rows := holdings(&v.visit.Report)
+	if !slices.ContainsFunc(rows, func(row holdingRow) bool { return row.Published != nil || row.Pull != nil }) {
+		return nil
+	}
+	return rows
+}
+
+func holdings(r *status.Report) (rows []holdingRow) {
+	nodes := nodesByRegion(r)
+
+	for _, g := range r.Regions {
+		datasets, known := datasetsOf(r, nodes[g.Name])
+		if !known {
+			continue
+		}
+
+		before := len(rows)
+		for _, d := range datasets {
+			for _, o := range d.Origins {
+				if o.Near || o.FirstPull { // the distance is measured only once it serves
+					key := fmt.Sprint(g.Name, " ", d.Name, " ", o.Order)
+					rows = append(rows, holdingRow{Origin: o, Key: key, Region: g.Name, Dataset: d.Name})
+				}
+			}
+		}
+
+		if len(rows) == before {
+			rows = append(rows, holdingRow{Key: string(g.Name), Region: g.Name})
+		}
+	}
+	return rows
+}
+
+// datasetsOf returns the datasets with their origins, as one node of a region reports them.
+func datasetsOf(r *status.Report, nodes []*status.Node) (datasets []status.Dataset, known bool) {
+	orDefault := func(datasets []status.Dataset, origins []status.Origin) []status.Dataset {
+		switch {
+		case len(datasets) > 0:
+			return datasets
+		case len(r.Datasets) > 0: // that node knows no datasets
+			return []status.Dataset{{Name: region.DefaultDataset, Origins: origins}}
+		}
+		return []status.Dataset{{Origins: origins}}
+	}
+
+	if slices.ContainsFunc(nodes, func(n *status.Node) bool { return n.Self }) {
+		return orDefault(r.Datasets, r.Origins), true
+	}
+
+	for _, n := range nodes {
+		if n.Figures != nil && nodeState(*n) == "serving" {
+			return orDefault(n.Figures.Datasets, n.Figures.Origins), true
+		}
+	}
+	return nil, false
+}
+
+// Holds describes the databases of the row's origin.
+func (row holdingRow) Holds() string {
+	p := row.Published
+	switch {
+	case row.FirstPull:
+		return "nothing yet; misses go the long way"
+	case p == nil && row.Role == "": // its catalogue is unknown
+		return ""
+	case p == nil:
+		return "its own data"
+	case p.Lacking == 0:
+		return "everything"
+	case len(p.Species) == 0:
+		return "no species"
+	}
+
+	var names []string
+	for _, species := range p.Species {
+		name := species.Name
+		if len(species.Kinds) > 0 {
+			name += " (" + strings.Join(species.Kinds, ", ") + ")"
+		}
+		names = append(names, name)
+	}
+
+	text := strings.Join(names, ", ")
+	if p.MoreSpecies > 0 {
+		text += " and " + counted(p.MoreSpecies, "other species", "other species")
+	}
+	return text
+}
+
+// Share counts the databases of the row's origin.
+func (row holdingRow) Share() string {
+	p := row.Published
+	switch {
+	case p == nil:
+		return ""
+	case p.Lacking == 0:
+		return counted(p.Databases, "database", "databases")
+	}
+	return fmt.Sprintf("%d of %s", p.Databases-p.Lacking, counted(p.Databases, "database", "databases"))
+}
+
+// Progress describes a pull in words.
+func (*View) Progress(p *apispec.Pull) string {
+	switch {
+	case p.Total > 0:
+		percent := int(100 * float64(min(p.Done, p.Total)) / float64(p.Total))
+		return fmt.Sprintf("serial %d: %d%% of %s", p.Serial, percent, size(p.Total))
+	case p.Failing:
+		return ""
+	}
+	return "starting"
+}

@@ -1,0 +1,98 @@
+package network
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/protocol/status"
+)
+
+func TestOneStoryForOneCause(t *testing.T) {
+	asia := func(kind status.EventKind, to, text string) status.Event {
+		return status.Event{Kind: kind, Region: "asia", To: to, Text: text}
+	}
+	node := func(kind status.EventKind, name string, origin int, to, text string) status.Event {
+		return status.Event{Kind: kind, Region: "europe", Node: name, Origin: origin, To: to, Text: text}
+	}
+	release := func(name, to string) status.Event {
+		return node(status.Release, name, 0, to, name+" now serves release "+to)
+	}
+	upstream := func(to, reason string) status.Event {
+		return node(status.UpstreamState, "europe-1", 1, to, "the mirrored server is "+to+reason)
+	}
+	lost, back := asia(status.State, "unreachable", ""), asia(status.State, "serving", "")
+	unasked := asia(status.State, "draining", "")
+
+	const wentDown = "Asia Pacific went down. Its only node stopped answering. " +
+		"2 countries moved to Europe, and 1 to US East."
+
+	// The events are three minutes apart. Both lists have the oldest first.
+	for name, tt := range map[string]struct {
+		events []status.Event
+		want   []string
+	}{
+		"a crash": {[]status.Event{node(status.State, "asia-1", 0, "unreachable", ""), lost,
+			node(status.Dead, "asia-1", 0, "dead", "")}, []string{wentDown}},
+		"a shutdown": {[]status.Event{unasked, lost}, []string{wentDown}},
+		"a drain": {[]status.Event{asia(status.Drained, "draining", ""), asia(status.Resumed, "draining", ""), back},
+			[]string{"An operator paused Asia Pacific.", "Asia Pacific came back after 6 minutes."}},
+		"a start after a crash": {[]status.Event{lost, unasked, back},
+			[]string{"Asia Pacific went down.", "Asia Pacific came back after 6 minutes."}},
+		"a restart with a failed start": {[]status.Event{unasked, lost, unasked, lost, unasked, back},
+			[]string{"Asia Pacific went down.", "Asia Pacific came back after 15 minutes."}},
+		"a drain and a stop": {[]status.Event{asia(status.Drained, "draining", ""), lost, unasked, back},
+			[]string{"An operator paused Asia Pacific.", "Asia Pacific went down.", "Asia Pacific came back after 9 minutes."}},
+		"a drain during an outage": {[]status.Event{lost, asia(status.Drained, "unreachable", ""), back},
+			[]string{"Asia Pacific went down.", "Asia Pacific came back after 6 minutes."}},
+		"a drain after an outage": {[]status.Event{lost, asia(status.Drained, "draining", ""), back},
+			[]string{"Asia Pacific went down.", "An operator paused Asia Pacific.", "Asia Pacific came back after 6 minutes."}},
+		"a hold": {[]status.Event{lost, asia(status.State, status.Held, ""), back},
+			[]string{"Asia Pacific went down.", "Asia Pacific answered again, and was held back.",
+				"Asia Pacific came back after 6 minutes."}},
+		"a stall": {[]status.Event{node(status.Stalled, "europe-1", 0, "15 seconds", "")},
+			[]string{"This server in Europe stood still for 15 seconds."}},
+		"a new region": {[]status.Event{asia(status.State, "unreachable", "asia is a new region; it is unreachable"), back},
+			[]string{"Asia Pacific joined the network."}},
+		"a removal": {[]status.Event{lost, asia(status.State, "", "")},
+			[]string{"Asia Pacific went down.", "Asia Pacific left the network."}},
+		"a busy time": {[]status.Event{asia(status.State, "overloaded", ""), back}, nil},
+		"releases": {[]status.Event{release("a", "114"), release("b", "114"), release("a", "115"), release("b", "115")},
+			[]string{"Release 114 went live.", "Release 115 replaced release 114."}},
+		"the origin": {[]status.Event{node(status.State, "europe-1", 1, "unreachable", ""),
+			node(status.State, "useast-1", 1, "unreachable", ""), node(status.State, "europe-1", 1, "serving", "")},
+			[]string{"This server lost its data source.", "The data source came back after 6 minutes."}},
+		"the mirrored server": {[]status.Event{upstream("down", ""), upstream("up", ""), upstream("slow", ": it is late")},
+			[]string{"rest.example.org went down.", "rest.example.org came back after 3 minutes.",
+				"rest.example.org became slow. It is late."}},
+	} {
+		v := viewOf(func(r *status.Report) {
+			loseAsia(r)
+
+			r.Events = nil
+			for i, e := range tt.events {
+				e.Time = noon.Add(time.Duration(i) * 3 * time.Minute)
+				r.Events = slices.Insert(r.Events, 0, e)
+			}
+		})
+
+		var got []string
+		for _, s := range slices.Backward(v.Happened()) {
+			got = append(got, strings.TrimSpace(s.Text+" "+s.More))
+		}
+		if !slices.Equal(got, tt.want) {
+			t.Errorf("%s: %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestNewRegionTellsOfItself(t *testing.T) {
+	visit := visitOf("brazil -23.55 -46.63 Brazil", "europe 52 0 Europe")
+	visit.Report.Started = noon
+
+	stories := NewView(nil, visit, nil).Happened()
+	if len(stories) != 1 || !stories[0].Time.Equal(noon) || !strings.Contains(stories[0].Text, "Brazil") {
+		t.Errorf("the stories are %v, want one that names Brazil at %v", stories, noon)
+	}
+}

@@ -1,0 +1,104 @@
+package leader
+
+import (
+	"cmp"
+
+	"mirrornet/pkg/protocol/status"
+)
+
+// Describe adds what the polls have shown to the origins of a status report, which are in the configured order.
+func (v *View) Describe(origins []status.Origin) {
+	// The settings have just changed, so the view would describe the wrong origins.
+	if len(origins) != len(v.origins) {
+		return
+	}
+
+	for i := range v.origins {
+		o, out := &v.origins[i], &origins[i]
+		describeProgress(o, out)
+
+		if o.role == "" {
+			continue
+		}
+
+		// A standby that is down may come back with any data. The leading origin keeps its role while it is away.
+		if !o.responds() && o.role != status.Leading {
+			continue
+		}
+
+		v.describeData(o, out)
+		if v.isMeantAsReplica(i, out) {
+			out.Unused = cmp.Or(v.disuse(o), out.Unused)
+		}
+	}
+}
+
+// describeProgress adds what an origin can tell even without a catalogue.
+func describeProgress(o *originStatus, out *status.Origin) {
+	// What an unreachable mirror last said about its upstream server is out of date.
+	if o.mirror != nil && out.State != "unreachable" {
+		out.Upstream = &status.Upstream{UpstreamStatus: *o.mirror}
+	}
+
+	// A replica without data sends the progress of its first pull in place of a catalogue. That is no fault.
+	if o.gotError && o.pull != nil {
+		out.FirstPull = true
+		out.Pull = o.pull
+		out.Unused = ""
+	}
+}
+
+// describeData adds an origin's role, and how its data differs from the data in use.
+func (v *View) describeData(o *originStatus, out *status.Origin) {
+	out.Role = o.role
+	out.Published = o.replica.summary()
+	out.OtherLimits = v.otherLimits(*o)
+
+	// The leading origin may have been down since this node started.
+	if o.version != nil {
+		out.Release = cmp.Or(o.version.data.Release, out.Release)
+		out.Pull = o.pull
+		out.BarredSample = v.state.hasBarredSample(o.observation)
+		out.OtherAssembly = o.role == status.Excluded && v.Current != nil && o.version.passesFor(v.Current)
+		out.OtherKey = v.hasOtherKey(o)
+	}
+
+	if o.role.Differs() {
+		out.LackingSpecies, out.DifferingSpecies = o.lacking, o.differing
+	}
+	if o.role == status.Excluded {
+		out.State = "unused"
+	}
+}
+
+// hasOtherKey reports whether the operator should learn that a standby cannot lead because of its key.
+func (v *View) hasOtherKey(o *originStatus) bool {
+	// The leading origin's key is the right one by definition.
+	if o.name == v.Leader {
+		return false
+	}
+
+	// If either side has no key, the operator has no two keys to compare.
+	if o.replica == nil || v.state.Key == "" {
+		return false
+	}
+	return v.state.isForeign(o.observation)
+}
+
+// isMeantAsReplica reports whether the operator expects misses to go first to the origin at a position. The status
+// report then says why they do not.
+func (v *View) isMeantAsReplica(position int, out *status.Origin) bool {
+	// The region's file lists it in replicas.
+	if out.Replica {
+		return true
+	}
+
+	// The first origin and the leading one are what a replica is compared with.
+	o := &v.origins[position]
+	if position == 0 || o.name == v.Leader {
+		return false
+	}
+
+	// A node's own replica is a later entry of its origins.
+	return out.Near && o.replica != nil
+}

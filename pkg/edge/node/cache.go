@@ -1,0 +1,89 @@
+package node
+
+import (
+	"log/slog"
+
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/transport/fastpath"
+)
+
+// headBytes is the size of the lane's table if there is no memory tier. The lane then keeps only response headers, and
+// reads bodies from memcached or the disk.
+const headBytes = 16 << 20
+
+// tiers holds the levels of the cache.
+type tiers struct {
+	fastPath  bool
+	aliases   *fastpath.Table  // stays empty without fastPath
+	memory    *store.Memory    // nil if disabled
+	memcached *store.Memcached // nil if disabled
+	disk      *store.Disk      // nil if disabled or unusable
+	diskError error            // why it is unusable
+	files     *fileStore       // nil without disk
+	store     store.Store      // all tiers together
+}
+
+func openCache(c settings.Config, logger *slog.Logger, keys *keyring) (*tiers, error) {
+	t, err := openTiers(c, logger, keys)
+	if err != nil {
+		return nil, settingError("cache.memcached", err)
+	}
+	if err := t.openDisk(c, logger); err != nil {
+		return nil, settingError("cache.disk", err)
+	}
+	return &t, nil
+}
+
+func openTiers(c settings.Config, logger *slog.Logger, keys *keyring) (t tiers, err error) {
+	t.fastPath = !c.NoFastPath && fastpath.Available()
+	t.aliases = fastpath.NewTable(t.laneShare(c.Memory))
+	if c.Memory > 0 {
+		t.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory - t.laneShare(c.Memory)})
+		t.store = t.memory
+	}
+
+	if len(c.Memcached) == 0 {
+		return t, nil
+	}
+
+	// The key that sends is the same on all nodes, except for a moment of a rotation. Siblings then share nothing.
+	shared := store.MemcachedConfig{Servers: c.Memcached, Logger: logger}
+	if c.GossipKeyFile != "" {
+		shared.Secret = func() []byte { return (*keys.gossip.Load())[0] }
+	}
+
+	if t.memcached, err = store.NewMemcached(shared); err != nil {
+		return t, err
+	}
+	t.store = t.memcached
+	if t.memory != nil {
+		t.store = store.NewTiered(t.memory, t.memcached)
+	}
+	return t, nil
+}
+
+// laneShare returns the size of the lane's table. With a memory tier, it is a part of cache.memory.
+func (t tiers) laneShare(memory int64) int64 {
+	switch {
+	case !t.fastPath:
+		return 0
+	case memory == 0:
+		return headBytes
+	}
+	return memory / 4
+}
+
+// laneTable returns the table for the edge, or nil if the fast path is off.
+func (t tiers) laneTable() *fastpath.Table {
+	if !t.fastPath {
+		return nil
+	}
+	return t.aliases
+}
+
+// resize applies a new cache.memory. The memory tier must exist.
+func (t tiers) resize(memory int64) {
+	t.aliases.Resize(t.laneShare(memory))
+	t.memory.Resize(memory - t.laneShare(memory))
+}

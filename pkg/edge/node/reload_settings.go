@@ -1,0 +1,82 @@
+package node
+
+import (
+	"errors"
+
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/settings"
+)
+
+// A reloadStep prepares one part of the node for new settings. It does all work that can fail, and changes nothing.
+type reloadStep func(next settings.Config) (change, error)
+
+// A change is the result of a reloadStep. Exactly one of its functions is called. Either may be nil.
+type change struct{ apply, abandon func() }
+
+// reloadSteps lists the steps in the order in which their changes are applied.
+func (r *reloader) reloadSteps() []reloadStep {
+	return []reloadStep{r.access.prepare, r.reloadMemory, r.reloadDNS, r.geo.prepareReload, r.reloadEdge}
+}
+
+// applySettings applies the changes of all steps. If one step fails, it applies no change.
+func applySettings(next settings.Config, steps []reloadStep) (err error) {
+	var changes []change
+	for _, step := range steps {
+		var c change
+		if c, err = step(next); err != nil {
+			break
+		}
+		changes = append(changes, c)
+	}
+	for _, c := range changes {
+		finish := c.apply
+		if err != nil {
+			finish = c.abandon
+		}
+		if finish != nil {
+			finish()
+		}
+	}
+	return err
+}
+
+func (r *reloader) reloadMemory(next settings.Config) (change, error) {
+	if next.Memory == r.current().Memory {
+		return change{}, nil
+	}
+	return change{apply: func() {
+		r.cache.resize(next.Memory)
+		r.memory.setCache(next.Memory)
+	}}, nil
+}
+
+func (r *reloader) reloadDNS(next settings.Config) (change, error) {
+	server := r.nameServer.Load()
+	if server == nil || next.DNS.Limit == r.current().DNS.Limit {
+		return change{}, nil
+	}
+	return change{apply: func() { server.SetLimit(next.DNS.Limit) }}, nil
+}
+
+// reloadEdge is the last step, because it invalidates the lane's aliases.
+func (r *reloader) reloadEdge(next settings.Config) (change, error) {
+	if next.Files.Default != r.config.Files.Default {
+		return change{}, errors.New("files: a reload cannot exchange an API and a download site; restart the node")
+	}
+	if changed, _ := r.current().Changes(next); len(changed) == 0 {
+		return change{}, nil
+	}
+	return change{apply: func() {
+		r.transport.SetConnectTimeout(next.Timeouts.Connect)
+		r.stalls.SetTimeout(next.Timeouts.Send)
+
+		answer, unsafeAnswer := next.AnswerTimeouts()
+		_ = r.edge.Reconfigure(edge.Settings{ // cannot fail: valid settings have an origin
+			Origins: next.Origins, OriginOptions: next.OriginOptions, TrustedProxies: next.TrustedProxies,
+			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject, PurgeFrom: next.PurgeFrom, Limits: next.Limits,
+			RefuseIncompleteFiles: next.RefuseIncompleteFiles,
+			Timeout:               answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: next.Timeouts.Body,
+			TakeoverTimeout: next.Timeouts.Takeover, DatasetOrigins: next.DatasetOrigins,
+		})
+	}}, nil
+}

@@ -1,0 +1,41 @@
+package originfault
+
+import (
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
+)
+
+func TestDifferentData(t *testing.T) {
+	node := func(in region.Name, release, fingerprint string) status.Node {
+		return status.Node{Region: in, Figures: &status.Figures{Release: release, Fingerprint: fingerprint}}
+	}
+	withPinned := func(in region.Name, release string) status.Node {
+		return status.Node{Region: in, Figures: &status.Figures{Release: "115", Datasets: []status.Dataset{
+			{Name: region.DefaultDataset, Release: "115"}, {Name: "pinned", Release: release}}}}
+	}
+	europe := node("europe", "115", "a")
+
+	for name, c := range map[string]struct {
+		nodes []status.Node
+		want  string // the end of the only warning
+	}{
+		"the same data":     {[]status.Node{europe, node("asia", "115", "a")}, ""},
+		"no fingerprint":    {[]status.Node{node("asia", "115", ""), europe}, ""},
+		"no data":           {[]status.Node{europe, node("asia", "", ""), {Region: "africa"}}, ""},
+		"the same datasets": {[]status.Node{withPinned("europe", "75"), withPinned("asia", "75")}, ""},
+		"another release": {[]status.Node{europe, europe, node("asia", "114", "b"), node("africa", "115", "a")},
+			"data: release 114 in asia; release 115 in africa, europe"},
+		"a correction": {[]status.Node{europe, node("asia", "115", "b")},
+			"data: release 115 (fingerprint a) in europe; release 115 (fingerprint b) in asia"},
+		"a further dataset": {[]status.Node{withPinned("europe", "75"), withPinned("asia", "76")},
+			"of dataset pinned: release 75 in europe; release 76 in asia"},
+	} {
+		got := DifferentData(c.nodes)
+		if len(got) != min(len(c.want), 1) || !strings.HasSuffix(strings.Join(got, ""), c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,199 @@
+// Package originfault finds what is wrong with origins that still respond, and why a replica is unused. A node's
+// warnings, its metrics and edge check --live all take it from here.
+package originfault
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/route/health"
+)
+
+// Kind is a kind of fault.
+type Kind int
+
+const (
+	PullFails   Kind = iota // a replica cannot fetch or serve a publication
+	Behind                  // another origin has a higher serial
+	OtherLimits             // than the leading origin
+	DiskFails               // a mirror cannot use its cache folder
+	Unused                  // the node does not ask a replica of its region first
+	Sample                  // it has the sample in place of real data
+	OtherKey                // than the leading origin
+	Denies                  // a download site delivers none of its files
+	Foreign                 // another program answers in its place
+)
+
+// A Fault is one fault of one origin.
+type Fault struct {
+	Kind           Kind
+	Dataset        region.DatasetName // empty for the default dataset
+	Order          int                // the origin's
+	Detail, Advice string
+}
+
+// InReport returns the faults of the origins of all datasets.
+func InReport(report status.Report) []Fault {
+	faults := Find("", report.Origins)
+	for _, d := range report.Datasets {
+		if d.Name != region.DefaultDataset {
+			faults = append(faults, Find(d.Name, d.Origins)...)
+		}
+	}
+
+	for _, d := range report.Denials {
+		faults = append(faults, OfDenial(d))
+	}
+	return faults
+}
+
+// OfDenial returns the fault of a download site that delivers none of its files.
+func OfDenial(d status.Denial) Fault {
+	f := Fault{Kind: Denies, Order: d.Origin, Detail: "the site " + d.String(),
+		Advice: "Stored files are still served. If the site works in a browser, check the origin's URL."}
+
+	if d.MovedTo != "" {
+		f.Advice = "Set the origin " + d.MovedTo + " in its place. Until then, clients are sent there."
+	}
+	if d.Dataset != region.DefaultDataset {
+		f.Dataset = d.Dataset
+	}
+	return f
+}
+
+// Find returns the faults of one dataset's origins.
+func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) {
+	var highest int64
+	for _, o := range origins {
+		if o.Published != nil && !o.OtherKey && !o.BarredSample {
+			highest = max(highest, o.Published.Serial)
+		}
+	}
+
+	for _, o := range origins {
+		add := func(kind Kind, detail, advice string) {
+			faults = append(faults, Fault{Kind: kind, Dataset: dataset, Order: o.Order, Detail: detail, Advice: advice})
+		}
+
+		if o.Unused != "" {
+			why, advice := explainDisuse(o.Unused)
+			if o.Unused == status.ReplicaOtherData {
+				advice = cmp.Or(LeaderAdvice(o, origins), advice)
+			}
+			add(Unused, "the replica is unused, because "+why, advice)
+		}
+
+		if o.Instead != nil {
+			add(Foreign, o.Instead.String(), foreignAdvice)
+		}
+
+		responds := o.State == string(health.Serving) || o.Role == status.Excluded || o.FirstPull
+		if !responds {
+			continue
+		}
+
+		if o.BarredSample {
+			add(Sample, "it counts as down, because it serves the made-up sample in place of real data",
+				"Start it with --db, --follow or --upstream. To serve the sample, run "+Promotion(dataset, o)+".")
+			continue
+		}
+
+		if o.OtherKey {
+			add(OtherKey, "it cannot take the lead, because it was published with another key than the leading origin",
+				"Let it pull the publication that the leading origin serves.")
+		}
+		if o.Pull != nil && o.Pull.Failing {
+			add(PullFails, "the replica fails to pull or to open the latest publication",
+				"Remove the cause that its log names. It keeps trying, and meanwhile serves any data that it has.")
+		}
+		if o.Published != nil && o.Published.Serial < highest {
+			add(Behind, fmt.Sprintf("it is behind, with serial %d instead of %d", o.Published.Serial, highest),
+				catchUp(o))
+		}
+		if len(o.OtherLimits) > 0 {
+			add(OtherLimits, "it has other limits than the leading origin: --"+strings.Join(o.OtherLimits, ", --"),
+				"Start all origins with the same limits.")
+		}
+		if o.Upstream != nil && o.Upstream.DiskFailing {
+			add(DiskFails, "the mirror's disk tier fails", "Free space or repair its --cache-dir. Its log tells more.")
+		}
+	}
+	return faults
+}
+
+// LeaderAdvice returns the advice for a replica whose data differs because of the leading origin, or "".
+func LeaderAdvice(replica status.Origin, origins []status.Origin) string {
+	i := slices.IndexFunc(origins, func(o status.Origin) bool { return o.Role == status.Leading })
+	if i < 0 || replica.Published == nil || replica.OtherKey {
+		return ""
+	}
+
+	switch leading := origins[i].Published; {
+	case leading == nil:
+		return "The leading origin has unpublished changes: run origin publish again."
+	case leading.Serial < replica.Published.Serial:
+		return "The replica is ahead: wait for the leading origin's pull."
+	}
+	return ""
+}
+
+// Promotion returns the command that promotes an origin. dataset is empty for the default one.
+func Promotion(dataset region.DatasetName, o status.Origin) string {
+	command := fmt.Sprint("edge promote ", o.Order)
+	if dataset != "" {
+		command += " --dataset " + string(dataset)
+	}
+	return command
+}
+
+// explainDisuse says why a replica is unused, and what to do.
+func explainDisuse(reason status.Disuse) (why, advice string) {
+	switch reason {
+	case status.ReplicaUnreachable:
+		return "the node does not reach it",
+			"Start it, let this node through its firewall, or correct the region's replicas."
+	case status.ReplicaSlow:
+		return "it responds slowly", "Check its load and its disk."
+	case status.ReplicaUnpublished:
+		return "the node has no catalogue of a published folder from it",
+			"Publish the source's data folder, and let the replica pull it (docs/replicas.md). A node with " +
+				"catalogue: none uses no replica."
+	case status.ReplicaOtherData:
+		return "it has another release, or other data in every species",
+			"Let it pull the publication that the leading origin serves."
+	case status.ReplicaOtherEndpoints:
+		return "its endpoints differ from those of the leading origin",
+			"Run the same version with the same flags on both."
+	case status.ReplicaNotNearer:
+		return "it is no nearer than the usual way of a miss",
+			"Move it into the region. To keep it as a standby, list it in origins instead of replicas."
+	}
+	return fmt.Sprintf("it is %q", reason), "Run this check with the node's own version of edge."
+}
+
+// catchUp returns the advice for an origin that is behind.
+func catchUp(o status.Origin) string {
+	if o.Pull != nil && !o.Pull.Failing {
+		return "Wait for its pull, which /network shows."
+	}
+	return "Check a replica's sources, or run origin pull again. Publish a restored folder again."
+}
+
+// Warning returns the fault as one of a node's warnings.
+func (f Fault) Warning() string {
+	origin := fmt.Sprint("origin ", f.Order)
+	if f.Dataset != "" {
+		origin += " of dataset " + string(f.Dataset)
+	}
+	return fmt.Sprintf("%s: %s; %s", origin, f.Detail, f.Advice)
+}
+
+var warningStart = regexp.MustCompile(`^origin \d+( of dataset \S+)?: `)
+
+// IsWarning reports whether text is a result of [Fault.Warning].
+func IsWarning(text string) bool { return warningStart.MatchString(text) }

@@ -1,0 +1,44 @@
+package settings
+
+import (
+	"errors"
+	"io/fs"
+	"syscall"
+
+	"mirrornet/pkg/cache/store"
+)
+
+// cacheDisk parses cache.disk and cache.disk_size into c.
+func (doc *document) cacheDisk(c *Config, report reportFunc) {
+	text := doc.Cache.DiskSize
+	if doc.Cache.Disk != "" {
+		c.Disk, c.DiskSize = doc.Cache.Disk, store.DefaultDiskBytes
+	}
+	if text == "" {
+		return
+	}
+
+	size, err := parseSize(text)
+	switch {
+	case err != nil:
+		report("cache.disk_size", "%q is not a size; write one like 500MiB, 10GiB or 2TiB", text)
+	case size < store.MinDiskBytes:
+		report("cache.disk_size", "%q is too small; write at least %dMiB, or remove cache.disk to turn the tier off",
+			text, store.MinDiskBytes>>20)
+	case c.Disk == "":
+		report("cache.disk_size", "requires cache.disk; name a folder like /var/cache/mirrornet/edge")
+	default:
+		c.DiskSize = size
+	}
+}
+
+// checkDisk accepts a folder on a failing disk, because the node runs without it.
+func checkDisk(dir string) error {
+	err := checkFolder(dir)
+
+	_, failed := errors.AsType[*fs.PathError](err)
+	if failed && !errors.Is(err, syscall.ENOTDIR) {
+		return nil
+	}
+	return err
+}

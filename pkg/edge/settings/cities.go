@@ -1,0 +1,38 @@
+package settings
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/route/geoip"
+	"mirrornet/pkg/route/geoip/geoupdate"
+	"mirrornet/pkg/util/geo"
+)
+
+// CityWarnings warns about regions that share a country, if the GeoIP database cannot divide its clients among them.
+// A region that names its clients by network or ASN needs no cities.
+func (c Config) CityWarnings(l *geoip.Locator, m *region.Map) (list []string) {
+	inCountry := map[string][]string{}
+	for _, r := range m.Regions() {
+		namesClients := len(r.Serves.Networks) > 0 || len(r.Serves.ASNs) > 0
+		if r.Country != "" && r.State != region.Retired && !namesClients {
+			inCountry[r.Country] = append(inCountry[r.Country], string(r.Name))
+		}
+	}
+
+	awaitsCountries := l.Info().Path == "" && c.GeoUpdate.String() == geoupdate.DBIPCountry
+
+	for _, country := range slices.Sorted(maps.Keys(inCountry)) {
+		names := inCountry[country]
+		if len(names) > 1 && (awaitsCountries || l.CountriesOnly()) {
+			list = append(list, fmt.Sprintf("geo.database: the regions %s are in one country (%s), but the GeoIP database "+
+				"has no cities, so it sends all clients there to the same region; "+
+				"write geo.update: dbip, or name a City database as geo.database",
+				strings.Join(names, " and "), geo.CountryName(country)))
+		}
+	}
+	return list
+}

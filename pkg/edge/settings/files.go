@@ -1,0 +1,133 @@
+package settings
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/protocol/region"
+)
+
+// unnamedSite is the dataset of a URL without a name in the setting files, if the edge also has origins.
+const unnamedSite = "ftp"
+
+// Files holds the settings for mirrored download sites.
+type Files struct {
+	Size            int64            // bytes of their store; 0 without a disk tier
+	Connections     int              // 0 means the default
+	SiteConnections int              // as in [edge.Files]
+	Sites           []region.Dataset // of a single edge, sorted by name
+	Default         bool             // Config.Origins are such a site
+}
+
+// files parses the sites of a single edge into c, which must already have its timeouts.
+func (doc *document) files(c *Config, report reportFunc) {
+	if len(doc.Files) > 0 && !doc.standalone() {
+		report("files", "is for a single edge; in network.yaml, write datasets: {ftp: {kind: files, origins: [URL]}}")
+	}
+
+	var atRoot []string
+	texts := map[region.DatasetName][]string{}
+	for _, item := range doc.Files {
+		key, origin, paired := strings.Cut(item, "=")
+		name := region.DatasetName(key)
+		named := paired && !strings.Contains(key, "://")
+
+		switch {
+		case !named && len(doc.Origins) == 0:
+			atRoot = append(atRoot, item)
+		case !named:
+			texts[unnamedSite] = append(texts[unnamedSite], item)
+		case !name.Valid() || name == region.DefaultDataset:
+			report("files", "%q cannot name a dataset; write it like ftp=https://ftp.ensembl.org", key)
+		default:
+			texts[name] = append(texts[name], origin)
+		}
+	}
+
+	if len(atRoot) > 0 {
+		c.Files.Default, c.Catalogue = true, edge.None
+	}
+	for _, o := range c.parseOrigins("files", atRoot, report) {
+		c.addOrigin(o)
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		origins := c.parseOrigins("files", texts[name], report)
+		c.Files.Sites = append(c.Files.Sites, region.Dataset{Name: name, Title: string(name), Origins: origins, Files: true})
+	}
+}
+
+// cacheFiles parses the settings cache.files_* into c, which must already have its disk tier.
+func (doc *document) cacheFiles(c *Config, report reportFunc) {
+	c.Files.Size = c.DiskSize
+	if text := doc.Cache.FilesSize; text != "" {
+		size, err := parseSize(text)
+		switch {
+		case err != nil || size < store.MinDiskBytes:
+			report("cache.files_size", "%q is not a size of at least %dMiB; write one like 500GiB", text, store.MinDiskBytes>>20)
+		case c.Disk == "":
+			report("cache.files_size", "requires cache.disk; name a folder like /var/cache/mirrornet/edge")
+		}
+		c.Files.Size = size
+	}
+
+	if text := doc.Cache.FilesConnections; text != "" {
+		n, err := strconv.Atoi(text)
+		if err != nil || n < 1 || n > edge.MaxFileConnections {
+			report("cache.files_connections", "%q; write a number from 1 to %d", text, edge.MaxFileConnections)
+		}
+		c.Files.Connections = n
+	}
+
+	if text := doc.Cache.FilesSiteConnections; text != "" {
+		n, err := strconv.Atoi(text)
+		if err != nil || n < 0 {
+			report("cache.files_site_connections", "%q; write a number like 20, or 0 for no limit", text)
+		}
+
+		const noLimit = -1
+		c.Files.SiteConnections = cmp.Or(n, noLimit)
+	}
+}
+
+func (c Config) mirrorsFiles(m *region.Map) bool {
+	return c.Files.Default || slices.ContainsFunc(m.Datasets(), func(d region.Dataset) bool { return d.Files })
+}
+
+func (c Config) fileWarnings(m *region.Map) []string {
+	if c.Disk != "" || !c.mirrorsFiles(m) {
+		return nil
+	}
+	return []string{"cache.disk: not set, so the files of mirrored sites pass through and none is kept; " +
+		"name a folder like /var/cache/mirrornet/edge"}
+}
+
+// FilesNote tells how much disk a node with mirrored sites takes. A newline precedes each line.
+func (c Config) FilesNote(m *region.Map) string {
+	const vepCacheBytes = 27_600_000_000 // of human
+
+	if c.Disk == "" || !c.mirrorsFiles(m) {
+		return ""
+	}
+
+	largest, example := c.Files.Size/2, ""
+	if largest < vepCacheBytes {
+		example = ", such as a human VEP cache of " + inUnits(vepCacheBytes)
+	}
+	return fmt.Sprintf("\ndisk: up to %s in %s: %s for the API and %s for files"+
+		"\nnote: files over %s are too large to keep%s; the limit is half of cache.files_size",
+		inUnits(c.DiskSize+c.Files.Size), c.Disk, inUnits(c.DiskSize), inUnits(c.Files.Size), inUnits(largest), example)
+}
+
+func inUnits(bytes int64) string {
+	if bytes < 1<<30 {
+		return fmt.Sprintf("%d MiB", bytes>>20)
+	}
+	return strings.TrimSuffix(fmt.Sprintf("%.1f", float64(bytes)/(1<<30)), ".0") + " GiB"
+}

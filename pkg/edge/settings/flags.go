@@ -1,0 +1,81 @@
+package settings
+
+import (
+	"os"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"mirrornet/pkg/util/cli/duration"
+)
+
+// AddFlags adds --config and one flag per setting to c. Call the returned function after the flags are parsed to read
+// the configuration.
+func AddFlags(c *cobra.Command) func() (Config, error) {
+	file := c.Flags().StringP("config", "c", os.Getenv("EDGE_CONFIG"), "settings `file`, like edge.yaml (EDGE_CONFIG)")
+
+	flags := slices.Clone(settingFlags())
+	for i := range flags {
+		f := &flags[i]
+		f.Value = &f.text
+		c.Flags().AddFlag(&f.Flag)
+	}
+
+	return func() (Config, error) {
+		given := map[string]string{}
+		c.Flags().Visit(func(f *pflag.Flag) { given[f.Name] = f.Value.String() })
+
+		config, err := Read(*file, os.LookupEnv, given)
+		config.flagsOnly = *file == ""
+		return config, err
+	}
+}
+
+// settingFlag is a flag with the room for its value.
+type settingFlag struct {
+	pflag.Flag
+	text flagText
+}
+
+// settingFlags describes the flags once. Dozens of commands copy them at each start of the program.
+var settingFlags = sync.OnceValue(func() (flags []settingFlag) {
+	doc := defaults()
+	for _, s := range doc.all() {
+		flag := pflag.Flag{Name: s.flag(), Usage: s.help + " (" + s.env() + ")"}
+		if on, isSwitch := s.value.(*bool); isSwitch {
+			flag.NoOptDefVal = "true"
+			flag.DefValue = strconv.FormatBool(*on)
+		}
+		flags = append(flags, settingFlag{flag, flagText{kind: s.kind}})
+	}
+	return flags
+})
+
+// flagText is a flag's value as it was typed. [Read] parses it, so that a flag takes the same spellings as a variable.
+type flagText struct {
+	kind kind
+	text string
+}
+
+func (f *flagText) Type() string { return string(f.kind) }
+
+func (f *flagText) String() string { return f.text }
+
+func (f *flagText) Set(text string) error {
+	f.text = text
+	return nil
+}
+
+// ParseDuration reads a duration like 90m, 2h, 7d or 1d12h.
+func ParseDuration(text string) (time.Duration, error) { return duration.Parse(text) }
+
+// DurationFlag defines a flag whose value [ParseDuration] reads.
+func DurationFlag(flags *pflag.FlagSet, name string, preset time.Duration, usage string) *time.Duration {
+	d := new(time.Duration)
+	duration.Var(flags, d, name, preset, usage)
+	return d
+}

@@ -1,3 +1,0 @@
-// Package genome provides basic sequence operations: reverse complement, translation with NCBI's codon tables, and
-// FASTA line wrapping.
-package genome

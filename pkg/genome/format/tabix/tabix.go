@@ -1,0 +1,286 @@
+// Package tabix looks up the lines of a table by genomic interval. The table must be sorted by position, compressed
+// with bgzip, and indexed with tabix (.tbi or .csi).
+package tabix
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"math"
+	"os"
+	"strconv"
+	"sync/atomic"
+
+	"mirrornet/pkg/genome/format/bgzip"
+)
+
+// File is an open table. It is safe for concurrent use.
+type File struct {
+	table *bgzip.File
+	index *index
+
+	recent [keptLists]atomic.Pointer[blockList] // by a hash of the chunk
+}
+
+// maxIndex limits a decompressed index; the index of all human variants takes 3 MB. maxLine limits a line.
+const (
+	maxIndex = 256 << 20
+	maxLine  = 16 << 20
+)
+
+// Open opens a table and its index.
+func Open(name string) (*File, error) {
+	table, err := bgzip.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	x, file, err := openIndex(name)
+	if err == nil && int64(x.last>>16) > table.Size() {
+		err = fmt.Errorf("%s is shorter than its index %s expects: copy or download both again", name, file)
+	}
+	if err != nil {
+		table.Close()
+		return nil, err
+	}
+	f := &File{table: table, index: x}
+	if err := f.check(); err != nil {
+		table.Close()
+		return nil, fmt.Errorf("%s has an outdated or mismatched index (%w): make %s again with tabix, or copy both "+
+			"again", name, err, file)
+	}
+	return f, nil
+}
+
+// check verifies that the index matches the table: each sequence starts at its indexed offset, and no data follows the
+// last indexed line.
+func (f *File) check() error {
+	next := func(from uint64) (sequence string, err error) {
+		s := splitter{each: func(line []byte) (bool, error) {
+			if len(line) == 0 || line[0] == f.index.Comment {
+				return true, nil
+			}
+			sequence = string(cut(line, f.index.Sequence))
+			return false, nil
+		}}
+		return sequence, s.read(f.table, from, nil)
+	}
+
+	for i, s := range f.index.sequences {
+		first := uint64(math.MaxUint64)
+		for _, b := range s.bins {
+			for _, k := range b.chunks {
+				first = min(first, k.from)
+			}
+		}
+		if len(s.bins) == 0 {
+			continue
+		}
+
+		found, err := next(first)
+		if err != nil {
+			return err
+		}
+		if found != f.index.names[i] {
+			return fmt.Errorf("found sequence %q where the index expects %q", found, f.index.names[i])
+		}
+	}
+
+	more, err := next(f.index.last)
+	if err == nil && more != "" {
+		err = fmt.Errorf("the table continues after the last indexed line")
+	}
+	return err
+}
+
+func openIndex(name string) (x *index, file string, err error) {
+	for _, ending := range []string{".tbi", ".csi"} {
+		file = name + ending
+		f, err := os.Open(file)
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err != nil {
+			return nil, file, err
+		}
+		defer f.Close()
+		idx, err := unpackIndex(f)
+		if err != nil {
+			return nil, file, fmt.Errorf("%s is not a valid index (%w): make it again with tabix, or copy it again", file, err)
+		}
+		return idx, file, nil
+	}
+	return nil, "", fmt.Errorf("%s has no index: neither %[1]s.tbi nor %[1]s.csi exists. Copy it too, or make it "+
+		"with tabix", name)
+}
+
+func unpackIndex(r io.Reader) (*index, error) {
+	z, err := gzip.NewReader(r)
+	if err != nil {
+		return nil, err
+	}
+	data, err := io.ReadAll(io.LimitReader(z, maxIndex+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(data) > maxIndex {
+		return nil, fmt.Errorf("it has more than %d MB", maxIndex>>20)
+	}
+	return readIndex(data)
+}
+
+// Close closes the file.
+func (f *File) Close() error { return f.table.Close() }
+
+// Name returns the table's path.
+func (f *File) Name() string { return f.table.Name() }
+
+// Version returns a hash of the index.
+func (f *File) Version() string { return f.index.version }
+
+// Sequences returns the table's sequence names.
+func (f *File) Sequences() []string { return f.index.names }
+
+// Columns returns the table's position columns.
+func (f *File) Columns() Columns { return f.index.Columns }
+
+// Header returns the lines before the first data line, without line endings.
+func (f *File) Header() (lines []string, err error) {
+	s := splitter{each: func(line []byte) (bool, error) {
+		if len(lines) >= f.index.Skip && (len(line) == 0 || line[0] != f.index.Comment) {
+			return false, nil
+		}
+		lines = append(lines, string(line))
+		return true, nil
+	}}
+	return lines, s.read(f.table, 0, nil)
+}
+
+// Each calls each, in file order, for the lines that overlap a 1-based, inclusive interval. line is valid only during
+// the call.
+func (f *File) Each(ctx context.Context, sequence string, start, end int, each func(line []byte) error) error {
+	if start > end { // an insertion: use both flanking bases
+		start, end = end, start
+	}
+	return f.scan(ctx, sequence, start, end, f.index.Columns.place, false, each)
+}
+
+// scan calls each for the lines whose interval, as returned by place, overlaps start to end. If seek is set, it passes
+// over the lines that begin before start without reading them.
+func (f *File) scan(ctx context.Context, sequence string, start, end int,
+	place func(line []byte) (first, last int, err error), seek bool, each func(line []byte) error) error {
+	c := f.index.Columns
+	s := splitter{each: func(line []byte) (bool, error) {
+		if len(line) == 0 || line[0] == c.Comment || string(cut(line, c.Sequence)) != sequence {
+			return true, nil
+		}
+		first, last, err := place(line)
+		if err != nil || first > end {
+			return false, err
+		}
+		if last < start {
+			return true, nil
+		}
+		return true, each(line)
+	}}
+	if seek {
+		s.skip = func(data []byte) []byte { return c.skipLines(data, sequence, start) }
+	}
+
+	for _, k := range f.index.chunks(sequence, start-1, end) {
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		from, to := k.from, offset(k.to)
+		if seek {
+			from = f.skip(k, sequence, start)
+		}
+		if err := s.read(f.table, from, &to); err != nil || s.done {
+			return err
+		}
+	}
+	return nil
+}
+
+// Interval returns the 1-based, inclusive interval of a line of the table.
+func (f *File) Interval(line []byte) (start, end int, err error) { return f.index.Columns.place(line) }
+
+// place returns a line's 1-based, inclusive interval.
+func (c Columns) place(line []byte) (start, end int, err error) {
+	if start, err = c.begin(line); err != nil {
+		return 0, 0, err
+	}
+	end = start
+	switch {
+	case c.VCF:
+		end = start + max(len(cut(line, 4)), 1) - 1
+		if _, info, ok := bytes.Cut(append([]byte(";"), cut(line, 8)...), []byte(";END=")); ok {
+			info, _, _ = bytes.Cut(info, []byte(";"))
+			if n, err := strconv.Atoi(string(info)); err == nil {
+				end = max(end, n)
+			}
+		}
+	case c.End != 0 && c.End != c.Start:
+		if end, err = strconv.Atoi(string(cut(line, c.End))); err != nil {
+			return 0, 0, c.noPlace(c.End, line)
+		}
+	}
+	return start, max(start, end), nil
+}
+
+func (c Columns) noPlace(column int, line []byte) error {
+	return fmt.Errorf("column %d is not a position: %.100q", column, line)
+}
+
+// splitter splits blocks into lines.
+type splitter struct {
+	each func(line []byte) (more bool, err error)
+	skip func(data []byte) []byte // if not nil, it drops unwanted lines from the first block
+	rest []byte                   // a line that continues in the next block
+	done bool                     // each returned false
+}
+
+func (s *splitter) read(f *bgzip.File, from uint64, to *bgzip.Offset) error {
+	s.rest = s.rest[:0]
+	err := f.Read(offset(from), to, func(at bgzip.Offset, data []byte) (bool, error) {
+		if s.skip != nil && at == offset(from) {
+			data = s.skip(data)
+		}
+
+		for !s.done {
+			line, after, whole := bytes.Cut(data, []byte("\n"))
+			if !whole {
+				if len(s.rest)+len(data) > maxLine {
+					return false, fmt.Errorf("%s has a line of more than %d MB: it is not a table", f.Name(), maxLine>>20)
+				}
+				s.rest = append(s.rest, data...)
+				return true, nil
+			}
+			if len(s.rest) > 0 {
+				s.rest = append(s.rest, line...)
+				line = s.rest
+			}
+			if err := s.line(f, line); err != nil {
+				return false, err
+			}
+			s.rest, data = s.rest[:0], after
+		}
+		return false, nil
+	})
+	if err == nil && len(s.rest) > 0 && !s.done { // the last line has no newline
+		err = s.line(f, s.rest)
+	}
+	return err
+}
+
+func (s *splitter) line(f *bgzip.File, line []byte) error {
+	more, err := s.each(bytes.TrimSuffix(line, []byte("\r")))
+	s.done = !more
+	if err != nil {
+		return fmt.Errorf("%s: %w", f.Name(), err)
+	}
+	return nil
+}

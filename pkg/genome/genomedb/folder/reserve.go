@@ -1,0 +1,74 @@
+package folder
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"syscall"
+
+	"mirrornet/pkg/genome/genomedb/folder/sharing"
+	"mirrornet/pkg/protocol/manifest"
+)
+
+// A removal needs a new manifest, a link to the old one and a directory for that link, before it may delete any file.
+// The reserve holds their space, and its directory and two files hold their inodes.
+const (
+	reserveDir    = ".reserve"
+	reserveSpace  = reserveDir + "/space"
+	reserveInode  = reserveDir + "/inode"
+	reserveMargin = 32 << 10 // beside the manifest's size
+)
+
+// IsFull reports whether an error means that a disk or a quota is full.
+func IsFull(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
+
+// KeepReserve sets aside what a later removal needs on a full disk. It takes what it can get, because the folder works
+// without a reserve.
+func (w *Writer) KeepReserve() {
+	manifest, err := os.Stat(w.join(manifest.Name))
+	if err != nil || w.Manifest().Serial == 0 {
+		return
+	}
+	size := manifest.Size() + reserveMargin
+
+	kept, err := os.Stat(w.join(reserveSpace))
+	if err == nil && kept.Size() >= size {
+		return
+	}
+
+	// The files may be another user's, so they are made anew.
+	if err := errors.Join(os.RemoveAll(w.join(reserveDir)), sharing.MkdirAll(w.join(reserveDir))); err != nil {
+		return
+	}
+
+	// A file system that compresses would store zeros in no space.
+	noise := make([]byte, size)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(noise)
+
+	_ = os.WriteFile(w.join(reserveInode), nil, 0o644)
+	_ = os.WriteFile(w.join(reserveSpace), noise, 0o644)
+}
+
+// addsDatabase reports whether m has a database file that the current manifest lacks.
+func (w *Writer) addsDatabase(m *manifest.Manifest) bool {
+	listed := map[manifest.File]bool{}
+	for _, f := range w.Manifest().Files() {
+		listed[f] = true
+	}
+	return slices.ContainsFunc(m.Databases, func(d manifest.Database) bool { return !listed[d.File] })
+}
+
+// commitFromReserve frees the reserve, and commits again.
+func (w *Writer) commitFromReserve(m *manifest.Manifest) error {
+	if err := os.RemoveAll(w.join(reserveDir)); err != nil {
+		return err
+	}
+
+	err := w.commit(m)
+	if IsFull(err) {
+		return fmt.Errorf("%w: free enough space for a copy of %s, and try again", err, manifest.Name)
+	}
+	return err
+}

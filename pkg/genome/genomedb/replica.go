@@ -1,0 +1,93 @@
+package genomedb
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"sync/atomic"
+
+	"mirrornet/pkg/genome/genomedb/sqlwatch"
+)
+
+// AbsentError is the error of a query on a database that a partial replica does not hold.
+//
+// Such a database is in the Registry like any other, with all that the manifest says about it. So a request either
+// takes the same path as with the whole folder, or gets this error.
+type AbsentError struct {
+	Database string // its name
+}
+
+func (e *AbsentError) Error() string { return "this replica does not hold the database " + e.Database }
+
+// Held reports whether the database can be queried. Only a partial replica has databases that cannot.
+func (d *Database) Held() bool { return d.absent == nil }
+
+// CheckHeld returns an [*AbsentError] unless the database is held. [Database.Meta], [Database.HasTable] and
+// [Database.HasColumn] cannot return that error. So call CheckHeld if a result depends on them, and no query follows.
+func (d *Database) CheckHeld(ctx context.Context) error {
+	if d.Held() {
+		return nil
+	}
+
+	noteAbsence(ctx, d.absent)
+	return d.absent
+}
+
+// readAbsent stands in for reading the details of a database that is not held.
+func (d *Database) readAbsent(ctx context.Context) (*details, error) {
+	watch := sqlwatch.Watcher()
+	if watch != nil {
+		watch(sqlwatch.Statement{Database: d.Name})
+	}
+	return nil, d.CheckHeld(ctx)
+}
+
+type absenceKey struct{}
+
+// WatchAbsence returns a context that remembers its first [*AbsentError], even if a reader ignores that error.
+// It does the same for a query on a table that is not loaded yet (see [Database.Defers]).
+func WatchAbsence(ctx context.Context) context.Context {
+	return context.WithValue(ctx, absenceKey{}, new(atomic.Pointer[error]))
+}
+
+// AbsenceIn returns the error that a context of [WatchAbsence] remembers, or nil.
+func AbsenceIn(ctx context.Context) error {
+	first, watched := ctx.Value(absenceKey{}).(*atomic.Pointer[error])
+	if !watched || first.Load() == nil {
+		return nil
+	}
+	return *first.Load()
+}
+
+// noteAbsence makes a watched context remember err, if that is about an absent database or a deferred table.
+func noteAbsence(ctx context.Context, err error) {
+	var cause error
+	if absent, ok := errors.AsType[*AbsentError](err); ok {
+		cause = absent
+	}
+	if deferred, ok := errors.AsType[deferredError](err); ok {
+		cause = deferred
+	}
+
+	first, watched := ctx.Value(absenceKey{}).(*atomic.Pointer[error])
+	if watched && cause != nil {
+		first.CompareAndSwap(nil, &cause)
+	}
+}
+
+// Published reports whether the Registry's folder is signed or a replica. key is the ID of the signing key, or "".
+func (r *Registry) Published() (key string, ok bool) {
+	if r.snapshot == nil {
+		return "", false
+	}
+	return r.keyID, r.keyID != "" || r.snapshot.IsReplica()
+}
+
+// OpenPublished is [folder.Snapshot.OpenPublished] for the Registry's folder. Other sources publish no file.
+func (r *Registry) OpenPublished(path string) (*os.File, error) {
+	if r.snapshot == nil {
+		return nil, fs.ErrNotExist
+	}
+	return r.snapshot.OpenPublished(path)
+}

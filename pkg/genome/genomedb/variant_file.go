@@ -1,0 +1,98 @@
+package genomedb
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"mirrornet/pkg/genome/genomedb/linkedfile"
+	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/protocol/manifest"
+)
+
+// variantFileFormat is the latest version of the tables that package vcfstore describes.
+const variantFileFormat = 3
+
+// VariantFile returns the base name of the first VCF file from which a variation database was loaded, or "". If that
+// file is read in place, inPlace is not nil.
+func (d *Database) VariantFile() (name string, inPlace *linkedfile.File) {
+	if len(d.vcfs) == 0 {
+		return "", nil
+	}
+	return d.vcfs[0].Name, d.vcfs[0].File
+}
+
+// VariantFiles is like VariantFile for all files, in the order of the load. The caller must not modify the slice.
+func (d *Database) VariantFiles() []linkedfile.Source { return d.vcfs }
+
+// AdviceForLostVariantFile ends a message of the API about a VCF file that is missing or changed.
+func (d *Database) AdviceForLostVariantFile() string {
+	const restore = "The operator of this server can restore the file"
+
+	if d.inFolder == nil {
+		return restore + " or load the species again"
+	}
+	return restore + ". Or, before loading the wanted files again, the operator can " + advice.RemoveVariants(d.Owner, "")
+}
+
+// readVariantFiles returns the VCF files of a database.
+func (d *Database) readVariantFiles(ctx context.Context) (files []manifest.VCF, err error) {
+	var links []*manifest.Linked
+
+	err = d.scan(ctx, "vcf_file", "format", `SELECT format, name, in_place, bytes, digest FROM {vcf_file}`,
+		func(scan func(...any) error) error {
+			var format int
+			var inPlace bool
+			var file manifest.VCF
+			var link manifest.Linked
+			if err := scan(&format, &file.Name, &inPlace, &link.Size, &link.Digest); err != nil {
+				return err
+			}
+
+			if format < 1 || format > variantFileFormat {
+				return fmt.Errorf("the variants of %s have layout %d, this program reads %d: load them again", d.Owner, format, variantFileFormat)
+			}
+			if inPlace {
+				file.Linked, links = &link, append(links, &link)
+			}
+			files = append(files, file)
+			return nil
+		})
+	if err != nil || len(links) == 0 {
+		return files, err
+	}
+
+	err = d.scan(ctx, "vcf_path", "relative_path", `SELECT relative_path, absolute_path FROM {vcf_path}`,
+		func(scan func(...any) error) error {
+			if len(links) == 0 {
+				return errors.New("there are more paths than files")
+			}
+
+			link := links[0]
+			links = links[1:]
+			return scan(&link.Relative, &link.Absolute)
+		})
+	return files, err
+}
+
+// openVariantFiles finds and verifies the VCF files of a database in a single file.
+func (d *Database) openVariantFiles(ctx context.Context, genomeFile string) error {
+	files, err := d.readVariantFiles(ctx)
+	if err != nil {
+		return err
+	}
+
+	for _, file := range files {
+		source, link := linkedfile.Source{Name: file.Name}, file.Linked
+		if link != nil {
+			want := linkedfile.Identity{Bytes: link.Size, Digest: link.Digest}
+			source.File, err = linkedfile.Open(ctx, want, linkedfile.Paths(genomeFile, link.Relative, link.Absolute))
+		}
+		if err != nil {
+			return fmt.Errorf("the variants of %s are read from %s, and %w: put the loaded file there or beside the "+
+				"genome file, or load the species again", d.Owner, link.Absolute, err)
+		}
+		d.vcfs = append(d.vcfs, source)
+	}
+	return nil
+}

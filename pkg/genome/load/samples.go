@@ -1,0 +1,36 @@
+package load
+
+import (
+	"context"
+	"fmt"
+
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/genome/load/vcfscan"
+	"mirrornet/pkg/protocol/advice"
+)
+
+// FilesWithSamples returns the VCF files that a folder reads in place although they have samples. Versions up to 0.10.0
+// loaded them so, and loading them again copies them without the samples.
+func FilesWithSamples(ctx context.Context, w *folder.Writer) (files []advice.VariantFile, err error) {
+	for _, d := range w.Manifest().Databases {
+		for _, vcf := range d.VariantFiles() {
+			if vcf.Linked == nil {
+				continue
+			}
+
+			path, err := w.FindLinked(ctx, vcf.Linked)
+			if err != nil {
+				return nil, fmt.Errorf("%w; put the loaded file there or into the data folder", err)
+			}
+
+			hasSamples, err := vcfscan.HasSamples(path)
+			if err != nil {
+				return nil, err
+			}
+			if hasSamples {
+				files = append(files, advice.VariantFile{Species: d.Owner, Path: path})
+			}
+		}
+	}
+	return files, nil
+}

@@ -1,0 +1,145 @@
+package load
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/genome/load/vcfscan"
+	"mirrornet/pkg/protocol/advice"
+)
+
+const dumpOrFiles = "a species has its variants either from a dump or from VCF files"
+
+// howToDropVariants ends a message. Only a folder can lose one database.
+func howToDropVariants(target, species string) string {
+	if !folder.Is(target) {
+		return "load the species' genes with --replace, which also removes the file's other species"
+	}
+	return advice.RemoveVariants(species, target)
+}
+
+// dumpOverFilesError refuses a variation dump for a species that has its variants from VCF files.
+func dumpOverFilesError(target, species, dump string, files []string) error {
+	return fmt.Errorf("%s has variants from %s, and %s. To load %s, first %s", species, firstOf(files), dumpOrFiles,
+		dump, howToDropVariants(target, species))
+}
+
+// checkNoVariationDump refuses VCF files for a species that has its variants from a dump.
+func (a *addition) checkNoVariationDump() error {
+	variation, found := a.species.Database("variation")
+	if !found || len(variation.VariantFiles()) > 0 || len(a.config.variantFiles()) == 0 {
+		return nil
+	}
+
+	remedy := "load the core dump alone, with --replace or into another --db"
+	if a.compact {
+		remedy = advice.RemoveVariants(a.species.Name, a.target)
+	}
+	return fmt.Errorf("the dump %s is loaded, and %s. To use --variants, first %s", variation.Name, dumpOrFiles, remedy)
+}
+
+func (l *loader) plannedEntries() (entries []genomedb.Entry) {
+	for _, d := range l.planned {
+		entries = append(entries, d.entry)
+	}
+	return entries
+}
+
+// checkAddedFiles tells what the planned dumps mean for the files that --variants and --xrefs have added to the target.
+// It refuses those that would discard variants, as far as that shows before their tables are read.
+func (l *loader) checkAddedFiles(ctx context.Context, c Config, isDryRun bool) error {
+	if c.Replace {
+		return nil
+	}
+
+	earlier, err := genomedb.Open(ctx, genomedb.Config{SQLite: l.target})
+	if err != nil {
+		return nil // the target is new, or this load may repair it
+	}
+	defer earlier.Close()
+
+	dumps := l.plannedEntries()
+	getsCore := map[string]bool{}
+	for _, e := range dumps {
+		getsCore[e.Owner] = getsCore[e.Owner] || e.Kind == "core"
+	}
+
+	for _, e := range dumps {
+		species, found := earlier.Resolve(e.Owner)
+		if !found {
+			continue
+		}
+		files := loadedVCFs(earlier, e.Owner)
+		keepsVariants := len(files) > 0 && !c.DropsVariants
+
+		// No dump fits an annotation, and removing the variants would not change that.
+		staysAnnotated := species.Core().FromAnnotation() && !getsCore[e.Owner]
+		if e.Kind == "variation" && keepsVariants && !staysAnnotated {
+			return dumpOverFilesError(l.target, e.Owner, e.Name, files)
+		}
+		if e.Kind != "core" {
+			continue
+		}
+
+		if keepsVariants && isDryRun {
+			if err := checkAssemblyOfDump(l.target, species, e.Name); err != nil {
+				return err
+			}
+		}
+		if !species.Core().FromAnnotation() && species.Core().HasAddedXrefs() {
+			l.note("warning: this load replaces the genes of %s, and so removes the files that --xrefs has added to them",
+				species.Name)
+		}
+	}
+	return nil
+}
+
+// loadedVCFs returns the names of a species' VCF files.
+func loadedVCFs(registry *genomedb.Registry, species string) (names []string) {
+	variation, found := registry.Owned(species, "variation")
+	if !found {
+		return nil
+	}
+
+	for _, f := range variation.VariantFiles() {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
+// warnOfVersions names the files that may be versions of each other, because all of them are served.
+func (g *genomeLoader) warnOfVersions(species string, files []vcfscan.File) {
+	const remedy = "To serve only one, load the wanted files again after you "
+
+	var clinVar []string
+	lacksDate := false
+	keptNames := map[string]bool{}
+
+	for _, f := range files {
+		isKept := f.Kept != nil
+		keptNames[f.Name()] = keptNames[f.Name()] || isKept
+
+		// Not every version of the loader records the traits.
+		if f.Traits.ClinVar || (isKept && strings.HasPrefix(strings.ToLower(f.Name()), "clinvar")) {
+			clinVar = append(clinVar, f.Name())
+			lacksDate = lacksDate || f.Traits.ClinVarDate().IsZero()
+		}
+	}
+
+	for _, f := range files {
+		if f.Kept == nil && keptNames[f.Name()] {
+			g.note("warning: %s is served beside a loaded %s from another folder. %s", f.Path, filepath.Base(f.Path),
+				remedy+howToDropVariants(g.target, species))
+		}
+	}
+
+	// Only the dates tell which file counts for a shared variant.
+	if len(clinVar) > 1 && lacksDate {
+		g.note("warning: not all files of ClinVar (%s) have a known ##fileDate, so a reclassified variant may also keep "+
+			"its old significance. %s", strings.Join(clinVar, ", "), remedy+howToDropVariants(g.target, species))
+	}
+}

@@ -1,0 +1,266 @@
+package vcfscan
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"mirrornet/pkg/genome/format/sqlitefile"
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/genomedb/linkedfile"
+	"mirrornet/pkg/genome/reader/vcffreq"
+	"mirrornet/pkg/genome/reader/vcfstore"
+)
+
+// Loaded is a variation database that an earlier load made from VCF files.
+type Loaded struct {
+	DB      *genomedb.Database
+	Sources []genomedb.SourceFile // in the order of its files
+	// Replaced is called for each of its files that gives way to a new one with other content.
+	Replaced func(name, path string)
+	// HowToDrop ends a message with the way to remove all its files.
+	HowToDrop string
+}
+
+// loadedFile is a file of a [Loaded] database.
+type loadedFile struct {
+	File
+	inPlace    *linkedfile.File // nil if the database holds a copy
+	firstChunk int64
+	successor  string // the path of the new file that replaces it, or ""
+	shift      int64  // from the IDs of its chunks to their new ones
+}
+
+// Extend is like [Scan], but the Index also has the files of earlier, which are not read again. A new file takes the
+// place of the one with its content, or else of its earlier version.
+func Extend(ctx context.Context, c Config, earlier Loaded) (*Index, error) {
+	idx := &Index{chunker: newChunker(c.TempDir)}
+
+	if err := idx.extend(ctx, c, earlier); err != nil {
+		return nil, errors.Join(err, idx.Close())
+	}
+	return idx, nil
+}
+
+func (idx *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
+	files, err := earlier.readFiles(ctx)
+	if err != nil {
+		return err
+	}
+	further, err := earlier.findSuccessors(ctx, files, c.Paths)
+	if err != nil {
+		return err
+	}
+
+	// A scan counts the bytes of all files before it, and the kept ones are no part of the work.
+	var keptBytes int64
+	if progress := c.Progress; progress != nil {
+		c.Progress = func(records, fileBytes int64) { progress(records, fileBytes-keptBytes) }
+	}
+
+	for _, f := range files {
+		if f.successor != "" {
+			err = idx.addFile(ctx, c, f.successor)
+		} else {
+			err = idx.keepFile(ctx, earlier, f)
+			keptBytes += f.identity.Bytes
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, path := range further {
+		if err := idx.addFile(ctx, c, path); err != nil {
+			return err
+		}
+	}
+
+	if !slices.ContainsFunc(idx.Files, func(f File) bool { return f.Short+f.Structural > 0 }) {
+		firstNew := slices.IndexFunc(idx.Files, func(f File) bool { return f.Kept == nil })
+		return noVariants(idx.Files[max(firstNew, 0)], c.Genome)
+	}
+	return idx.keepNames(ctx, earlier.DB, files)
+}
+
+func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) {
+	// Version 0.3.0 wrote one file, without its last chunk and its project.
+	extent := `(SELECT MAX(chunk_id) FROM {vcf_chunk}), ''`
+	if l.DB.HasColumn("vcf_file", "last_chunk") {
+		extent = `f.last_chunk, f.project`
+	}
+	query := `SELECT f.name, f.bytes, f.digest, ` + extent + `,
+		COALESCE((SELECT s.data_types FROM {source} s WHERE s.name = f.name), '') FROM {vcf_file} f ORDER BY f.rowid`
+
+	err = l.DB.Each(ctx, query, nil, func(scan func(...any) error) error {
+		f := &loadedFile{firstChunk: 1}
+		if len(files) > 0 {
+			f.firstChunk = files[len(files)-1].lastChunk + 1
+		}
+
+		files = append(files, f)
+		return scan(&f.Path, &f.identity.Bytes, &f.identity.Digest, &f.lastChunk, &f.Project, &f.dataTypes)
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	links := l.DB.VariantFiles()
+	if len(files) != len(links) || len(files) != len(l.Sources) {
+		return nil, fmt.Errorf("the list of VCF files in %s is damaged: load the genome again", l.DB.Name)
+	}
+
+	traits, err := vcfstore.ReadTraits(l.DB)
+	if err != nil {
+		return nil, err
+	}
+
+	for i, f := range files {
+		f.Traits = traits[i]
+		f.Kept = &l.Sources[i]
+		f.inPlace = links[i].File
+		f.HasAF = l.DB.MetaFirst(vcffreq.CohortKey) != ""
+	}
+	return files, l.readPlaces(ctx, files)
+}
+
+// findSuccessors gives files the paths that replace them, and returns the other paths.
+func (l Loaded) findSuccessors(ctx context.Context, files []*loadedFile, paths []string) (further []string, err error) {
+	var withNewContent []string
+	for _, path := range paths {
+		identity, err := linkedfile.Identify(ctx, path)
+		if err != nil {
+			return nil, err
+		}
+
+		same := slices.IndexFunc(files, func(f *loadedFile) bool { return f.successor == "" && f.identity == identity })
+		if same >= 0 {
+			files[same].successor = path
+		} else {
+			withNewContent = append(withNewContent, path)
+		}
+	}
+
+	for _, path := range withNewContent {
+		earlier, err := l.earlierVersion(ctx, files, path)
+		switch {
+		case err != nil:
+			return nil, err
+		case earlier == nil:
+			further = append(further, path)
+		default:
+			earlier.successor = path
+			l.Replaced(earlier.Kept.Name, path)
+		}
+	}
+	return further, nil
+}
+
+// earlierVersion returns the loaded file of which path is a new version, or nil. Files in different folders may share
+// a name. So one that is read in place and still intact is another file. So is a copy from another folder,
+// unless it is ClinVar's.
+func (l Loaded) earlierVersion(ctx context.Context, files []*loadedFile, path string) (*loadedFile, error) {
+	place, err := placeOf(path)
+	if err != nil {
+		return nil, err
+	}
+
+	var copies []*loadedFile // from unknown folders
+	for _, f := range files {
+		if f.successor != "" || f.Kept.Name != filepath.Base(path) {
+			continue
+		}
+
+		switch {
+		case f.inPlace != nil:
+			if f.inPlace.Check(ctx) != nil {
+				return f, ctx.Err()
+			}
+		case f.place == place, f.Traits.ClinVar:
+			return f, nil
+		case f.place == "":
+			copies = append(copies, f)
+		}
+	}
+
+	switch len(copies) {
+	case 0:
+		return nil, nil
+	case 1:
+		return copies[0], nil
+	}
+	return nil, fmt.Errorf("%s has the name of %d loaded files, and could replace any of them: rename it to add it, or "+
+		"load the wanted files again after you %s", path, len(copies), l.HowToDrop)
+}
+
+// keepFile adds the chunks of a loaded file.
+func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile) error {
+	if f.inPlace == nil {
+		f.Copied = "an earlier load copied it"
+	} else {
+		if err := f.inPlace.Check(ctx); err != nil {
+			return fmt.Errorf("the loaded variants are read from %s, and %w: put that file back, or give it to "+
+				"--variants too. If it is outdated, load the wanted files again after you %s", f.Path, err, earlier.HowToDrop)
+		}
+		f.Path = f.inPlace.Path()
+	}
+
+	f.shift = idx.open.ID + 1 - f.firstChunk
+	idx.open.ID = f.lastChunk + f.shift
+	if idx.open.ID >= vcfstore.MaxChunk {
+		return errors.New("the VCF files are too large together: remove INFO fields with bcftools annotate -x")
+	}
+
+	kept := f.File
+	kept.lastChunk = idx.open.ID
+	idx.Files = append(idx.Files, kept)
+
+	const query = `SELECT chunk_id, seq_region_id, first_base, last_base, file_offset, bytes, crc, deflated
+		FROM {vcf_chunk} WHERE chunk_id BETWEEN ? AND ?`
+
+	return earlier.DB.Each(ctx, query, []any{f.firstChunk, f.lastChunk}, func(scan func(...any) error) error {
+		var c chunkRow
+		var deflated []byte
+		if err := scan(&c.ID, &c.Sequence, &c.First, &c.Last, &c.Offset, &c.Bytes, &c.CRC, &deflated); err != nil {
+			return err
+		}
+		c.ID += f.shift
+
+		var row bytes.Buffer
+		if err := binary.Write(&row, binary.BigEndian, c); err != nil {
+			return err
+		}
+		row.Write(deflated)
+		return idx.chunks.Add(sqlitefile.AppendRowid(nil, c.ID), row.Bytes())
+	})
+}
+
+// keepNames adds the name keys of the loaded files that stay.
+func (idx *Index) keepNames(ctx context.Context, db *genomedb.Database, files []*loadedFile) error {
+	if !slices.ContainsFunc(files, func(f *loadedFile) bool { return f.successor == "" }) {
+		return nil
+	}
+
+	lastChunks := make([]int64, len(files))
+	for i, f := range files {
+		lastChunks[i] = f.lastChunk
+	}
+
+	return db.Each(ctx, `SELECT name_key FROM {vcf_name}`, nil, func(scan func(...any) error) error {
+		var key int64
+		if err := scan(&key); err != nil {
+			return err
+		}
+
+		owner, _ := slices.BinarySearch(lastChunks, key&vcfstore.MaxChunk)
+		if owner == len(files) || files[owner].successor != "" {
+			return nil
+		}
+
+		idx.key = sqlitefile.AppendRowid(idx.key[:0], key+files[owner].shift)
+		return idx.names.Add(idx.key, nil)
+	})
+}

@@ -1,0 +1,76 @@
+package database_test
+
+import (
+	"database/sql"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/test/kit/fixture"
+)
+
+func checkPopulations(t *testing.T, path string, want ...string) {
+	t.Helper()
+
+	got, err := source(t, open(t, path), "homo_sapiens").Populations(t.Context())
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("the populations are %q (%v), want %q", got, err, want)
+	}
+}
+
+func TestAPopulationOfADumpCountsOnlyWithFrequencies(t *testing.T) {
+	checkPopulations(t, fixture.Sample(t, t.TempDir()+"/data/"), "overall")
+
+	file := fixture.Sample(t, filepath.Join(t.TempDir(), "sample.sqlite"))
+	human, _ := open(t, file).Resolve("homo_sapiens")
+	variants, _ := human.Database("variation")
+
+	db, err := sql.Open("sqlite", file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+
+	change := func(table, assignment string) {
+		if _, err := db.Exec("UPDATE " + genomedb.Physical(variants.Name, table) + " SET " + assignment); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	change("population", "name = 'gnomADe:afr'")
+	checkPopulations(t, file, "gnomADe_AFR", "overall")
+
+	change("allele", "frequency = NULL")
+	change("variation", "minor_allele_freq = NULL")
+	checkPopulations(t, file)
+}
+
+func TestPopulationsAreFoundBeyondTheStartOfAFile(t *testing.T) {
+	vcf := "##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n"
+	for i := range 999 {
+		vcf += fmt.Sprintf("1\t%d\t.\tA\tC\t.\t.\t.\n", i+1)
+	}
+
+	t.Chdir(t.TempDir())
+	for name, text := range map[string]string{
+		"known.vcf": vcf + "1\t1000\t.\tA\tC\t.\t.\tFREQ=GnomAD_exomes:0.9,0.1\n",
+		"genome.fa": ">1\n" + strings.Repeat("A", 1000) + "\n",
+		"genes.gtf": "1\tx\texon\t1\t9\t.\t+\t.\tgene_id \"g\"; transcript_id \"t\";\n",
+	} {
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	_, err := load.Genome(t.Context(), load.GenomeConfig{DB: "data/", Species: "homo_sapiens", Assembly: "Lab1",
+		Annotation: "genes.gtf", FASTA: "genome.fa", Variants: "known.vcf"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkPopulations(t, "data/", "gnomADe", "overall")
+}

@@ -1,6 +1,0 @@
-//go:build !go1.28 && !untestedgo
-
-package lane
-
-// README.md tells how to admit the next series. The tag untestedgo makes any Go count as untested.
-const testedSeries = true

@@ -1,8 +1,0 @@
-//go:build !linux
-
-package lane
-
-import "net"
-
-// unread is not supported on this system, so several pieces may arrive in one read.
-func unread(*net.TCPConn) int32 { return 0 }

@@ -1,0 +1,158 @@
+// Package data holds the commands that manage a data folder: origin data, origin publish and origin pull.
+package data
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/origin/command/loadcmd"
+	"mirrornet/pkg/origin/display"
+	"mirrornet/pkg/origin/flagvalue"
+	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/util/cli"
+)
+
+func Command() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "data",
+		Short: "List, verify and remove the databases of a data folder, or convert a single file",
+		Args:  cli.NoArgs,
+		Long: `Manage a data folder. "origin load" adds and replaces its databases.
+
+Every command is safe while an origin serves the folder, and the origin follows
+each change.`,
+		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
+	}
+	c.AddCommand(listCommand(), verifyCommand(), removeCommand(), convertCommand())
+	return c
+}
+
+// folderFlags are the flags of every command that manages a data folder.
+type folderFlags struct{ dir, output string }
+
+// add adds the flags to c, which checks them before it runs.
+func (f *folderFlags) add(c *cobra.Command) {
+	c.Flags().StringVar(&f.dir, "db", "", "the data folder (required)")
+	c.Flags().StringVar(&f.output, "output", "table", "format of the result: table or json")
+
+	c.PreRunE = func(c *cobra.Command, _ []string) error {
+		if f.dir == "" {
+			return cli.Usagef("%s requires --db DIR", strings.TrimPrefix(c.CommandPath(), "origin "))
+		}
+		return cli.CheckOutput(f.output)
+	}
+}
+
+// checkExists fails unless --db names a directory.
+func (f *folderFlags) checkExists() error {
+	info, err := os.Stat(f.dir)
+	switch {
+	case errors.Is(err, os.ErrNotExist):
+		return fmt.Errorf("there is no folder %s: give --db the data folder that origin load made", f.dir)
+	case err != nil:
+		return err
+	case !info.IsDir():
+		return fmt.Errorf("%s is not a folder; %s", f.dir, advice.Convert(f.dir))
+	}
+	return nil
+}
+
+// open reads the folder's manifest. The caller closes the snapshot.
+func (f *folderFlags) open() (*folder.Snapshot, error) {
+	if err := f.checkExists(); err != nil {
+		return nil, err
+	}
+	return folder.Open(f.dir)
+}
+
+func removeCommand() *cobra.Command {
+	var flags folderFlags
+	var kinds []string
+
+	c := &cobra.Command{
+		Use:   "remove NAME... --db DIR",
+		Short: "Remove species or databases from a data folder",
+		Args:  cli.Args(cobra.MinimumNArgs(1)),
+		Long: `Remove species or databases from a data folder, and delete their files.
+
+NAME is a species or a database, as "origin data list" shows them. The work of
+its unfinished load is deleted too. If a name matches nothing, nothing changes.
+VCF files and downloads are never deleted.`,
+		Example: `  origin data remove mus_musculus --db data/
+  origin data remove human --kinds variation,funcgen --db data/
+  origin data remove ensembl_compara_115 --db data/`,
+	}
+	flags.add(c)
+	c.Flags().StringSliceVar(&kinds, "kinds", nil, "remove only these kinds of database: variation, funcgen …")
+
+	c.PostRun = func(c *cobra.Command, _ []string) { loadcmd.NoteUnpublished(c.ErrOrStderr(), flags.dir) }
+	c.RunE = func(c *cobra.Command, names []string) error {
+		if err := flags.checkExists(); err != nil {
+			return err
+		}
+
+		report, err := load.Remove(c.Context(), load.RemoveConfig{DB: flags.dir, Names: names, Kinds: kinds})
+		if err != nil {
+			return fmt.Errorf("no database of %s was removed: %w", flags.dir, err)
+		}
+
+		display.Notes(c.ErrOrStderr(), report.Notes)
+		return printRemoved(c.OutOrStdout(), flags.output, report)
+	}
+	return c
+}
+
+func printRemoved(w io.Writer, output string, report load.RemoveReport) error {
+	text := ""
+	for _, name := range report.Databases {
+		text += "removed " + name + "\n"
+	}
+	for _, name := range report.Unfinished {
+		text += "removed the unfinished load of " + name + "\n"
+	}
+
+	return display.Result(w, output, report, text)
+}
+
+func convertCommand() *cobra.Command {
+	var flags folderFlags
+	var config load.ConvertConfig
+
+	c := &cobra.Command{
+		Use:   "convert FILE --db DIR",
+		Short: "Convert a single genome file into a data folder",
+		Args:  cli.Args(cobra.ExactArgs(1)),
+		Long: `Convert a single genome file of any version into a data folder.
+
+FILE is only read, so an origin may serve it meanwhile. The folder gives the
+same answers, and edges keep their stored responses. Databases already in DIR
+are kept, unless those of FILE replace them. After an interruption or an error,
+run the same command to resume.`,
+		Example: `  origin data convert ensembl.sqlite --db data/`,
+	}
+	flags.add(c)
+	c.Flags().BoolVar(&config.Replace, "replace", false, "discard the databases that --db already has")
+	c.Flags().BoolVar(&config.SkipTranscriptVariation, "skip-transcript-variation", false,
+		"leave out the stored consequences of variants, as origin load does with this flag")
+
+	c.PostRun = func(c *cobra.Command, _ []string) { loadcmd.NoteUnpublished(c.ErrOrStderr(), flags.dir) }
+	c.RunE = func(c *cobra.Command, args []string) error {
+		config.From, config.DB = args[0], flags.dir
+		if err := flagvalue.CheckParent(config.DB); err != nil {
+			return err
+		}
+
+		return loadcmd.RunTables(c, config.DB, flags.output, func(p *display.Progress) (load.Report, error) {
+			config.Progress = p.Show
+			return load.Convert(c.Context(), config)
+		})
+	}
+	return c
+}

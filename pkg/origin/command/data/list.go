@@ -1,0 +1,164 @@
+package data
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/origin/display"
+	"mirrornet/pkg/protocol/manifest"
+	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/words"
+)
+
+// listing is the result of origin data list.
+type listing struct {
+	Serial     int64             `json:"serial"`
+	Bytes      int64             `json:"bytes"` // of the databases and the index
+	Databases  []listedDatabase  `json:"databases"`
+	Unfinished []string          `json:"unfinished_loads"`
+	Incomplete []load.Incomplete `json:"incomplete,omitempty"`
+	Replica    bool              `json:"replica,omitempty"`
+	Lacking    []string          `json:"lacking,omitempty"` // databases of the manifest that a replica does not hold
+}
+
+type listedDatabase struct {
+	Name     string           `json:"name"`
+	Kind     string           `json:"kind"`
+	Owner    string           `json:"owner"`
+	Release  string           `json:"release"`
+	Assembly string           `json:"assembly,omitempty"`
+	File     manifest.File    `json:"file"`
+	Linked   *manifest.Linked `json:"linked,omitempty"`
+	VCFs     []manifest.VCF   `json:"vcfs,omitempty"` // in place of Linked, if there are several
+	Skipped  []string         `json:"skipped_tables,omitempty"`
+}
+
+func listCommand() *cobra.Command {
+	var flags folderFlags
+	c := &cobra.Command{
+		Use:   "list [--db DIR]",
+		Short: "List the databases of a data folder, or the folders of the cache",
+		Args:  cli.NoArgs,
+		Long: `List the databases of a data folder, the files that it reads in place, and its
+unfinished loads. --output json adds each file's path and SHA-256, and the
+databases that a replica lacks.
+
+Without --db, list the folders that "origin run --download" has made, with their
+sizes. They are in $MIRRORNET_CACHE, or else in your cache folder.`,
+	}
+	flags.add(c)
+	c.Flag("db").Usage = "the data folder (default: list the cache's folders)"
+
+	checkFolderFlags := c.PreRunE
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		if c.Flag("db").Changed {
+			return checkFolderFlags(c, args)
+		}
+		return cli.CheckOutput(flags.output)
+	}
+
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		if flags.dir == "" {
+			return listCache(c.Context(), c.OutOrStdout(), flags.output)
+		}
+
+		list := listing{Databases: []listedDatabase{}, Unfinished: append([]string{}, load.Unfinished(flags.dir)...)}
+
+		snapshot, err := flags.open()
+		firstLoad := errors.Is(err, folder.ErrNoManifest) && len(list.Unfinished) > 0
+		switch {
+		case err == nil:
+			defer snapshot.Close()
+			list.addDatabases(snapshot)
+			list.Incomplete = load.IncompleteIn(c.Context(), flags.dir)
+		case !firstLoad:
+			return err
+		}
+
+		if flags.output == "json" {
+			return json.NewEncoder(c.OutOrStdout()).Encode(list)
+		}
+		return list.print(c.OutOrStdout())
+	}
+	return c
+}
+
+func (l *listing) addDatabases(s *folder.Snapshot) {
+	m := s.Manifest
+	l.Serial, l.Replica = m.Serial, s.IsReplica()
+	if m.Index != nil {
+		l.Bytes = m.Index.Size
+	}
+
+	for _, d := range m.Databases {
+		if !s.Holds(d.Name) {
+			l.Lacking = append(l.Lacking, d.Name)
+			continue
+		}
+
+		l.Bytes += d.File.Size
+		l.Databases = append(l.Databases, listedDatabase{Name: d.Name, Kind: d.Kind, Owner: d.Owner,
+			Release: releaseOf(d), Assembly: d.Assembly, File: d.File, Linked: d.Linked, VCFs: d.VCFs,
+			Skipped: d.Skipped})
+	}
+
+	slices.Sort(l.Lacking)
+	slices.SortFunc(l.Databases, func(a, b listedDatabase) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+func releaseOf(d manifest.Database) string {
+	stated := d.Meta[genomedb.ReleaseKey]
+	switch {
+	case len(stated) > 0:
+		return stated[0]
+	case d.SchemaVersion == 0:
+		return genomedb.NoRelease
+	}
+	return strconv.Itoa(d.SchemaVersion)
+}
+
+func (l *listing) print(w io.Writer) error {
+	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(t, "DATABASE\tKIND\tOWNER\tRELEASE\tASSEMBLY\tSIZE")
+	for _, d := range l.Databases {
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", d.Name, d.Kind, d.Owner, d.Release, cmp.Or(d.Assembly, "-"),
+			display.Bytes(d.File.Size))
+	}
+	fmt.Fprintf(t, "%s in all\n", display.Bytes(l.Bytes))
+
+	if l.Replica {
+		fmt.Fprintf(t, "a replica of serial %d, with %d of %s\n", l.Serial, len(l.Databases),
+			words.Count(len(l.Databases)+len(l.Lacking), "database"))
+	}
+
+	for _, d := range l.Databases {
+		if len(d.Skipped) > 0 {
+			fmt.Fprintf(t, "%s was loaded with --skip-tracks\n", d.Name)
+		}
+
+		for _, vcf := range append([]manifest.VCF{{Linked: d.Linked}}, d.VCFs...) {
+			if vcf.Linked != nil {
+				fmt.Fprintf(t, "%s reads %s in place (%s)\n", d.Name, vcf.Linked.Absolute,
+					display.Bytes(vcf.Linked.Size))
+			}
+		}
+	}
+	for _, name := range l.Unfinished {
+		fmt.Fprintf(t, "the load of %s is unfinished\n", name)
+	}
+	for _, core := range l.Incomplete {
+		fmt.Fprintln(t, core)
+	}
+	return t.Flush()
+}

@@ -1,0 +1,147 @@
+package data
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/origin/display"
+	"mirrornet/pkg/protocol/manifest"
+	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/words"
+)
+
+// verification is the result of origin data verify.
+type verification struct {
+	Files    int           `json:"files"`
+	Bytes    int64         `json:"bytes"`
+	Problems []fileProblem `json:"problems"`
+}
+
+type fileProblem struct {
+	Database string `json:"database,omitempty"` // empty for the index
+	Error    string `json:"error"`
+	Remedy   string `json:"remedy"`
+}
+
+// fileCheck is the check of one file.
+type fileCheck struct {
+	database string
+	size     int64
+	remedy   string
+	run      func(context.Context) error
+}
+
+func verifyCommand() *cobra.Command {
+	var flags folderFlags
+	c := &cobra.Command{
+		Use:   "verify --db DIR",
+		Short: "Check every file of a data folder against its checksum",
+		Args:  cli.NoArgs,
+		Long: `Read every file that the manifest lists, also VCF files that are read in place,
+and compare its size and SHA-256. The exit code is 1 if a file is missing or
+damaged. Nothing is changed. In a partial replica, only the pulled files count.`,
+	}
+	flags.add(c)
+
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		snapshot, err := flags.open()
+		if err != nil {
+			return err
+		}
+		defer snapshot.Close()
+
+		p := display.NewProgress(c.ErrOrStderr())
+		result, err := verifyFiles(c.Context(), checksOf(snapshot), p.Show)
+		p.End()
+		if err != nil {
+			return err
+		}
+
+		if err := result.print(c.OutOrStdout(), flags.output); err != nil {
+			return err
+		}
+		if len(result.Problems) > 0 {
+			return fmt.Errorf("%s: missing or damaged: %d of %s", flags.dir, len(result.Problems),
+				words.Count(result.Files, "file"))
+		}
+		return nil
+	}
+	return c
+}
+
+func checksOf(s *folder.Snapshot) (checks []fileCheck) {
+	own := func(database string, f manifest.File, remedy string) fileCheck {
+		return fileCheck{database, f.Size, remedy, func(ctx context.Context) error { return s.Verify(ctx, f) }}
+	}
+
+	for _, d := range s.Manifest.Databases {
+		if !s.Holds(d.Name) {
+			continue
+		}
+		checks = append(checks, own(d.Name, d.File, "restore the file from a backup, or load "+d.Name+" again"))
+
+		for _, vcf := range d.VariantFiles() {
+			if vcf.Linked == nil {
+				continue
+			}
+
+			verify := func(ctx context.Context) error { return s.VerifyLinked(ctx, vcf.Linked) }
+			remedy := "put the loaded file back, or load " + d.Owner + " again"
+			checks = append(checks, fileCheck{d.Name, vcf.Linked.Size, remedy, verify})
+		}
+	}
+
+	if s.Manifest.Index != nil {
+		checks = append(checks, own("", *s.Manifest.Index, "restore the file from a backup, or load any database again"))
+	}
+
+	if s.IsReplica() {
+		for i := range checks {
+			checks[i].remedy = "delete the file, and run origin pull again"
+		}
+	}
+	return checks
+}
+
+// verifyFiles runs all checks. It fails only if ctx is done.
+func verifyFiles(ctx context.Context, checks []fileCheck, show func(load.Progress)) (verification, error) {
+	v := verification{Files: len(checks), Problems: []fileProblem{}}
+	for _, check := range checks {
+		v.Bytes += check.size
+	}
+
+	progress := load.Progress{BytesTotal: v.Bytes}
+	for _, check := range checks {
+		progress.Doing = check.database
+		show(progress)
+
+		err := check.run(ctx)
+		if ctx.Err() != nil {
+			return v, ctx.Err()
+		}
+		if err != nil {
+			v.Problems = append(v.Problems, fileProblem{Database: check.database, Error: err.Error(), Remedy: check.remedy})
+		}
+		progress.BytesDone += check.size
+	}
+	return v, nil
+}
+
+func (v verification) print(w io.Writer, output string) error {
+	var text strings.Builder
+	for _, p := range v.Problems {
+		fmt.Fprintf(&text, "%s: %s\n", p.Error, p.Remedy)
+	}
+	if len(v.Problems) == 0 {
+		intact := words.Noun(v.Files, "the only file is", fmt.Sprintf("all %d files are", v.Files))
+		fmt.Fprintf(&text, "%s intact (%s)\n", intact, display.Bytes(v.Bytes))
+	}
+
+	return display.Result(w, output, v, text.String())
+}

@@ -1,0 +1,83 @@
+package describe
+
+import (
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/apispec"
+)
+
+const schemaPrefix = "#/components/schemas/"
+
+// responseSchemas returns the schemas of the JSON responses by endpoint ID, and the named schemas that they refer to.
+func responseSchemas(modules []ensembl.Module, defs *definitions) (responses map[string]obj, named obj) {
+	types := schemas{publicNames: defs.publicNames, named: map[string]obj{}}
+	responses = map[string]obj{}
+
+	for _, m := range modules {
+		for _, e := range m.Endpoints {
+			if e.Answer != nil {
+				responses[e.Spec.ID] = types.answer(e.Answer)
+			}
+			if written, ok := defs.Responses[e.Spec.ID]; ok {
+				responses[e.Spec.ID] = written
+			}
+		}
+	}
+
+	l := linker{derived: types.named, written: defs.Schemas, named: obj{}}
+	l.add("Error")
+	for id, schema := range responses {
+		responses[id] = l.link(schema)
+	}
+	return responses, l.named
+}
+
+// linker collects the named schemas that are in use.
+type linker struct {
+	derived map[string]obj
+	written map[string]definition
+	named   obj
+}
+
+// link returns a copy of a schema whose references are JSON pointers instead of names. It adds their targets.
+func (l *linker) link(schema any) obj {
+	linked := mapSubschemas(schema.(obj), l.link)
+
+	if name, ok := linked["$ref"].(string); ok {
+		linked["$ref"] = schemaPrefix + name
+		l.add(name)
+	}
+	return linked
+}
+
+// add publishes a named schema.
+func (l *linker) add(name string) {
+	if _, added := l.named[name]; added {
+		return
+	}
+
+	written := l.written[name]
+	l.named[name] = nil // ends the recursion for recursive types
+	l.named[name] = l.link(overlay(l.derived[name], written.Schema))
+}
+
+// responseHeaders describes the headers of a successful response.
+var responseHeaders = map[string]string{
+	apispec.ReleaseField: "Release of the data.",
+	apispec.DataField:    `"sample" if the response contains invented data; absent otherwise.`,
+	"ETag":               "Validator for conditional requests.",
+	"Cache-Control":      "How long the response may be cached.",
+}
+
+// components returns the definitions that all operations share.
+func components(named obj) obj {
+	headers := obj{}
+	for name, description := range responseHeaders {
+		headers[name] = obj{"description": description, "schema": obj{"type": "string"}}
+	}
+
+	failure := obj{
+		"description": "The request failed.",
+		"content":     obj{apispec.JSON: obj{"schema": obj{"$ref": schemaPrefix + "Error"}}},
+	}
+	return obj{"schemas": named, "responses": obj{"Error": failure}, "headers": headers}
+}

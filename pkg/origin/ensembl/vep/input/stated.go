@@ -1,0 +1,212 @@
+package input
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genome/bio/effect"
+	"mirrornet/pkg/origin/ensembl/vep/variant"
+)
+
+// This file checks what an input states: that its alleles are bases, and that they fit the genome.
+
+// checkAlleles reports whether alleles in upper case are bases. If not, it refuses the variant.
+func (r *Reader) checkAlleles(v *variant.Variant, ref string, alts []string) bool {
+	if ref == "" || ref == "." {
+		r.refuse(v, "the reference allele is missing. Write its bases")
+		return false
+	}
+	if strings.ContainsAny(ref, "*/.") { // check skips the other characters
+		r.refuse(v, "the reference allele '%.40s' is not bases. Write the letters A, C, G and T", ref)
+		return false
+	}
+
+	if (len(alts)-1)*len(ref) > 2*MaxAlleleLength {
+		r.refuse(v, "%d alternative alleles of a reference allele of %d bases replace more than %d bases together. "+
+			"Split the line with bcftools norm -m-", len(alts), len(ref), 2*MaxAlleleLength)
+		return false
+	}
+
+	for _, alt := range alts {
+		switch {
+		case alt == "":
+			r.refuse(v, "an alternative allele is empty. Write its bases. For a deletion in VCF, start REF and ALT with "+
+				"the base before it")
+		case alt == "TRUE":
+			r.refuse(v, "the alternative allele is TRUE, which a program may have made of T. Write its bases")
+		case alt != "-" && alt != "*" && alt != "<DEL:*>" && strings.Trim(alt, "ACGTN"+variant.AmbiguityCodes) != "":
+			r.refuse(v, "the alternative allele '%.40s' is not bases. Write the letters A, C, G and T", alt)
+		case alt == "NA" || alt == "NAN":
+			v.Warn(variant.AmbiguousInput, "The allele %s was read as bases, but tables write it for a missing value", alt)
+			continue
+		default:
+			continue
+		}
+		return false
+	}
+	return true
+}
+
+// checkGenome rejects a located variant that is not on its sequence, or whose reference allele is not the genome's.
+func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
+	if v.Stored {
+		return nil
+	}
+	if v.IsOutside() {
+		r.rejectOutside(v)
+		return nil
+	}
+
+	genome := r.Genome
+	genome.Reset(ctx, r.Data.Source, v.On.Name)
+
+	matches, unknown := true, false
+	for i, stated := range []byte(v.Stated.Bases) {
+		found := genome.Base(v.Stated.Position(i, v.Strand))
+		if variant.BaseIndex[stated] == 0 || variant.BaseIndex[found] == 0 {
+			unknown = unknown || variant.BaseIndex[found] != 0
+			continue
+		}
+
+		v.Evidence = variant.RefFits
+		matches = matches && stated == onStrand(found, v.Strand)
+	}
+
+	hadTwoChances := v.TwoReadings || r.isUnordered
+	if hadTwoChances && v.Evidence == variant.RefFits {
+		v.Evidence = variant.RefFitsEither
+	}
+	if unknown {
+		r.fillRef(v)
+	}
+
+	switch {
+	case genome.Err != nil:
+		return genome.Err
+	case !matches:
+		return r.rejectRef(ctx, v)
+	case v.Stated.MayCountFromZero:
+		return r.warnOfOtherStart(ctx, v)
+	}
+	return nil
+}
+
+func (r *Reader) rejectOutside(v *variant.Variant) {
+	cause := fmt.Sprintf("The variant is at %s, but %s has the positions 1 to %d in %s",
+		variant.Places(v.Start, v.End), v.Sequence, v.On.Length, r.Data.Version)
+
+	// Callers let a structural variant reach past the end, which does not change what it covers. A breakend has a mate.
+	hasPartInside := int64(v.Start) <= v.On.Length+1 && v.End >= 0
+	if v.Structural && (hasPartInside || variant.KindOf(v.Class) == effect.Breakpoint) {
+		v.Warn(variant.OutsideSequence, "%s. Nothing is annotated outside them", cause)
+		return
+	}
+	v.Reject(variant.OutsideSequence, cause, "Check the position and the assembly")
+}
+
+// warnOfOtherStart warns if the genome cannot tell whether a row counts from 1 or from 0.
+func (r *Reader) warnOfOtherStart(ctx context.Context, v *variant.Variant) error {
+	shifted := variant.RangeOf(v.Stated.Start+1, v.Stated.Start+len(v.Stated.Bases))
+	if int64(shifted.End) > v.On.Length {
+		return nil
+	}
+
+	found, err := r.Data.Reference(ctx, v.On, shifted, v.Strand)
+	if err == nil && found == v.Stated.Bases {
+		v.Warn(variant.AmbiguousInput,
+			"The row was read as VCF with the ID %d. If that is its end, and the start counts from 0, "+
+				"add 1 to the start. Otherwise write . as the ID", shifted.End)
+	}
+	return err
+}
+
+// fillRef takes the genome's base for each letter of a reference allele that is none, such as N. So it does for an
+// alternative allele that repeats the letter as padding.
+func (r *Reader) fillRef(v *variant.Variant) {
+	for _, a := range v.Each {
+		if a.Ref == "" || variant.IsACGT(a.Ref) {
+			continue
+		}
+		if len(a.Ref) != a.End-a.Start+1 {
+			v.Warn(variant.AmbiguousInput, "The reference allele '%.40s' does not have the length of its interval. Write its "+
+				"bases with A, C, G and T", a.Ref)
+			continue
+		}
+
+		ref, alt := []byte(a.Ref), []byte(a.Alt)
+		for i, letter := range ref {
+			if variant.BaseIndex[letter] != 0 {
+				continue
+			}
+
+			ref[i] = r.Genome.Base(a.Start + i)
+			if len(alt) == len(ref) && alt[i] == letter {
+				alt[i] = ref[i]
+			}
+		}
+
+		a.Ref, a.Alt = string(ref), string(alt)
+		if a.Ref == a.Alt {
+			v.Warn(variant.AmbiguousInput, "The reference allele is not given, and %s has the alternative allele %s itself. "+
+				"That allele changes nothing", r.Data.Version, shortened(a.Text))
+		}
+	}
+}
+
+// onStrand converts one of A, C, G and T between the forward strand and a strand.
+func onStrand(base byte, strand int) byte {
+	if strand < 0 {
+		return "TGCA"[variant.BaseIndex[base]-1]
+	}
+	return base
+}
+
+// rejectRef rejects a variant with a wrong reference allele, and names the likely cause.
+func (r *Reader) rejectRef(ctx context.Context, v *variant.Variant) error {
+	stated := v.Stated.Bases
+	at := variant.RangeOf(v.Stated.Start, v.Stated.Start+len(stated)-1)
+	found, err := r.Data.Reference(ctx, v.On, at, v.Strand)
+	if err != nil {
+		return err
+	}
+
+	cause := fmt.Sprintf("The reference allele is given as %s, but %s has %s at %s:%s", shortened(stated),
+		r.Data.Version, shortened(found), v.Sequence, variant.Places(at.Start, at.End))
+	remedy := "Check the alleles and the assembly"
+	v.Evidence = variant.RefIsForeign
+
+	isAlt := func(a *variant.Allele) bool { return a.Range == at && a.Text == found }
+	switch {
+	case slices.ContainsFunc(v.Each, isAlt):
+		v.Evidence = variant.RefIsSwapped
+		cause += ". The genome has the alternative allele, so the two may be swapped"
+		remedy = swapRemedy
+	case variant.Forward(found, -1) == stated:
+		cause += ". The alleles may be those of the other strand"
+	}
+
+	// Such a name may count otherwise than its list, which says nothing about the assembly.
+	if v.Neighbour != "" {
+		v.Evidence = variant.NoEvidence
+		remedy += ". If the name means the neighbouring position, write " + v.Neighbour
+	}
+
+	// The base before a structural variant does not change its consequences.
+	if v.Structural {
+		v.Warn(variant.RefMismatch, "%s. The variant was annotated as written", cause)
+		return nil
+	}
+	v.Reject(variant.RefMismatch, cause, remedy)
+	return nil
+}
+
+// shortened returns the beginning of a long allele.
+func shortened(bases string) string {
+	const limit = 40
+	if len(bases) > limit {
+		return bases[:limit] + "…"
+	}
+	return bases
+}

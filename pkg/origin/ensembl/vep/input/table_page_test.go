@@ -1,0 +1,211 @@
+package input
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/idlist"
+)
+
+// This file compares the readers of tables with those of the dashboard's pages.
+
+// readByPage returns what a JavaScript function makes of each text.
+func readByPage(t *testing.T, function string, texts []string) (readings []string) {
+	t.Helper()
+	const dashboard = "../../../../edge/dashboard"
+
+	node, err := exec.LookPath("node")
+	if err != nil {
+		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
+	}
+	if _, err := os.ReadDir(dashboard + "/assets"); err != nil { // Go's cache of results then notices a changed script
+		t.Fatal(err)
+	}
+
+	encoded, _ := json.Marshal(texts) // strings always encode
+	script := exec.Command(node, "--input-type=module", "-e", `import {json} from 'node:stream/consumers';
+		import {readIDs} from './assets/tables-ids.js';
+		import {sentOf} from './testdata/sent.mjs';
+		console.log(JSON.stringify(await Promise.all((await json(process.stdin)).map(`+function+`))));`)
+	script.Dir, script.Stdin = dashboard, bytes.NewReader(encoded)
+
+	out, err := script.CombinedOutput()
+	if err != nil || json.Unmarshal(out, &readings) != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return readings
+}
+
+// Where the server refuses a pinned table, the page asks for a column.
+func TestPageReadsPinnedTables(t *testing.T) {
+	cases := tableCases(t)
+
+	var texts []string
+	for _, c := range cases {
+		texts = append(texts, c.Text)
+	}
+
+	for i, got := range readByPage(t, "sentOf", texts) {
+		c := cases[i]
+		asks := c.Refused != "" && strings.HasPrefix(got, "asks for")
+		if got != c.Want && !asks {
+			t.Errorf("%s: got %q, want %q", c.Name, got, c.Want+c.Refused)
+		}
+	}
+}
+
+// madeColumn has the titles and the values from which a column is drawn, each joined by |.
+type madeColumn struct{ titles, values string }
+
+var privateColumns = []madeColumn{
+	{"Sample|Patient", "SECRET1|SECRET_2|SECRET Lee"}, {"note", "|SECRET, and more|NA|SECRET"},
+	{"VAF|beta", "0.43|-1.5|1e-08"}, {"Zygosity", "SECREThet|SECREThom"},
+}
+
+// madeTables returns tables that have one of some sets of columns, as R, pandas and spreadsheets write them.
+func madeTables(sets [][]madeColumn) []string {
+	r := rand.New(rand.NewPCG(1, 2))
+	texts := make([]string, 2000)
+	if testing.Short() {
+		texts = texts[:150]
+	}
+
+	for i := range texts {
+		columns := slices.Concat(sets[r.IntN(len(sets))], privateColumns[r.IntN(3):][:r.IntN(3)])
+		if r.IntN(2) == 0 {
+			r.Shuffle(len(columns), func(a, b int) { columns[a], columns[b] = columns[b], columns[a] })
+		}
+		texts[i] = madeTable(r, columns)
+	}
+	return texts
+}
+
+func madeTable(r *rand.Rand, columns []madeColumn) string {
+	draw := func(all string) string { return strings.Split(all, "|")[r.IntN(strings.Count(all, "|")+1)] }
+	separator, rowNames := draw("\t|,|;| "), draw("none|none|write.csv|write.table")
+	quotesAll := separator == " " || r.IntN(3) == 0
+	text := draw("|||# made up\n|Table S1\n")
+
+	for row := range 3 + r.IntN(4) {
+		var cells []string
+		switch {
+		case row > 0 && rowNames != "none":
+			cells = []string{fmt.Sprint(row)}
+		case rowNames == "write.csv":
+			cells = []string{""}
+		}
+
+		for _, column := range columns {
+			cells = append(cells, draw([]string{column.titles, column.values}[min(row, 1)]))
+		}
+		for i, cell := range cells {
+			if quotesAll || strings.Contains(cell, separator) {
+				cells[i] = `"` + cell + `"`
+			}
+		}
+		text += strings.Join(cells, separator) + "\n"
+	}
+	return text
+}
+
+// listedPair matches 7 100 A/C, which the server leaves as it is. It means 7 100 A C.
+var listedPair = regexp.MustCompile(`((?:^|\|)\w+ \d+ [ACGT])[/>]([ACGT]) *`)
+
+func TestPageReadsMadeVariantTables(t *testing.T) {
+	var (
+		chr    = madeColumn{"chr|CHROM|Chromosome", "7|chr22|X"}
+		pos    = madeColumn{"pos|Position (hg38)|BP", "100|45287423|1e+05"}
+		ref    = madeColumn{"ref|Reference_Allele", "A|T|TAA"}
+		alt    = madeColumn{"ALT|alt_allele", "C|G|C,G"}
+		gene   = madeColumn{"Gene|symbol", "ARSA|TP53"}
+		change = madeColumn{"hgvsc|cDNA", "c.4G>A|c.100del"}
+	)
+	texts := madeTables([][]madeColumn{
+		{chr, pos, ref, alt},
+		{chr, pos, {"A1|effect_allele", "A|T"}, {"A2|other_allele", "C|GA"}},
+		{chr, pos, {"alleles", "A/C|T>G"}},
+		{chr, {"start", "100"}, {"end", "100"}, {"alleles", "A/C|T/G"}},
+		{chr, {"Start", "100"}, {"End", "100"}, {"Ref", "A|-"}, {"Alt", "C|G"}},
+		{{"locus|Location", "7:100|X:5000"}, ref, alt},
+		{{"Variant ID|rsid|variant", "rs1|rs699|7-100-A-C"}},
+		{gene, change},
+		{gene, {"transcript|RefSeq", "NM_1.2|NA"}, change, {"hgvsp", "p.V2I|NA"}},
+	})
+
+	for i, got := range readByPage(t, "sentOf", texts) {
+		variants, err := variantsOfTable(texts[i])
+		want := strings.ReplaceAll(strings.Join(variants, "|"), `"`, "") // a list's lines lose their quotes later
+		want = listedPair.ReplaceAllString(want, "$1 $2")
+
+		if got != want || strings.Contains(got, "SECRET") || strings.Contains(got, "!") {
+			t.Errorf("%q: the page reads %q, and the server %q, %v", texts[i], got, variants, err)
+		}
+	}
+}
+
+func TestPageReadsMadeIDTables(t *testing.T) {
+	symbols := madeColumn{"gene|Symbol|marker", "ARSA|TP53|CCL2|SCO2,TYMP|"}
+	stable := madeColumn{"gene_id|ID|", "ENSG00000100299|ENSG00000284194.2"}
+	texts := madeTables([][]madeColumn{
+		{stable, symbols}, {symbols, {"logFC", "1.5|-2.25"}}, {{"", "CCL21|ARSA"}, symbols}, {{"entrez", "673|7157"}, stable},
+	})
+
+	request := apispec.Request{Endpoint: &apispec.Endpoint{
+		Params: []apispec.Param{{Name: idlist.ColumnParam, In: apispec.InQuery}},
+		Body:   &apispec.Body{ListOf: "ids", MaxItems: 100, PlainList: true},
+	}}
+	const read = `(text) => { const r = readIDs(text); return r.problem ? '' : [...r.headings, ...r.ids].join('|'); }`
+
+	for i, got := range readByPage(t, read, texts) {
+		var body struct{ IDs []string }
+		batch, err := idlist.AsJSON(request, "text/plain", []byte(texts[i]))
+		if err == nil {
+			err = json.Unmarshal(batch.JSON, &body)
+		}
+
+		if got != strings.Join(body.IDs, "|") {
+			t.Errorf("%q: the page reads %q, and the server %q, %v", texts[i], got, body.IDs, err)
+		}
+	}
+}
+
+func TestTitlesStayAboveTheirColumns(t *testing.T) {
+	cases := [][2]string{
+		{"Day,rsid,VAF,Note\n40,rs1,0.4,x y,check again\n39,rs2,0.4,x y,check again", "Day|rsid|VAF|Note"},
+		{"Day,Variant\n40,7-100-T-C,check again", "Day|Variant"},
+		{"Rank,Variant\n1,7-100-T-C,\n2,7-101-T-C,", "Rank|Variant"},
+		{"#,Variant\n1,7-100-T-C", "#|Variant"},
+		{"#,Site\n1,7-100-T-C", "#|Site"},
+		{"Site,Note\n1,7-100-T-C,\n2,7-101-T-C,", "|Site|Note"},
+		{"Marker,Mutation\n1,rs1,stop\n2,rs2,missense", "|Marker|Mutation"},
+	}
+
+	var texts []string
+	for _, c := range cases {
+		texts = append(texts, c[0])
+	}
+	const read = `async (text) => {
+		const {previewOf} = await import('./assets/annotate-preview.js');
+		return (await previewOf(new Blob([text]))).titles.join('|');
+	}`
+
+	for i, onPage := range readByPage(t, read, texts) {
+		var got string
+		options := TableOptions{Remark: func(string) {}, Offer: func(string) {}, Titles: func(s string) { got = s }}
+		_, err := variantsWith(options, texts[i])
+
+		got = strings.ReplaceAll(strings.TrimRight(got, "\t"), "\t", "|")
+		if want := cases[i][1]; got != want || onPage != want {
+			t.Errorf("%q: the page has %q, and the command %q, %v; want %q", texts[i], onPage, got, err, want)
+		}
+	}
+}

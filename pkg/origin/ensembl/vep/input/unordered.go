@@ -1,0 +1,119 @@
+package input
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+
+	"mirrornet/pkg/genome/reader/assembly"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/shared/spelling"
+	"mirrornet/pkg/origin/ensembl/vep/variant"
+)
+
+// EitherOrderParam is the parameter which says that either allele of a variant may be the reference allele.
+const EitherOrderParam = "either_order"
+
+const swapRemedy = "If either may be the reference allele, add " + EitherOrderParam + "=1, or the flag --either-order"
+
+var (
+	errBothFit = ensembl.BadRequest("Both alleles fit the genome, so either may be the reference allele. " +
+		"If the table tells which, choose its columns as ref and alt")
+	errNeitherFits = ensembl.BadRequest("Neither allele fits the genome. Check the assembly and the strand, " +
+		"or choose the columns as ref and alt")
+)
+
+// OrderedElement is like [Element], but puts the genome's allele first in an [ensembl.Line.Unordered] line. That has a
+// chromosome, a position, an optional ID and two alleles. The other strand is never tried.
+func (r *Reader) OrderedElement(ctx context.Context, line ensembl.Line, list string) (string, error) {
+	if !line.Unordered || line.Cut {
+		return Element(line, list)
+	}
+
+	fields := strings.Split(line.Text, "\t")
+	start, _ := spelling.Position(fields[1])
+	alleles := fields[len(fields)-2:]
+
+	hasFirst, err := r.hasAllele(ctx, fields[0], start, alleles[0])
+	if err != nil {
+		return "", err
+	}
+	hasSecond, err := r.hasAllele(ctx, fields[0], start, alleles[1])
+	if err != nil {
+		return "", err
+	}
+
+	switch {
+	case hasFirst && hasSecond:
+		return "", errBothFit
+	case hasSecond:
+		alleles[0], alleles[1] = alleles[1], alleles[0]
+	case !hasFirst:
+		r.KeepPlace(line.Text, errNeitherFits).Evidence = variant.RefIsForeign
+		return "", errNeitherFits
+	}
+	return strings.Join(fields, "\t"), nil
+}
+
+// order puts the genome's allele of a variant first. It refuses the variant if the genome has both, and leaves any
+// other fault to the later checks.
+func (r *Reader) order(ctx context.Context, v *variant.Variant) (ok bool, _ error) {
+	s := v.Stated
+	hasTwoAlleles := s.Alt != "" && s.Alt != s.Bases && variant.IsACGT(s.Bases) && variant.IsACGT(s.Alt)
+	if !hasTwoAlleles || v.Structural || s.MayCountFromZero {
+		return true, nil
+	}
+
+	// On the reverse strand, alleles of two lengths share no start.
+	if v.Strand < 0 && len(s.Alt) != len(s.Bases) {
+		return true, nil
+	}
+	v.TwoReadings = true
+
+	ref, alt := variant.Forward(s.Bases, v.Strand), variant.Forward(s.Alt, v.Strand)
+	hasRef, errOfRef := r.hasAllele(ctx, v.Sequence, s.Start, ref)
+	hasAlt, errOfAlt := r.hasAllele(ctx, v.Sequence, s.Start, alt)
+
+	switch err := cmp.Or(errOfRef, errOfAlt); {
+	case errors.As(err, new(*ensembl.Error)):
+		return true, nil
+	case err != nil || !hasAlt:
+		return true, err
+	case hasRef:
+		r.refuse(v, "both alleles fit the genome, so either may be the reference allele. If the first is, send the "+
+			"variant without %s", EitherOrderParam)
+		return false, nil
+	}
+
+	ordered := r.readRecord(v.Input, []string{v.Sequence, strconv.Itoa(s.Start), v.Name, alt, ref})
+	ordered.Warnings = v.Warnings
+	ordered.TwoReadings, ordered.IsReordered = true, true
+	*v = *ordered
+	return true, nil
+}
+
+// hasAllele reports whether the genome has an allele at a position of the input.
+func (r *Reader) hasAllele(ctx context.Context, name string, start int, allele string) (bool, error) {
+	if r.Data.Lift != nil {
+		return r.hasLiftedAllele(ctx, name, start, allele)
+	}
+
+	on, err := r.sequenceNamed(ctx, name)
+	if err != nil {
+		return false, err
+	}
+	if on == nil {
+		return false, ensembl.BadRequest("Could not fetch slice for chromosome %.100s", name)
+	}
+
+	at := assembly.Slice{On: on, Start: int64(start), End: int64(start + len(allele) - 1)}
+	if at.Start < 1 || at.End > on.Length {
+		return false, nil
+	}
+
+	r.Genome.Reset(ctx, r.Data.Source, on.Name)
+	found := r.basesOf(at, 1)
+	return found == allele, r.Genome.Err
+}

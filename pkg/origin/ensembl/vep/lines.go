@@ -1,0 +1,418 @@
+package vep
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/vep/input"
+	"mirrornet/pkg/origin/ensembl/vep/output"
+	"mirrornet/pkg/origin/ensembl/vep/result"
+	"mirrornet/pkg/origin/ensembl/vep/varfile"
+	"mirrornet/pkg/origin/ensembl/vep/variant"
+	"mirrornet/pkg/util/textfile"
+)
+
+// stream is a request with any number of lines, whose groups are annotated concurrently.
+type stream struct {
+	judgedStream
+	list   string               // the endpoint's list field
+	file   *output.File         // nil if the response is NDJSON
+	notify func(ensembl.Notice) // may be nil
+	titles string               // the user's titles, for [FileOptions.Appended]
+}
+
+// lines returns the handler of streams for a list field. Each line is treated like a JSON POST with one element.
+func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl.Lines, error) {
+	return func(ctx context.Context, c ensembl.Call) (ensembl.Lines, error) {
+		req, given, err := m.readStream(ctx, c, list)
+		if err != nil {
+			return ensembl.Lines{}, err
+		}
+
+		if err := req.openLift(ctx, c); err != nil {
+			return ensembl.Lines{}, err
+		}
+
+		file := req.newFile(c)
+		s := &stream{judgedStream: judgedStream{request: req}, list: list, file: file, notify: c.Notify}
+
+		tables := input.TableOptions{Remark: s.local.Remark, Offer: s.local.OfferColumns}
+		if !asksForLift(c) {
+			tables.Assembly = req.data.Version
+		}
+
+		s.local.Appended = s.local.Appended && file != nil && file.TSV
+		if s.local.Appended {
+			file.OnlyWorst = true
+			tables.Cells = file.Cells
+			tables.Titles = func(cells string) { s.titles = cells }
+		}
+		if err := tables.Choose(c.Query.Get(input.ColumnsParam)); err != nil {
+			return ensembl.Lines{}, err
+		}
+
+		l := ensembl.Lines{Given: given, Rewrite: tables.ReadTables, Header: s.readHeader, Prepare: s.prepareLines}
+		req.followMajority(&l, list)
+		s.followAssembly(&l, list)
+
+		if s.file != nil {
+			l.Format, l.Verbatim = s, !s.file.TSV || s.local.Appended
+		} else {
+			l.Verbatim = s.local.KeepInput
+		}
+		return l, nil
+	}
+}
+
+// newFile returns the form of a stream's response, or nil for NDJSON.
+func (req *request) newFile(c ensembl.Call) *output.File {
+	file := output.NewFile(c, &req.data, req.outputOptions())
+	if file == nil {
+		return nil
+	}
+
+	file.Cells = varfile.Cells{Raw: req.local.Raw, Guarded: req.local.GuardedCells}
+	return file
+}
+
+// readStream returns the request of a stream. If the body is JSON, it also returns its elements.
+func (m *module) readStream(ctx context.Context, c ensembl.Call, list string) (*request, []string, error) {
+	if c.Body != nil {
+		return m.readPost(ctx, c, list)
+	}
+
+	species, err := speciesForList(ctx, c, list)
+	if err != nil {
+		return nil, nil, err
+	}
+	req, err := m.readRequest(ctx, c, species)
+	return req, nil, err
+}
+
+// prepareLines returns a function that annotates the i-th line. It looks up the IDs of all lines at once.
+func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
+	inputs := make([]inputLine, len(lines))
+	var texts []string // of the lines that may be IDs
+	for i, line := range lines {
+		in := &inputs[i]
+		*in = s.parse(line) // an error is reported when the line is annotated
+
+		first, _ := input.CutLine(in.Text)
+		if len(first) == len(in.Text) {
+			in.separator = input.PlainSeparator(first)
+		}
+		if in.separator == 0 {
+			texts = append(texts, in.Text)
+		}
+	}
+
+	found, err := input.LookUp(ctx, &s.data, texts, input.UsualFormat(s.list))
+	if err != nil {
+		return nil, err
+	}
+
+	g := &lineGroup{stream: s, lines: lines, inputs: inputs, found: found}
+	verdicts := s.checker.Verdicts()
+
+	return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
+		out, err := g.appendLine(ctx, dst, i, verdicts.At(lines[i].Number))
+		if i == len(lines)-1 {
+			g.finish()
+		}
+		return out, err
+	}, nil
+}
+
+// lineGroup is some lines of a stream, which one worker annotates in order.
+type lineGroup struct {
+	*stream
+	lines  []ensembl.Line
+	inputs []inputLine
+	found  input.IDLookup
+
+	worker *worker      // nil until a line needs it
+	counts input.Counts // for [FileOptions.Assembly]
+}
+
+// finish passes on what the group has counted, and its buffers.
+func (g *lineGroup) finish() {
+	if g.local.Assembly != nil {
+		g.local.Assembly.Merge(g.counts, &g.data)
+		g.counts = input.Counts{}
+	}
+
+	if g.worker != nil && !g.worker.oversized {
+		idleWorkers.Put(g.worker)
+		g.worker = nil
+	}
+}
+
+// appendLine appends the results of the i-th line.
+func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, verdict input.Verdict) ([]byte, error) {
+	line, in := &g.lines[i], &g.inputs[i]
+	switch {
+	case line.Row != "" && textfile.IsComment(line.Text):
+		why := varfile.Remarks{Warnings: []string{"The row begins with #, so it was not annotated"}}
+		return g.file.AppendEmptyRow(append(dst, line.Row...), &output.Line{Number: line.Number}, why), nil
+	case (g.file != nil || g.local.KeepInput) && textfile.IsComment(line.Text):
+		return g.file.AppendComment(dst, *line), nil
+	case in.err != nil:
+		return nil, in.err
+	case g.worker == nil:
+		g.worker = idleWorkers.Get().(*worker)
+		g.worker.serve(g.request)
+	}
+
+	w, claims := g.worker, g.claimsOf(*line)
+	err := g.read(ctx, line, in)
+	if g.isJudged && g.local.Assembly != nil {
+		g.counts.Add(w.reader.All, claims)
+	}
+
+	isFaultOfLine := err == nil || errors.As(err, new(*ensembl.Error))
+	if g.local.onlyCounts && isFaultOfLine {
+		return dst, nil
+	}
+	if !isFaultOfLine {
+		return nil, err
+	}
+
+	w.reader.ApplyVerdict(w.reader.All, verdict, claims)
+	if v := firstMisfit(w.reader.All); v != nil {
+		return g.appendMisfit(dst, line, in, v)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	start := len(dst)
+	dst = append(dst, line.Row...)
+	out, err := g.appendResults(ctx, w, dst, in)
+	if v := firstMisfit(w.reader.All); v != nil { // the annotator has found that the data cannot tell
+		return g.appendMisfit(dst[:start], line, in, v)
+	}
+
+	if g.local.Appended && err == nil { // one row remains, even of a line without a result
+		out = g.file.AppendEmptyRow(out, &in.Line, varfile.Remarks{})
+		out = out[:len(dst)+bytes.IndexByte(out[len(dst):], '\n')+1]
+	}
+	if err == nil {
+		g.file.CountGuarded(out[len(dst):])
+	}
+	return out, err
+}
+
+// read gives the worker's reader the validated variants of a line.
+func (g *lineGroup) read(ctx context.Context, line *ensembl.Line, in *inputLine) error {
+	r := &g.worker.reader
+	r.Reset(*line)
+	g.worker.annotator.Size = result.Size{}
+
+	if line.Unordered {
+		ordered, err := r.OrderedElement(ctx, *line, g.list)
+		if err != nil {
+			return err
+		}
+		*in = g.parse(ensembl.Line{Text: ordered, Number: line.Number, Whole: line.Whole})
+	}
+
+	if in.separator != 0 {
+		r.AddPlain(in.Text, in.separator)
+	} else if err := r.Read(ctx, in.Text, input.UsualFormat(g.list), g.found); err != nil {
+		return err
+	}
+	return r.Validate(ctx)
+}
+
+func firstMisfit(variants []*variant.Variant) *variant.Variant {
+	for _, v := range variants {
+		if v.Misfit != "" {
+			return v
+		}
+	}
+	return nil
+}
+
+// appendMisfit gives a line the error of a variant that does not fit. A file also gets the codes of the causes.
+func (s *stream) appendMisfit(dst []byte, line *ensembl.Line, in *inputLine, v *variant.Variant) ([]byte, error) {
+	reason := v.WhyNotAnnotated()
+	s.notifyOfWarnings(line.Number, []*variant.Variant{v})
+	if s.file == nil {
+		return nil, ensembl.BadRequest("%s", reason)
+	}
+
+	if s.notify != nil {
+		s.notify(ensembl.Notice{Line: line.Number, Message: reason})
+	}
+	return s.appendError(dst, *line, in, reason, v.Warnings), nil
+}
+
+// appendResults appends the results for the line that w has read. If a JSON POST would only echo the variant,
+// appendResults returns an error.
+func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, in *inputLine) (out []byte, err error) {
+	variants := w.reader.All
+	if len(variants) == 0 {
+		if w.reader.NoVariant || in.IsVCF {
+			return s.file.AppendUnchanged(dst, &in.Line), nil
+		}
+		return nil, ensembl.BadRequest("There is no alternative allele")
+	}
+
+	if s.liftsToVCF() && !in.IsVCF {
+		return nil, errLiftNeedsRecords
+	}
+
+	for _, v := range variants {
+		if reason := v.WhyNotAnnotated(); reason != "" {
+			return nil, ensembl.BadRequest("%s", reason)
+		}
+		if v.IsReordered && in.IsVCF {
+			s.showOrder(in, v)
+		}
+	}
+
+	if s.local.FilterCommon {
+		variants, err = w.annotator.DropCommon(ctx, variants)
+		if len(variants) == 0 {
+			return dst, err
+		}
+	}
+
+	if s.file != nil {
+		out, err = w.writer.AppendLine(ctx, dst, s.file, &in.Line, variants)
+	} else {
+		out, err = w.writer.AppendLines(ctx, dst, in.verbatim, variants)
+	}
+	if v := firstMisfit(variants); v != nil {
+		err = ensembl.BadRequest("%s", v.Misfit)
+		s.local.Tables.count(&w.annotator, len(variants), err)
+		return nil, err
+	}
+
+	s.local.Tables.count(&w.annotator, len(variants), err)
+	if err != nil && errors.Is(err, ensembl.ErrLongResult) { // the line comes again
+		return nil, err
+	}
+	s.notifyOfWarnings(in.Number, variants)
+
+	isLong := len(out)-len(dst) > maxPooledJSON || w.annotator.IsOversized()
+	w.oversized = w.oversized || isLong
+	return out, err
+}
+
+// showOrder keeps a record with swapped alleles from contradicting its consequences.
+func (s *stream) showOrder(in *inputLine, v *variant.Variant) {
+	if s.file.TSV {
+		in.Text, in.IsVCF = in.Shown(), false
+		return
+	}
+
+	// Genotypes and INFO count the alleles, so the record must stay as it is.
+	v.Warn(variant.RefMismatch, "The genome has ALT, so the consequences are those of REF")
+}
+
+// notifyOfWarnings reports the first warning of each code that the variants of a line have.
+func (s *stream) notifyOfWarnings(line int, variants []*variant.Variant) {
+	if s.notify == nil {
+		return
+	}
+
+	var told variant.Warnings
+	for _, v := range variants {
+		if len(v.Warnings)+len(s.warnings) == 0 {
+			continue
+		}
+
+		for _, w := range slices.Concat(v.Warnings, s.warnings) {
+			if !told.Has(w.Code) {
+				told = append(told, w)
+				s.notify(ensembl.Notice{Line: line, Code: string(w.Code), Message: w.Sentence})
+			}
+		}
+	}
+}
+
+// inputLine is a line of a stream, ready to be read as a variant.
+type inputLine struct {
+	output.Line
+	separator byte   // see input.PlainSeparator
+	verbatim  string // the whole line, if JSON repeats it
+	err       error
+}
+
+// readHeader checks the header of a stream and returns that of the response. It implements [ensembl.Lines.Header].
+func (s *stream) readHeader(ctx context.Context, comments []string, first ensembl.Line) ([]byte, error) {
+	h := varfile.ReadHeader(comments, cmp.Or(first.Whole, first.Text), s.local.InfoKey)
+	if err := s.readClaims(ctx, comments, h, first); err != nil {
+		return nil, err
+	}
+
+	if s.data.Lift != nil {
+		if err := s.checkLiftedHeader(h); err != nil {
+			return nil, err
+		}
+	}
+
+	if s.file == nil {
+		return nil, nil
+	}
+
+	var doubts []string
+	if s.local.Unmet != nil {
+		doubts = s.local.Unmet()
+	}
+	if s.input.Strict && len(doubts) > 0 {
+		return nil, ensembl.BadRequest("strict=1 refuses the header: %s", doubts[0])
+	}
+
+	header, err := s.file.Header(ctx, h, doubts)
+	if s.local.Appended {
+		header = append([]byte(s.titles+"vep_"), bytes.ReplaceAll(header, []byte("\t"), []byte("\tvep_"))...)
+	}
+	return header, err
+}
+
+// parse extracts the variant from a line. Of a VCF line, it keeps the record.
+func (s *stream) parse(line ensembl.Line) inputLine {
+	in := inputLine{Line: output.Line{Number: line.Number}}
+	in.Text, in.err = input.Element(line, s.list)
+	if s.local.KeepInput {
+		in.verbatim = cmp.Or(line.Whole, in.Text)
+	}
+	if s.file == nil || line.Fault != "" || line.Unordered {
+		return in
+	}
+
+	in.Record, in.IsVCF = s.file.Parse(cmp.Or(line.Whole, in.Text))
+	if in.IsVCF {
+		in.Text, in.err = in.Record.Variant(), nil
+	}
+	if in.IsVCF && line.Cut && len(in.Shown()) > 3*input.MaxAlleleLength {
+		in.Text, in.err = "", ensembl.BadRequest("The alleles have more than %d bases together. Split the line with "+
+			"bcftools norm -m-, or write a long allele as <DEL>, <DUP> or <INS>", 2*input.MaxAlleleLength)
+	}
+	return in
+}
+
+// AppendError implements [ensembl.LineFormat].
+func (s *stream) AppendError(dst []byte, line ensembl.Line, message string) []byte {
+	in := s.parse(line)
+	return s.appendError(dst, line, &in, message, nil)
+}
+
+func (s *stream) appendError(dst []byte, line ensembl.Line, in *inputLine, message string,
+	causes variant.Warnings) []byte {
+	dst = append(dst, line.Row...)
+	out := s.file.AppendError(dst, line, in.Line, message, causes)
+	s.file.CountGuarded(out[len(dst):])
+	return out
+}
+
+// AppendAbort implements [ensembl.LineFormat].
+func (s *stream) AppendAbort(dst []byte, message string) []byte {
+	return s.file.AppendAbort(dst, message)
+}

@@ -1,0 +1,92 @@
+package replica
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/protocol/manifest"
+	"mirrornet/pkg/protocol/published"
+)
+
+// file is a file that travels from a publisher to its replicas.
+type file struct {
+	manifest.File
+	name   string           // for people
+	linked *manifest.Linked // set for a VCF file that is read in place
+}
+
+// filesOf lists the files of a manifest, except those of some databases. The index is last, because it changes most
+// often.
+func filesOf(m *manifest.Manifest, lacks map[string]bool) ([]file, error) {
+	var files []file
+	listed := map[string]bool{}
+
+	for _, d := range m.Databases {
+		if lacks[d.Name] {
+			continue
+		}
+		files = append(files, file{File: d.File, name: d.Name})
+
+		for _, vcf := range d.VariantFiles() {
+			copied, ok := vcf.LinkedCopy()
+			if vcf.Linked != nil && !ok {
+				return nil, fmt.Errorf("the manifest has no SHA-256 of %s; its publisher must run origin publish again",
+					vcf.Name)
+			}
+			if ok && !listed[copied.Path] {
+				listed[copied.Path] = true
+				files = append(files, file{File: copied, name: vcf.Name, linked: vcf.Linked})
+			}
+		}
+	}
+
+	if m.Index != nil {
+		files = append(files, file{File: *m.Index, name: "the index of stable IDs"})
+	}
+	return files, nil
+}
+
+func totalSize(files []file) (total int64) {
+	for _, f := range files {
+		total += f.Size
+	}
+	return total
+}
+
+func namesOf(files []file) []string {
+	names := []string{}
+	for _, f := range files {
+		names = append(names, f.name)
+	}
+	return names
+}
+
+// lacking returns the databases that a replica of some species and kinds does not hold. It holds the shared kinds, and
+// the core database and the chains of each selected one.
+func lacking(m *manifest.Manifest, species, kinds []string) (map[string]bool, error) {
+	selected, err := load.Select(m, species, kinds)
+	if err != nil {
+		return nil, err
+	}
+	if len(selected) == 0 && len(kinds) > 0 {
+		return nil, fmt.Errorf("no selected database is of the kind %s", strings.Join(kinds, " or "))
+	}
+
+	owners := map[string]bool{}
+	for _, d := range m.Databases {
+		if selected[d.Name] {
+			owners[d.Owner] = true
+		}
+	}
+
+	lacks := map[string]bool{}
+	for _, d := range m.Databases {
+		neededCore := (d.Kind == "core" || d.Kind == "chain") && owners[d.Owner]
+		if !selected[d.Name] && !neededCore && !slices.Contains(published.SharedKinds, d.Kind) {
+			lacks[d.Name] = true
+		}
+	}
+	return lacks, nil
+}

@@ -1,0 +1,218 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/protocol/manifest"
+)
+
+const (
+	// maxRetryWait limits the wait before a failed pull of the same publication is repeated.
+	maxRetryWait = 5 * time.Minute
+
+	progressLogInterval = 30 * time.Second
+)
+
+// Follower keeps a replica up to date. Between publications, it fetches only the signatures, and files that
+// were lost or changed.
+type Follower struct {
+	config Config
+	every  time.Duration
+	logger *slog.Logger
+
+	offers    []offer // of the last pull
+	settled   bool    // that pull has left nothing to do
+	stamps    stamps
+	retryWait time.Duration
+	retryAt   time.Time
+
+	mu       sync.Mutex // guards the fields below
+	status   Status
+	logged   map[string]bool // the problems that were logged since the last change of the folder
+	loggedAt time.Time       // of the last line about progress
+}
+
+// Status tells what a Follower is doing.
+type Status struct {
+	Progress
+	Pulling bool
+	Failing bool // the last attempt failed
+}
+
+// NewFollower returns a Follower that asks the sources at an interval. It sets c.Progress and c.Note.
+func NewFollower(c Config, every time.Duration, logger *slog.Logger) *Follower {
+	f := &Follower{every: every, logger: logger, stamps: stamps{}, logged: map[string]bool{}}
+
+	c.Progress = f.setProgress
+	c.Note = func(format string, args ...any) {
+		f.logOnce(slog.LevelWarn, "the replica or a source has a problem", fmt.Sprintf(format, args...))
+	}
+	f.config = c
+	return f
+}
+
+// Status is safe for concurrent use.
+func (f *Follower) Status() Status {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	return f.status
+}
+
+// HasData reports whether the folder can be served, so that Prepare returns at once.
+func (f *Follower) HasData() bool { return isServable(f.config.Dir) }
+
+// Prepare pulls if the folder cannot be served. It waits for sources that are down or have nothing published.
+func (f *Follower) Prepare(ctx context.Context) error {
+	if isServable(f.config.Dir) {
+		return nil
+	}
+	f.logger.Info("the replica has no complete data yet, so serving starts after the pull", "folder", f.config.Dir)
+
+	for {
+		err := f.poll(ctx)
+		temporary := errors.As(err, new(unavailableError)) || errors.Is(err, folder.ErrBusy)
+		if err != nil && !temporary {
+			return err
+		}
+		if isServable(f.config.Dir) {
+			return nil
+		}
+
+		if err := sleep(ctx, f.every); err != nil {
+			return err
+		}
+	}
+}
+
+// isServable reports whether a folder has a manifest, and the files of the databases that it holds.
+func isServable(dir string) bool {
+	snapshot, err := folder.Open(dir)
+	if err != nil {
+		return false
+	}
+	defer snapshot.Close()
+
+	present := func(f manifest.File) bool {
+		_, err := snapshot.Stat(f)
+		return err == nil
+	}
+
+	for _, d := range snapshot.Manifest.Databases {
+		if snapshot.Holds(d.Name) && !present(d.File) {
+			return false
+		}
+	}
+	return snapshot.Manifest.Index == nil || present(*snapshot.Manifest.Index)
+}
+
+// Run pulls each new publication until ctx is done. It logs failures, and tries again.
+func (f *Follower) Run(ctx context.Context) error {
+	for {
+		f.poll(ctx)
+		if sleep(ctx, f.every) != nil {
+			return nil
+		}
+	}
+}
+
+// poll pulls if a signature or a file of the folder has changed, or if a retry is due.
+func (f *Follower) poll(ctx context.Context) error {
+	offers := readOffers(ctx, f.config.Sources, f.config.Keys)
+	if !sameSignatures(offers, f.offers) {
+		f.offers = offers
+		f.settled = false
+		f.retryWait = 0
+		f.retryAt = time.Time{}
+	}
+
+	if f.settled && f.stamps.changed(f.config.Dir) {
+		f.settled = false
+	}
+	if f.settled || time.Now().Before(f.retryAt) {
+		return nil
+	}
+
+	report, err := pullOffers(ctx, f.config, offers, f.stamps)
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	if err != nil {
+		f.fail(err)
+		return err
+	}
+
+	if len(report.unread) > 0 {
+		f.fail(joinFailures(report.unread))
+		return nil
+	}
+
+	f.succeed(report)
+	return nil
+}
+
+// postpone sets the time of the next attempt. Each attempt at a damaged file would fetch it again.
+func (f *Follower) postpone() {
+	f.retryWait = min(max(2*f.retryWait, f.every), maxRetryWait)
+	f.retryAt = time.Now().Add(f.retryWait)
+}
+
+func (f *Follower) fail(err error) {
+	f.postpone()
+
+	f.mu.Lock()
+	f.status.Pulling, f.status.Failing = false, true
+	f.mu.Unlock()
+
+	f.logOnce(slog.LevelError, "the pull failed and will be repeated; the replica keeps its data", err.Error())
+}
+
+func (f *Follower) succeed(report Report) {
+	f.settled = report.KeptBytes == 0 // otherwise the next pull deletes the replaced files
+	f.retryWait = 0
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	if report.Changed || f.status.Failing {
+		clear(f.logged)
+		f.logger.Info("the replica is up to date", "serial", report.Serial, "fetched_files", len(report.Fetched),
+			"transferred_bytes", report.Transferred)
+	}
+	f.status = Status{}
+}
+
+func (f *Follower) setProgress(now Progress) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	if !f.status.Pulling || time.Since(f.loggedAt) >= progressLogInterval {
+		f.loggedAt = time.Now()
+		f.logger.Info("pulling", "serial", now.Serial, "bytes_done", now.Done, "bytes_total", now.Total)
+	}
+	f.status.Progress, f.status.Pulling = now, true
+}
+
+// maxLogged bounds the memory for problems whose texts keep changing.
+const maxLogged = 1000
+
+func (f *Follower) logOnce(level slog.Level, message, problem string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	if f.logged[problem] {
+		return
+	}
+	if len(f.logged) == maxLogged {
+		clear(f.logged)
+	}
+
+	f.logged[problem] = true
+	f.logger.Log(context.Background(), level, message, "err", problem)
+}

@@ -1,0 +1,287 @@
+package replica
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"aead.dev/minisign"
+
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/protocol/manifest"
+	"mirrornet/pkg/protocol/published"
+)
+
+// PublishConfig configures [Publish].
+type PublishConfig struct {
+	Dir     string // a data folder
+	KeyFile string // a minisign secret key; it is created if it does not exist
+
+	// The publication's serial exceeds the folder's, and is at least Serial and the Unix time of Now. So a restored
+	// backup or a new folder succeeds all earlier publications, although it knows nothing of them.
+	Serial int64
+	Now    func() time.Time
+
+	Progress func(Progress)                   // may be nil
+	Note     func(format string, args ...any) // reports what replicas need to accept the publication
+}
+
+// PublishReport tells what [Publish] did.
+type PublishReport struct {
+	Serial          int64    `json:"serial"`
+	Files           int      `json:"files"`
+	Bytes           int64    `json:"bytes"`
+	CompressedBytes int64    `json:"compressed_bytes"`
+	Compressed      []string `json:"compressed"` // the files that had no compressed copy
+	PublicKey       string   `json:"public_key"`
+}
+
+// Publish compresses the files of a folder that have no compressed copy, and signs its manifest. Until it succeeds,
+// the previous publication stays whole.
+//
+// A cache may keep all published files for ever, except *.minisig.
+func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) {
+	if isInside(c.KeyFile, c.Dir) {
+		return PublishReport{}, fmt.Errorf("a web server would publish the secret key %s with %s; keep it elsewhere",
+			c.KeyFile, c.Dir)
+	}
+
+	w, err := lockPublisher(c.Dir)
+	if err != nil {
+		return PublishReport{}, err
+	}
+	defer func() { err = errors.Join(err, w.Close()) }()
+
+	if cores := load.IncompleteIn(ctx, c.Dir); len(cores) > 0 {
+		return PublishReport{}, fmt.Errorf("%s cannot be published while %s", c.Dir, cores[0])
+	}
+	if err := checkNoSamples(ctx, w, c.Dir); err != nil {
+		return PublishReport{}, err
+	}
+
+	key, created, err := loadKey(c.KeyFile)
+	if err != nil {
+		return PublishReport{}, err
+	}
+	if created {
+		c.Note("made the secret key %s; keep a backup of it", c.KeyFile)
+	}
+
+	if err := completeManifest(ctx, w); err != nil {
+		return PublishReport{}, err
+	}
+
+	report, err := compressAll(ctx, w, c.Progress)
+	if err != nil {
+		return PublishReport{}, err
+	}
+
+	if err := raiseSerial(w, c); err != nil {
+		return PublishReport{}, err
+	}
+
+	report.Serial, report.PublicKey = w.Manifest().Serial, publicHalf(key).String()
+	return report, signManifest(ctx, w, key, c)
+}
+
+// checkNoSamples refuses a folder whose publication would hand out the names and genotypes of samples.
+func checkNoSamples(ctx context.Context, w *folder.Writer, dir string) error {
+	files, err := load.FilesWithSamples(ctx, w)
+	if err != nil || len(files) == 0 {
+		return err
+	}
+
+	return fmt.Errorf("%s cannot be published, because anyone could then download the samples in %s; %s", dir,
+		files[0].Path, advice.DropSamples(files, dir))
+}
+
+// raiseSerial gives the folder the serial of its publication.
+func raiseSerial(w *folder.Writer, c PublishConfig) error {
+	m := w.Manifest()
+	m.Serial = max(m.Serial+1, c.Now().Unix(), c.Serial)
+
+	if c.Serial > 0 && c.Serial < m.Serial {
+		c.Note("--serial %d has no effect, because the clock and the folder give the serial %d", c.Serial, m.Serial)
+	}
+	return w.Commit(m)
+}
+
+// isInside reports whether a path lies in or below a folder.
+func isInside(path, dir string) bool {
+	folderInfo, err := os.Stat(dir)
+	if err != nil {
+		return false
+	}
+
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		path = target
+	}
+	path, _ = filepath.Abs(path)
+
+	for ; path != filepath.Dir(path); path = filepath.Dir(path) {
+		info, err := os.Stat(path)
+		if err == nil && os.SameFile(info, folderInfo) {
+			return true
+		}
+	}
+	return false
+}
+
+func lockPublisher(dir string) (*folder.Writer, error) {
+	// Lock would accept any directory.
+	snapshot, err := folder.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	defer snapshot.Close()
+
+	if snapshot.IsReplica() {
+		return nil, fmt.Errorf("%s is a replica, and others can pull from it as it is; publish the folder that "+
+			"origin load writes", dir)
+	}
+	return folder.Lock(dir)
+}
+
+// completeManifest adds the SHA-256 of linked files that were loaded without one.
+func completeManifest(ctx context.Context, w *folder.Writer) error {
+	m := w.Manifest()
+	changed := false
+
+	for i, d := range m.Databases {
+		files := slices.Clone(d.VariantFiles())
+		for j, vcf := range files {
+			if vcf.Linked == nil || vcf.Linked.SHA256 != "" {
+				continue
+			}
+
+			linked := *vcf.Linked
+			sum, err := w.HashLinked(ctx, &linked)
+			if err != nil {
+				return err
+			}
+
+			linked.SHA256 = sum
+			files[j].Linked = &linked
+			changed = true
+		}
+		m.Databases[i].SetVariantFiles(files)
+	}
+
+	if !changed {
+		return nil
+	}
+	return w.Commit(m)
+}
+
+// compressAll writes the missing compressed copies.
+func compressAll(ctx context.Context, w *folder.Writer, show func(Progress)) (PublishReport, error) {
+	m := w.Manifest()
+	files, err := filesOf(m, nil)
+	if err != nil {
+		return PublishReport{}, err
+	}
+
+	var missing []file
+	for _, f := range files {
+		if _, err := os.Stat(pathIn(w, f.CompressedPath())); err != nil {
+			missing = append(missing, f)
+		}
+	}
+
+	progress := &tracker{now: Progress{Serial: m.Serial, Total: totalSize(missing)}, report: show}
+	for _, f := range missing {
+		err := w.AddCompressed(f.File, func(out *os.File) error { return compressFile(ctx, out, w, f, progress) })
+		if err != nil {
+			return PublishReport{}, fmt.Errorf("cannot compress %s: %w", f.name, explainFullDisk(err))
+		}
+	}
+
+	report := PublishReport{Files: len(files), Bytes: totalSize(files), Compressed: namesOf(missing)}
+	for _, f := range files {
+		report.CompressedBytes += sizeOf(pathIn(w, f.CompressedPath()))
+	}
+	return report, nil
+}
+
+// compressFile writes the compressed copy of a file, and fails if the file is not as the manifest says.
+func compressFile(ctx context.Context, out *os.File, w *folder.Writer, f file, progress *tracker) error {
+	path, err := locate(ctx, w, f)
+	if err != nil {
+		return err
+	}
+
+	plain, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer plain.Close()
+
+	sum := sha256.New()
+	counted := io.TeeReader(plain, writerFunc(func(p []byte) {
+		sum.Write(p)
+		progress.add(f.name, int64(len(p)))
+	}))
+	if err := compress(ctx, out, counted, f.Size); err != nil {
+		return err
+	}
+
+	if hex.EncodeToString(sum.Sum(nil)) != f.SHA256 {
+		return fmt.Errorf("%s has changed since it was loaded; %s", path,
+			advice.Verify(filepath.Dir(pathIn(w, manifest.Name))))
+	}
+	return nil
+}
+
+// writerFunc is an io.Writer that cannot fail.
+type writerFunc func([]byte)
+
+func (f writerFunc) Write(p []byte) (int, error) {
+	f(p)
+	return len(p), nil
+}
+
+// locate returns the path of a publisher's plain file.
+func locate(ctx context.Context, w *folder.Writer, f file) (string, error) {
+	if f.linked != nil {
+		return w.FindLinked(ctx, f.linked)
+	}
+
+	_, err := w.Stat(f.File)
+	return w.Path(f.File), err
+}
+
+// signManifest publishes the current manifest.
+func signManifest(ctx context.Context, w *folder.Writer, key minisign.PrivateKey, c PublishConfig) error {
+	text, _, err := w.Signed()
+	if err != nil {
+		return err
+	}
+
+	previous, err := readSignature(ctx, diskSource(c.Dir))
+	if err == nil && previous.parsed.KeyID != key.ID() {
+		c.Note("the previous publication had the key %s; give each replica the new public key",
+			published.KeyID(previous.parsed.KeyID))
+	}
+	return w.Publish(text, sign(key, text, w.Manifest().Serial, time.Now()))
+}
+
+// pathIn returns the absolute path for a path relative to a folder.
+func pathIn(w *folder.Writer, path string) string { return w.Path(manifest.File{Path: path}) }
+
+// sizeOf returns the size of a file, or 0 if it is missing.
+func sizeOf(path string) int64 {
+	info, err := os.Stat(path)
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}

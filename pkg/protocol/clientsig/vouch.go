@@ -1,0 +1,112 @@
+// Package clientsig signs the header in which an edge tells an origin the client's address. Origins limit requests
+// per client, and behind an edge all clients share one address.
+//
+// # Decisions
+//
+// The signature covers only the client and the time, because a proxy between edge and origin may rewrite the
+// request. A stolen header can spend one client's rate limit for a minute, and nothing else.
+//
+// A header without a client marks the edge's own request: a probe, the catalogue or a background refresh.
+//
+// The key is never sent, and an origin accepts the header only from --edges. A mirror does not pass the header on.
+package clientsig
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"strconv"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/protocol/signature"
+	"mirrornet/pkg/util/words"
+)
+
+// Field is the request header:
+//
+//	Mirror-Client: v=1; t=1764086400; client=192.0.2.1; sig=…
+const Field = "Mirror-Client"
+
+// Window is how far the clocks of edge and origin may differ.
+const Window = 60 * time.Second
+
+const (
+	info     = "mirrornet client v1" // for key derivation (RFC 5869 §3.2)
+	maxField = 256
+)
+
+// Errors of [Keys.Verify]; see also [SkewError].
+var (
+	ErrForm      = errors.New("vouch: malformed Mirror-Client header")
+	ErrSignature = errors.New("vouch: the signature matches no key of this origin")
+)
+
+// SkewError means that a header has a valid signature but a time outside [Window].
+type SkewError struct{ By time.Duration }
+
+func (e *SkewError) Error() string {
+	return fmt.Sprintf("vouch: the edge's clock differs by %s", words.Duration(e.By))
+}
+
+// Keys sign and verify. They are immutable and safe for concurrent use.
+type Keys struct{ keys signature.Keys }
+
+// New derives keys from the secrets of a key file. The first key signs, and all keys verify.
+func New(secrets [][]byte) (*Keys, error) {
+	if len(secrets) == 0 {
+		return nil, errors.New("vouch: no key")
+	}
+	keys, err := signature.Derive(secrets, info)
+	if err != nil {
+		return nil, fmt.Errorf("vouch: %w", err)
+	}
+	return &Keys{keys}, nil
+}
+
+// Sign returns the header's value. The zero client stands for the edge itself.
+func (k *Keys) Sign(client netip.Addr, now time.Time) string {
+	b := append(make([]byte, 0, 128), "v=1; t="...)
+	b = strconv.AppendInt(b, now.Unix(), 10)
+	if client.IsValid() {
+		b = client.Unmap().WithZone("").AppendTo(append(b, "; client="...))
+	}
+	return k.keys.Sign(b)
+}
+
+// Verify checks a header's value and returns the client, or the zero Addr for the edge itself.
+func (k *Keys) Verify(field string, now time.Time) (netip.Addr, error) {
+	text, sum, signed, err := signature.Split(field)
+	if err != nil || !signed || len(field) > maxField {
+		return netip.Addr{}, ErrForm
+	}
+	client, at, err := parse(text)
+	if err != nil {
+		return netip.Addr{}, err
+	}
+	if !k.keys.Verify(text, sum) {
+		return netip.Addr{}, ErrSignature
+	}
+	if by := at.Sub(now.Truncate(time.Second)); by.Abs() > Window {
+		return netip.Addr{}, &SkewError{by}
+	}
+	return client, nil
+}
+
+func parse(text string) (client netip.Addr, at time.Time, err error) {
+	rest, ok := strings.CutPrefix(text, "v=1; t=")
+	if !ok {
+		return client, at, ErrForm
+	}
+	seconds, addr, named := strings.Cut(rest, "; client=")
+	t, err := strconv.ParseInt(seconds, 10, 64)
+	if err != nil {
+		return client, at, ErrForm
+	}
+	if named {
+		if client, err = netip.ParseAddr(addr); err != nil || client.Zone() != "" {
+			return netip.Addr{}, at, ErrForm
+		}
+	}
+	return client.Unmap(), time.Unix(t, 0), nil
+}

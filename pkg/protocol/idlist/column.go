@@ -1,0 +1,136 @@
+package idlist
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"mirrornet/pkg/util/textfile/idtitles"
+)
+
+// This file finds the column of the IDs.
+
+var (
+	// systematicName also matches AT1G01010 and YAL001C.
+	systematicName = regexp.MustCompile(`^\S*\d{3}\S*$`)
+	// vagueTitle may also stand above numbers of rows.
+	vagueTitle = regexp.MustCompile(`(?i)^\W*` + idtitles.Words.VagueTitles.Pattern() + `s?$`)
+)
+
+// choose returns the column of the IDs, from 0. wanted is the client's choice, or "".
+func (t *table) choose(wanted string) (int, error) {
+	if wanted == "" {
+		return t.guess()
+	}
+
+	number, err := strconv.Atoi(wanted)
+	if err == nil && number >= 1 && number <= t.width() {
+		return number - 1, nil
+	}
+
+	titled := slices.IndexFunc(t.titles, func(title string) bool { return strings.EqualFold(title, wanted) })
+	if titled < 0 {
+		return 0, t.refuse(fmt.Sprintf("The table has no column '%.100s'", wanted))
+	}
+	return titled, nil
+}
+
+// guess returns the only likely column of IDs.
+func (t *table) guess() (int, error) {
+	candidates := t.candidates()
+	if len(candidates) == 0 {
+		return 0, t.refuse("No column of the table looks like IDs")
+	}
+
+	first := candidates[0]
+	if t.kind(first) == integer {
+		return t.guessBesideIntegers(first, candidates[1:])
+	}
+	if t.titles == nil && first == 0 && t.hasLikeColumns() {
+		return 0, t.refuse("The text may be a table, or a list with several IDs on each line")
+	}
+
+	place := slices.IndexFunc(candidates, t.hasIDTitle)
+	titled := candidates[max(place, 0)]
+	values := valuesOf(t.body, first)
+
+	isRowNames := t.title(first) == ""
+	isSame := slices.Equal(values, valuesOf(t.body, titled))
+	isSystematic := count(values, systematicName.MatchString) == len(values)
+
+	switch {
+	case isRowNames && (isSame || !isSystematic): // R makes the names of rows unique, so a second CCL2 becomes CCL21
+		return titled, nil
+	case isSame || isSystematic:
+		return first, nil
+	}
+	return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, titled+1))
+}
+
+// candidates returns the columns that may hold IDs.
+func (t *table) candidates() (columns []int) {
+	for column := range min(t.width(), sampleColumns) {
+		values := valuesOf(t.body, column)
+		if len(values) == 0 || kindOfColumn(values) == decimal {
+			continue
+		}
+
+		numbersRows := len(columns) == 0 && countsUp(values) && !t.hasIDTitle(column)
+		if !numbersRows {
+			columns = append(columns, column)
+		}
+	}
+	return columns
+}
+
+// guessBesideIntegers decides if the first candidate has integers. A sorted or filtered table keeps its rows' numbers.
+func (t *table) guessBesideIntegers(first int, others []int) (int, error) {
+	texts := slices.DeleteFunc(slices.Clone(others), func(column int) bool { return t.kind(column) == integer })
+	titled := slices.IndexFunc(texts, t.hasIDTitle)
+
+	isRowNames := t.titles != nil && t.title(first) == ""
+	isCounter := countsRows(slices.DeleteFunc(valuesOf(t.body, first), func(v string) bool { return !isNumber(v) }))
+
+	switch {
+	case titled >= 0 && vagueTitle.MatchString(t.title(first)) && !isCounter:
+		return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, texts[titled]+1))
+	case t.hasIDTitle(first) && (!isCounter || len(others) == 0):
+		return first, nil
+	case titled >= 0:
+		return texts[titled], nil
+	case len(others) == 0 && !isRowNames:
+		return first, nil
+	}
+	return 0, t.refuse(fmt.Sprintf("The numbers in column %d may be IDs or numbers of rows", first+1))
+}
+
+func (t *table) kind(column int) kind { return kindOfColumn(valuesOf(t.body, column)) }
+
+func (t *table) hasIDTitle(column int) bool { return isIDTitle(t.title(column)) }
+
+// mayBeID reports whether a column's title may be its first ID. The row of "BRAF <0.001" looks like a header too.
+func (t *table) mayBeID(column int) bool {
+	title := t.title(column)
+	if title == "" || t.title(0) == "" || isColumnName(title) {
+		return false
+	}
+
+	isWords := func(value string) bool { return kindOfValue(value) == words }
+	return !isWords(title) || slices.ContainsFunc(valuesOf(t.body, column), isWords)
+}
+
+// refuse adds the choices to a reason.
+func (t *table) refuse(reason string) error {
+	const mostListed = 8
+
+	var columns []string
+	for column := range min(t.width(), mostListed) {
+		sample := strings.TrimPrefix(t.title(column)+": "+t.body[0].Cell(column), ": ")
+		columns = append(columns, fmt.Sprintf("%d (%.50s)", column+1, strings.ToValidUTF8(sample, "?")))
+	}
+
+	return refuse("%s. Set %s to the title or number of the column with the IDs, or to %s if every cell is an ID. "+
+		"The columns begin: %s", reason, ColumnParam, allCells, strings.Join(columns, ", "))
+}

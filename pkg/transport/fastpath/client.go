@@ -1,0 +1,76 @@
+package fastpath
+
+import (
+	"net"
+	"net/netip"
+	"time"
+)
+
+// MaxHTTP2Body is the longest body that the lane sends over HTTP/2. The server interleaves longer ones with other
+// streams, and a reset ends them.
+const MaxHTTP2Body = 128 << 10
+
+// Client finds aliases for an HTTP/2 connection over TLS. It is not safe for concurrent use.
+type Client struct{ c conn }
+
+// Client returns the lookup for a connection from addr.
+func (l *Listener) Client(addr net.Addr) *Client {
+	client := &Client{conn{l: l, transport: overHTTP2}}
+	if a, ok := addr.(*net.TCPAddr); ok {
+		p := a.AddrPort()
+		client.c.client = netip.AddrPortFrom(p.Addr().Unmap(), p.Port())
+	}
+	return client
+}
+
+// Match is the alias for one request. It points into the head that was passed to Find.
+type Match struct {
+	alias  *Alias
+	target []byte // set for a redirect alias
+	at     time.Time
+	client netip.AddrPort
+}
+
+// Find returns the alias for a complete HTTP/1.1 request head. It ignores aliases with Fetch or a long body, which
+// would block the connection's other streams.
+func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
+	c := &client.c
+	if c.l.Disabled || c.l.Table == nil {
+		return Match{}, false
+	}
+
+	batch := c.l.buffers.Get().(*responseBatch)
+	defer c.l.buffers.Put(batch)
+	if n, v := parse(&batch.request, request); v != complete || n != len(request) {
+		return Match{}, false
+	}
+	m := Match{at: now}
+	if c.l.Now != nil {
+		m.at = c.l.Now()
+	}
+
+	m.alias = c.find(batch, m.at)
+	m.client = batch.from.client
+	if m.alias != nil && m.alias.Alike != nil {
+		m.target = batch.request.target
+	}
+	return m, m.alias != nil && m.alias.Fetch == nil && len(m.alias.Body) <= MaxHTTP2Body
+}
+
+// AppendHead appends the HTTP/1.1 response head to b. The body is read-only and may use the spare capacity of head.
+func (m Match) AppendHead(b []byte) (head, body []byte) {
+	if m.alias.Alike == nil {
+		return m.alias.appendHead(b, m.at), m.alias.Body
+	}
+	b, length := m.alias.appendRedirect(b, m.target)
+	return b[:len(b)-length], b[len(b)-length:]
+}
+
+// Served reports a response to Config.Log and Config.Hit.
+func (client *Client) Served(m Match, request []byte, bytes int64) {
+	c := &client.c
+	if c.l.Log != nil {
+		c.l.Log(m.client, m.alias, request, bytes)
+	}
+	c.l.Hit(m.client, m.alias, m.target, bytes)
+}

@@ -1,0 +1,5 @@
+//go:build go1.28 || untestedgo
+
+package fastpath
+
+const testedSeries = false

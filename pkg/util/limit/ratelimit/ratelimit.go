@@ -1,0 +1,173 @@
+// Package ratelimit limits each client's requests in fixed time windows.
+//
+// # Decisions
+//
+// Windows are aligned to the clock, like Ensembl's. Origins therefore agree on them without coordination, and any
+// response shows when the window ends.
+//
+// A client is an IPv4 address or an IPv6 /64, the usual allocation of one customer. Ensembl's Perl server also keys on
+// User-Agent, which lets a client multiply its allowance. A client behind NAT64 counts by its IPv4 address.
+//
+// Counters store a keyed hash of the address instead of the address. A new origin key therefore resets them.
+//
+// If the shared counter is unavailable, each process counts locally until it recovers.
+package ratelimit
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"net/netip"
+	"strconv"
+	"time"
+
+	"mirrornet/pkg/util/limit/fairqueue"
+	"mirrornet/pkg/util/words"
+)
+
+// Window is one limit.
+type Window struct {
+	Period   time.Duration // whole seconds
+	Requests int           // allowed per client and period
+	// Penalty is added to Retry-After.
+	Penalty time.Duration
+	// Message is the response body for a rejected request.
+	Message string
+}
+
+// Ensembl returns the hourly and per-second windows of rest.ensembl.org. A limit of zero omits its window.
+func Ensembl(perHour, perSecond int) (windows []Window) {
+	if perHour > 0 {
+		windows = append(windows, Window{Period: time.Hour, Requests: perHour,
+			Message: fmt.Sprintf("You have exceeded your limit which is %s requests per hour", grouped(perHour))})
+	}
+	if perSecond > 0 {
+		windows = append(windows, Window{Period: time.Second, Requests: perSecond, Penalty: time.Second,
+			Message: fmt.Sprintf("You have exceeded the limit of %s per second; please reduce your concurrent "+
+				"connections", words.Count(perSecond, "request"))})
+	}
+	return windows
+}
+
+func grouped(n int) string {
+	s := strconv.Itoa(n)
+	for i := len(s) - 3; i > 0; i -= 3 {
+		s = s[:i] + "," + s[i:]
+	}
+	return s
+}
+
+// Counter is a set of named, expiring counters. It is safe for concurrent use.
+type Counter interface {
+	// Add increments the named counter and returns its new value. The counter expires forget after its creation.
+	Add(ctx context.Context, name string, forget time.Duration) (int, error)
+}
+
+// Config configures a [Limiter].
+type Config struct {
+	// Windows must not be empty. Responses report the state of the first window.
+	Windows []Window
+	// Shared counts across processes. If it is nil, each process counts separately.
+	Shared Counter
+	// Secret is the key for hashing addresses. Processes that share a counter need the same secret. It may be empty.
+	Secret []byte
+	// CurrentSecret, if not nil, replaces Secret. After a change, all counts start again.
+	CurrentSecret func() []byte
+	Now           func() time.Time // nil: time.Now
+}
+
+// Limiter enforces rate limits. It is safe for concurrent use.
+type Limiter struct {
+	Config
+	local *Local
+	full  *Local // clients over the limit, cached to avoid calls to Shared
+}
+
+// New returns a Limiter, or an error if the windows are invalid.
+func New(c Config) (*Limiter, error) {
+	if len(c.Windows) == 0 {
+		return nil, errors.New("ratelimit: no window; give at least one")
+	}
+	for i, w := range c.Windows {
+		if w.Requests < 1 || w.Period < time.Second || w.Period%time.Second != 0 {
+			return nil, fmt.Errorf("ratelimit: window %d: %s in %s; want at least 1 request and a period in "+
+				"whole seconds", i+1, words.Count(w.Requests, "request"), words.Duration(w.Period))
+		}
+	}
+	if c.Now == nil {
+		c.Now = time.Now
+	}
+	return &Limiter{Config: c, local: NewLocal(c.Now), full: NewLocal(c.Now)}, nil
+}
+
+// Verdict is the result of [Limiter.Take]. Limit, Remaining, Reset and Period describe the first window.
+type Verdict struct {
+	Allowed    bool
+	Limit      int
+	Remaining  int
+	Reset      time.Duration // until the window ends
+	Period     time.Duration
+	RetryAfter time.Duration // whole seconds; set if the request is rejected
+	Message    string        // set if the request is rejected
+}
+
+// Take counts a request from client and decides whether it is allowed.
+func (l *Limiter) Take(ctx context.Context, client netip.Addr) Verdict {
+	now := l.Now()
+	id := l.name(client)
+	v := Verdict{Allowed: true}
+	for i, w := range l.Windows {
+		began := now.Truncate(w.Period)
+		ends := began.Add(w.Period).Sub(now)
+		name := id + ":" + strconv.Itoa(int(w.Period/time.Second)) + ":" + strconv.FormatInt(began.Unix(), 36)
+		n := l.count(ctx, name, w)
+		if i == 0 {
+			v.Limit = w.Requests
+			v.Remaining = max(0, w.Requests-n)
+			v.Reset = ends
+			v.Period = w.Period
+		}
+		if n > w.Requests {
+			v.Allowed, v.Message = false, w.Message
+			v.RetryAfter = (ends + time.Second - 1).Truncate(time.Second) + w.Penalty
+			return v
+		}
+	}
+	return v
+}
+
+// count increments a counter and returns its value. It skips the shared counter for a client that is already over the
+// limit.
+func (l *Limiter) count(ctx context.Context, name string, w Window) int {
+	if l.Shared == nil {
+		n, _ := l.local.Add(ctx, name, w.Period)
+		return n
+	}
+	if l.full.Has(name) {
+		return w.Requests + 1
+	}
+	n, err := l.Shared.Add(ctx, name, 2*w.Period)
+	if err != nil {
+		n, _ = l.local.Add(ctx, name, w.Period)
+	}
+	if n > w.Requests {
+		l.full.Add(ctx, name, w.Period)
+	}
+	return n
+}
+
+// name returns the client's hashed identifier.
+func (l *Limiter) name(client netip.Addr) string {
+	secret := l.Secret
+	if l.CurrentSecret != nil {
+		secret = l.CurrentSecret()
+	}
+
+	m := hmac.New(sha256.New, secret)
+	raw := fairqueue.ClientOf(client).Prefix().Addr().As16()
+	m.Write(raw[:])
+	return base64.RawURLEncoding.EncodeToString(m.Sum(nil)[:12])
+}
