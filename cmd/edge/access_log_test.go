@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/test/kit/edgefiles"
 )
 
-// SIGHUP turns the log on for a response that is already in the lane, changes the format, and completes a rotation
+// SIGHUP turns the log on for a response that is already in the fast path, changes the format, and completes a rotation
 // even if edge.yaml is invalid.
 func TestAccessLogOnHangup(t *testing.T) {
 	needFastPath(t)

@@ -15,7 +15,7 @@ func needFastPath(t *testing.T) {
 	}
 }
 
-func servedByLane(resp *http.Response) bool {
+func servedByFastPath(resp *http.Response) bool {
 	return strings.HasSuffix(resp.Header.Get("Server-Timing"), "lane")
 }
 
@@ -45,7 +45,7 @@ func TestFastPathKeepsAltSvcFromProxies(t *testing.T) {
 				if altSvc := resp.Header.Get("Alt-Svc"); resp.ProtoMajor != major || (altSvc != "") != c.announced {
 					t.Fatalf("%s with %s: Alt-Svc is %q", resp.Proto, c.name, altSvc)
 				}
-				return servedByLane(resp)
+				return servedByFastPath(resp)
 			})
 		}
 	}
@@ -65,7 +65,7 @@ func TestFastPathOff(t *testing.T) {
 		for range 20 {
 			resp, _ := getVia(t, client, "https://"+n.config.HTTPS+"/a")
 			hit := strings.Contains(resp.Header.Get("Cache-Status"), "hit")
-			if resp.ProtoMajor != major || !hit || servedByLane(resp) {
+			if resp.ProtoMajor != major || !hit || servedByFastPath(resp) {
 				t.Fatalf("%s %v", resp.Proto, resp.Header)
 			}
 		}

@@ -160,8 +160,10 @@ func nodeScript(ts *testscript.TestScript, _ bool, _ []string) {
 	drains, err := drain.New(drain.Config{Node: "asia-1"})
 	ts.Check(err)
 	token := func() (string, error) { return "a long random text", nil }
-	mux.Handle("/drains/", admin.New(admin.Config{Guard: reqguard.Guard{Token: token, TokenFile: "its.token"}, Drains: drains}))
-	mux.Handle("/drains", admin.New(admin.Config{Guard: reqguard.Guard{Token: token, TokenFile: "its.token"}, Drains: drains}))
+	mux.Handle("/drains/", admin.New(admin.Config{Guard: reqguard.Guard{Token: token, TokenFile: "its.token"},
+		Drains: drains}))
+	mux.Handle("/drains", admin.New(admin.Config{Guard: reqguard.Guard{Token: token, TokenFile: "its.token"},
+		Drains: drains}))
 	report := status.Report{
 		Node:     "asia-1",
 		Revision: "r1",
@@ -182,7 +184,8 @@ func nodeScript(ts *testscript.TestScript, _ bool, _ []string) {
 		})
 	})
 	mux.Handle("/guarded/", http.StripPrefix("/guarded",
-		admin.New(admin.Config{Guard: reqguard.Guard{Token: token, TokenFile: "its.token", Reads: true}, Status: func() any { return report }})))
+		admin.New(admin.Config{Guard: reqguard.Guard{Token: token, TokenFile: "its.token", Reads: true},
+			Status: func() any { return report }})))
 	serveJSON := func(path string, v any) {
 		mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { json.NewEncoder(w).Encode(v) })
 	}

@@ -13,7 +13,7 @@ import (
 var triedPorts atomic.Int64
 
 // freeAddress returns a loopback address that is free for TCP and UDP. Its port is below the ephemeral range, so it
-// stays free while an edge restarts. It is above the ports that mirrortest uses.
+// stays free while an edge restarts. It is above the ports that package e2e uses.
 func freeAddress(t *testing.T) string {
 	t.Helper()
 	const first, pairs = 24200, 3900

@@ -87,9 +87,9 @@ func TestClientAddressAndSchemeBehindNginx(t *testing.T) {
 	for nearest, client := range map[string]*http.Transport{"europe": european, "asia": asian} {
 		client = client.Clone()
 		client.DisableKeepAlives = false
-		waitUntilTrue(t, "lane hit for "+nearest, func() bool {
+		waitUntilTrue(t, "fast path hit for "+nearest, func() bool {
 			resp, _ := getVia(t, client, "http://"+front["http"]+"/a")
-			return servedByLane(resp) == fastpath.Available() && resp.Header.Get("Mirror-Nearest") == nearest
+			return servedByFastPath(resp) == fastpath.Available() && resp.Header.Get("Mirror-Nearest") == nearest
 		})
 		client.CloseIdleConnections()
 	}

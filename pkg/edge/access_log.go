@@ -67,7 +67,7 @@ func (al *aliases) logResponse(peer netip.AddrPort, a *fastpath.Alias, head []by
 	al.access().Log(&o)
 }
 
-// loggedFields reads a request head that the lane has validated. The results share the memory of head.
+// loggedFields reads a request head that the fast path has validated. The results share the memory of head.
 func loggedFields(head []byte) (target, protocol, referer, userAgent string) {
 	text := func(b []byte) string {
 		b = bytes.Trim(b, " \t\r")

@@ -132,7 +132,7 @@ type Config struct {
 	Relatives func() (self string, others []rollout.Peer)
 	// PrivateClients also measures round-trip times of private and loopback addresses.
 	PrivateClients bool
-	// Aliases is the table of the fast path; see [Edge.Lane]. Nil disables the fast path.
+	// Aliases is the table of the fast path; see [Edge.FastPath]. Nil disables the fast path.
 	Aliases *fastpath.Table
 	// AliasHeads keeps only headers in Aliases and reads each body from Store. It suits a node without a memory tier.
 	// Fresh 304 and HEAD responses then need no read.

@@ -33,7 +33,7 @@ func (dp *dispatcher) watchSender(r *http.Request, ex *exchange) {
 	dp.clients.watch.Add(from, r.Header, ex.start)
 }
 
-// watchSender notes who got a hit of the fast path. The lane gives port 0 to a client that a proxy has named.
+// watchSender notes who got a hit of the fast path. The fast path gives port 0 to a client that a proxy has named.
 func (al *aliases) watchSender(peer netip.AddrPort, head []byte) {
 	from := unlocated.Sender{Addr: normalizeAddr(peer.Addr()), Role: unlocated.Peer}
 	if peer.Port() == 0 {

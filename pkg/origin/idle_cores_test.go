@@ -71,7 +71,7 @@ func TestIdleCores(t *testing.T) {
 	})
 }
 
-// helpersRead reports whether a helper of package ahead sends a query while f runs.
+// helpersRead reports whether a helper of package workahead sends a query while f runs.
 func helpersRead(f func()) bool {
 	var seen atomic.Bool
 	defer sqlwatch.Start(func(sqlwatch.Statement) {

@@ -121,7 +121,8 @@ func TestWhichRequestsOfAnEdgeAreWarnedOf(t *testing.T) {
 		r.Header = http.Header{"User-Agent": {c.agent}, clientsig.Field: c.fields}
 
 		client, isOwn := l.client(r)
-		if client.String() != "192.0.2.1" || isOwn != c.isOwn || (log.Len() > 0) != c.warns || r.Header[clientsig.Field] != nil {
+		if client.String() != "192.0.2.1" || isOwn != c.isOwn || (log.Len() > 0) != c.warns ||
+			r.Header[clientsig.Field] != nil {
 			t.Errorf("request %d: %s, %v: %s", i, client, isOwn, &log)
 		}
 	}

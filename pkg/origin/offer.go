@@ -53,7 +53,9 @@ func (h *Handler) servePublishedFile(w http.ResponseWriter, r *http.Request) {
 var errManyDownloads = unavailable("The server is at its limit of downloads. Try again in a few seconds.")
 
 // sendPublishedFile sends a file or the requested ranges of it. If it returns an error, it has sent nothing.
-func (h *Handler) sendPublishedFile(w http.ResponseWriter, r *http.Request, client fairqueue.Client, path string) error {
+func (h *Handler) sendPublishedFile(
+	w http.ResponseWriter, r *http.Request, client fairqueue.Client, path string,
+) error {
 	s := h.use()
 	f, err := s.genome.OpenPublished(path)
 	s.leave() // a long download must not keep a replaced release open

@@ -30,7 +30,7 @@ type ServeConfig struct {
 	Drain time.Duration
 	// Systemd enables socket activation and readiness notification.
 	Systemd bool
-	// NoFastPath leaves all requests to net/http. By default, package lane calls Handler for a plain GET or HEAD.
+	// NoFastPath leaves all requests to net/http. By default, package fastpath calls Handler for a plain GET or HEAD.
 	NoFastPath bool
 	// NoBBR sends long responses with the host's congestion control. By default they use BBR, if the host offers it.
 	NoBBR bool
@@ -42,7 +42,7 @@ type ServeConfig struct {
 type Server struct {
 	cfg          ServeConfig
 	public       net.Listener
-	lane         *fastpath.Listener // wraps public
+	fastPath     *fastpath.Listener // wraps public
 	admin        net.Listener       // may be nil
 	publicServer *http.Server
 	adminServer  *http.Server
@@ -108,7 +108,7 @@ func (s *Server) attach(h *Handler) (_ *Server, err error) {
 	s.connections.Track(s.publicServer)
 	s.public = s.connections.Pausable(s.public)
 
-	s.lane, err = fastpath.Wrap(s.public, s.publicServer, fastpath.Config{CallHandler: true, Disabled: cfg.NoFastPath,
+	s.fastPath, err = fastpath.Wrap(s.public, s.publicServer, fastpath.Config{CallHandler: true, Disabled: cfg.NoFastPath,
 		BBR: !cfg.NoBBR, Budget: &cfg.Handler.cfg.Budget.memory, Link: link.Server(link.NoKeys)})
 	if err != nil {
 		s.closeListeners()
@@ -163,7 +163,7 @@ func (s *Server) Run(ctx context.Context) error {
 	served := make(chan struct{})
 	go func() {
 		defer close(served)
-		failed <- s.publicServer.Serve(s.lane)
+		failed <- s.publicServer.Serve(s.fastPath)
 	}()
 	if s.adminServer != nil {
 		running++
@@ -199,7 +199,7 @@ func (s *Server) Run(ctx context.Context) error {
 		<-served
 		_ = s.connections.Drain(drain, sockets.ExitGrace)
 	}
-	errs := []error{first, s.stop(drain, s.publicServer, s.lane)}
+	errs := []error{first, s.stop(drain, s.publicServer, s.fastPath)}
 	if s.adminServer != nil { // last, so that operators can watch the drain
 		errs = append(errs, s.stop(drain, s.adminServer, nil))
 	}

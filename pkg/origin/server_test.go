@@ -136,10 +136,10 @@ func TestServerFastPath(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		inLane, _ := io.ReadAll(res.Body)
+		inFastPath, _ := io.ReadAll(res.Body)
 		res.Body.Close()
-		if string(inLane) != fmt.Sprint(!off) {
-			t.Errorf("NoFastPath is %v, and the lane called the handler: %s", off, inLane)
+		if string(inFastPath) != fmt.Sprint(!off) {
+			t.Errorf("NoFastPath is %v, and the fast path called the handler: %s", off, inFastPath)
 		}
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// DNS answers, redirects and the replay all follow [ReachableOver], so that none of them sends a client to a region that
-// another leaves out.
+// DNS answers, redirects and the replay all follow [ReachableOver], so that none of them sends a client to a region
+// that another leaves out.
 
 // A Family is a version of IP.
 type Family string

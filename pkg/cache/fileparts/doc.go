@@ -1,5 +1,5 @@
-// Package fileparts reads a file that is stored in aligned parts, and fetches the parts that are missing. It knows nothing
-// of HTTP: a [File] says how parts are loaded, saved and fetched.
+// Package fileparts reads a file that is stored in aligned parts, and fetches the parts that are missing. It knows
+// nothing of HTTP: a [File] says how parts are loaded, saved and fetched.
 //
 // # Decisions
 //

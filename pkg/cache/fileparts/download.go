@@ -8,7 +8,7 @@ import (
 )
 
 // errEnded means that a download has ended before a part, although its source has not failed.
-var errEnded = errors.New("parts: the download has ended")
+var errEnded = errors.New("fileparts: the download has ended")
 
 // Downloads holds the parts that are on their way. The zero value is ready to use.
 type Downloads struct {

@@ -7,7 +7,7 @@ import (
 )
 
 // ErrOtherVersion means that a source does not have the version of a file whose parts are stored.
-var ErrOtherVersion = errors.New("parts: the file has changed")
+var ErrOtherVersion = errors.New("fileparts: the file has changed")
 
 const (
 	// Size is the length of each part but a file's last. A reader holds one part in memory.

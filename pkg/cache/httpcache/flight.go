@@ -92,7 +92,7 @@ func (c *Cache) flightKey(flight Flight) flightKey {
 	return key
 }
 
-// work describes a flight for package flights.
+// work describes a flight for package singleflight.
 func (c *Cache) work(flight Flight) singleflight.Work[*Response] {
 	req := flight.Request
 

@@ -30,7 +30,7 @@ func (r *partsRequest) fetchableFile(head *store.Response) *fileparts.File {
 }
 
 // fetchSpan returns a span of the file that head describes. If the site no longer has that version, the error is
-// [parts.ErrOtherVersion].
+// [fileparts.ErrOtherVersion].
 func (r *partsRequest) fetchSpan(ctx context.Context, head *store.Response, span fileparts.Span,
 	from authority) (io.ReadCloser, error) {
 	header := r.request.rangeHeader(rfc9111.ByteRange{First: span.Start, Last: span.End - 1}, from)

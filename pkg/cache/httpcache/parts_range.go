@@ -14,7 +14,7 @@ import (
 
 // This file converts between a client's range and whole parts. It has two types for a stretch of a file:
 //
-//	Range header    rfc9111.ByteRange      parts.Span in a file of 100 bytes
+//	Range header    rfc9111.ByteRange      fileparts.Span in a file of 100 bytes
 //	bytes=10-19     First: 10, Last: 19    Start: 10, End: 20
 //	bytes=10-       First: 10, Last: -1    Start: 10, End: 100
 //	bytes=-5        First: -1, Last: 5     Start: 95, End: 100

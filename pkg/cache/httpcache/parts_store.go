@@ -68,7 +68,7 @@ func (c *Cache) newFile(req *Request, head *store.Response) *fileparts.File {
 	return &fileparts.File{ID: name, Length: length, Store: storedParts{c, name, length, new(atomic.Int64)}}
 }
 
-// storedParts is the [parts.Store] of one version of a file.
+// storedParts is the [fileparts.Store] of one version of a file.
 type storedParts struct {
 	cache  *Cache
 	name   string // the key of a part without its number

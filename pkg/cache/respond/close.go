@@ -13,7 +13,7 @@ func CloseAfter(w http.ResponseWriter) {
 		CloseAfter(wrapper.Unwrap())
 		return
 	}
-	if own, ok := w.(interface{ CloseAfter() }); ok { // package lane's ResponseWriter
+	if own, ok := w.(interface{ CloseAfter() }); ok { // package fastpath's ResponseWriter
 		own.CloseAfter()
 		return
 	}

@@ -20,8 +20,8 @@ import (
 // The record is preceded by a reference: magic, version, the ID, the body's length in eight bytes, and a CRC-32C. The
 // record itself has an empty body. Versions without long bodies take the file for a foreign one, which is a miss.
 //
-// A reference of version 2 names a file whose blocks hold gzip, and then an index of package packed. The lengths of the
-// gzip and of its content follow that of the file. Versions that cannot read such a record remove it, so the caller
+// A reference of version 2 names a file whose blocks hold gzip, and then an index of package gzipbody. The lengths of
+// the gzip and of its content follow that of the file. Versions that cannot read such a record remove it, so the caller
 // stores it under a key that they never use.
 const (
 	bodyMagic      = "MNB\x01"

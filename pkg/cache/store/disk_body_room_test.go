@@ -174,7 +174,8 @@ func TestOnlyAClientsFirstClaimIsExempt(t *testing.T) {
 	tier := newSparseTier(t)
 	tier.addRecord(96)
 
-	first, second := fairqueue.ClientOf(netip.MustParseAddr("192.0.2.1")), fairqueue.ClientOf(netip.MustParseAddr("192.0.2.2"))
+	first, second := fairqueue.ClientOf(netip.MustParseAddr("192.0.2.1")),
+		fairqueue.ClientOf(netip.MustParseAddr("192.0.2.2"))
 	tier.unfinished[fileName{}] = &unfinishedBody{client: first, claimed: oneMiB}
 
 	for client, want := range map[fairqueue.Client]bool{first: false, second: true} {

@@ -10,7 +10,7 @@
 // # Decisions
 //
 // The memory tier holds encoded records and decodes one on each read. An http.Header per entry would cost a kilobyte
-// and dozens of pointers for the garbage collector. Frequent hits skip the decoding through package lane.
+// and dozens of pointers for the garbage collector. Frequent hits skip the decoding through package fastpath.
 //
 // Each memcached server has its own client, circuit breaker and concurrency limit. Package rendezvous places a record
 // and all its chunks on one server. A stopped server therefore does not affect the keys of the others.

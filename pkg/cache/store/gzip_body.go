@@ -44,7 +44,7 @@ func (b Body) LongGzip() (coded Body, ok bool) {
 	return LongBody(file.file, file.coded), true
 }
 
-// gzipLayout describes a file that holds a long body as gzip, followed by its [packed.Index]. It is zero for a file
+// gzipLayout describes a file that holds a long body as gzip, followed by its [gzipbody.Index]. It is zero for a file
 // that holds the content.
 type gzipLayout struct {
 	coded   int64 // the length of the gzip

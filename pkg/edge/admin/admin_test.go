@@ -160,7 +160,10 @@ func TestPages(t *testing.T) {
 func TestRefusalNamesTheFile(t *testing.T) {
 	for name, c := range map[string]Config{
 		"a missing token": {Guard: reqguard.Guard{Token: fixed("s3cret"), TokenFile: "/state/admin.token"}},
-		"a deleted file":  {Guard: reqguard.Guard{Token: func() (string, error) { return "", errors.New("/state/admin.token is gone") }}},
+		"a deleted file": {Guard: reqguard.Guard{Token: func() (string, error) {
+			return "",
+				errors.New("/state/admin.token is gone")
+		}}},
 	} {
 		w := httptest.NewRecorder()
 		New(c).ServeHTTP(w, httptest.NewRequest("POST", "http://localhost/reload", nil))

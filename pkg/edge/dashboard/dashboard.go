@@ -1,8 +1,8 @@
 // Package dashboard renders a node's web pages: the pages for researchers, the API explorer and the network page. The
 // pages show only data that the node also publishes as JSON.
 //
-// This package holds the shared layout and the assets. The packages internal/research, internal/explorer and
-// internal/network hold the views and the templates.
+// This package holds the shared layout and the assets. The packages research, explorer and
+// network hold the views and the templates.
 //
 // The explorer and the network page work without JavaScript. All files that a page loads are embedded and served by
 // [Pages.Assets].

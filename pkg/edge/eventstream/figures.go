@@ -23,17 +23,17 @@ func ReadFigures(r io.Reader, node string) (*status.Figures, error) {
 	text, err := io.ReadAll(io.LimitReader(r, maxReport+1))
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("live: report of %s: %w", node, err)
+		return nil, fmt.Errorf("eventstream: report of %s: %w", node, err)
 	case len(text) > maxReport:
-		return nil, fmt.Errorf("live: report of %s: more than %d bytes", node, maxReport)
+		return nil, fmt.Errorf("eventstream: report of %s: more than %d bytes", node, maxReport)
 	}
 	var report status.Report
 	if err := json.Unmarshal(text, &report); err != nil {
-		return nil, fmt.Errorf("live: report of %s: %w", node, err)
+		return nil, fmt.Errorf("eventstream: report of %s: %w", node, err)
 	}
 	n := byName(&report)[node]
 	if report.Node != node || n == nil || n.Figures == nil {
-		return nil, fmt.Errorf("live: report from %q has no figures for %s", report.Node, node)
+		return nil, fmt.Errorf("eventstream: report from %q has no figures for %s", report.Node, node)
 	}
 	f := bounded(n.Figures)
 	f.Version = printable(report.Version)

@@ -81,7 +81,8 @@ func (o *origin) newDownload(r *http.Request, resp *http.Response, p *place) *do
 		body.Close()
 	}
 
-	d.rest = rangefetch.File{Server: rangefetch.NewServer(o.connections), Start: at.First, End: at.Last + 1, Fetch: d.piece,
+	d.rest = rangefetch.File{Server: rangefetch.NewServer(o.connections), Start: at.First, End: at.Last + 1,
+		Fetch: d.piece,
 		Admit: o.admit}
 	if resp.ProtoMajor != 1 { // all ranges would share one connection
 		d.rest.Server.StopRanges()

@@ -142,7 +142,7 @@ func (s *site) takeTurns(p *place, resp *http.Response) {
 	p.offer()
 }
 
-// admit is [ranges.File.Admit] for a download from the site.
+// admit is [rangefetch.File.Admit] for a download from the site.
 func (s *site) admit() (leave func(), ok bool) {
 	const cost = rangefetch.AdmittedBytes
 	t := s.transport

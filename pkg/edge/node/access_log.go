@@ -8,7 +8,7 @@ import (
 // An accessLog applies the settings of the access log.
 type accessLog struct {
 	log      *observe.AccessLog // nil if the logs were not made by observe.OpenLogs
-	turnedOn func()             // ends the lane's aliases, which were recorded without the log's fields
+	turnedOn func()             // ends the fast path's aliases, which were recorded without the log's fields
 }
 
 func openAccessLog(c settings.Config, log *observe.AccessLog, turnedOn func()) (accessLog, error) {

@@ -8,8 +8,8 @@ import (
 	"mirrornet/pkg/transport/fastpath"
 )
 
-// headBytes is the size of the lane's table if there is no memory tier. The lane then keeps only response headers, and
-// reads bodies from memcached or the disk.
+// headBytes is the size of the fast path's table if there is no memory tier. The fast path then keeps only response
+// headers, and reads bodies from memcached or the disk.
 const headBytes = 16 << 20
 
 // tiers holds the levels of the cache.
@@ -37,9 +37,9 @@ func openCache(c settings.Config, logger *slog.Logger, keys *keyring) (*tiers, e
 
 func openTiers(c settings.Config, logger *slog.Logger, keys *keyring) (t tiers, err error) {
 	t.fastPath = !c.NoFastPath && fastpath.Available()
-	t.aliases = fastpath.NewTable(t.laneShare(c.Memory))
+	t.aliases = fastpath.NewTable(t.fastPathShare(c.Memory))
 	if c.Memory > 0 {
-		t.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory - t.laneShare(c.Memory)})
+		t.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory - t.fastPathShare(c.Memory)})
 		t.store = t.memory
 	}
 
@@ -63,8 +63,8 @@ func openTiers(c settings.Config, logger *slog.Logger, keys *keyring) (t tiers, 
 	return t, nil
 }
 
-// laneShare returns the size of the lane's table. With a memory tier, it is a part of cache.memory.
-func (t tiers) laneShare(memory int64) int64 {
+// fastPathShare returns the size of the fast path's table. With a memory tier, it is a part of cache.memory.
+func (t tiers) fastPathShare(memory int64) int64 {
 	switch {
 	case !t.fastPath:
 		return 0
@@ -74,8 +74,8 @@ func (t tiers) laneShare(memory int64) int64 {
 	return memory / 4
 }
 
-// laneTable returns the table for the edge, or nil if the fast path is off.
-func (t tiers) laneTable() *fastpath.Table {
+// fastPathTable returns the table for the edge, or nil if the fast path is off.
+func (t tiers) fastPathTable() *fastpath.Table {
 	if !t.fastPath {
 		return nil
 	}
@@ -84,6 +84,6 @@ func (t tiers) laneTable() *fastpath.Table {
 
 // resize applies a new cache.memory. The memory tier must exist.
 func (t tiers) resize(memory int64) {
-	t.aliases.Resize(t.laneShare(memory))
-	t.memory.Resize(memory - t.laneShare(memory))
+	t.aliases.Resize(t.fastPathShare(memory))
+	t.memory.Resize(memory - t.fastPathShare(memory))
 }

@@ -215,6 +215,6 @@ func (r *reporter) operatorsPage(w http.ResponseWriter, request *http.Request) {
 		client = peer.Addr().Unmap()
 	}
 	v := n.edge.Visit(client)
-	v.Report, v.Asked = n.live.Operators(v.Report), n.edge.Answer(request.URL.Query(), true)
+	v.Report, v.Asked = n.hub.Operators(v.Report), n.edge.Answer(request.URL.Query(), true)
 	n.pages.Operators(w, request, v, r.operators())
 }

@@ -40,7 +40,7 @@ type edgeParts struct {
 	originKeys *clientsig.File // nil without origin_key_file
 
 	pages   *dashboard.Pages
-	live    *eventstream.Hub
+	hub     *eventstream.Hub
 	history *traffichistory.Store
 }
 
@@ -60,16 +60,16 @@ func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgePa
 		Maps: parts.maps, Members: parts.cluster, Health: parts.health, Limits: c.Limits, Blocks: parts.blocks,
 		Drains:    func() map[string]string { return drainEnds(parts.drains) },
 		Announced: func() map[region.Name]bool { return announcedRegions(parts.maps) },
-		Store:     cache.store, Aliases: cache.laneTable(), AliasHeads: cache.memory == nil,
+		Store:     cache.store, Aliases: cache.fastPathTable(), AliasHeads: cache.memory == nil,
 		Home: parts.pages.Explorer, Network: parts.pages.Network, Assets: parts.pages.Assets(),
 		Files: edge.Files{Connections: c.Files.Connections, SiteConnections: c.Files.SiteConnections,
 			Default: c.Files.Default},
 		Documents: dashboard.Documents,
-		Events:    parts.live.Events(), History: parts.history, Tracer: parts.tracer,
+		Events:    parts.hub.Events(), History: parts.history, Tracer: parts.tracer,
 		Metrics: parts.metrics, Logger: logs.Events, Access: logs.Access, Purges: parts.purgeLog.network,
 		TakeoverTimeout: c.Timeouts.Takeover,
 		Relatives:       parts.purgeLog.relatives.Processes,
-		Complete:        func(r status.Report) status.Report { return parts.live.Complete(parts.cluster.withAbsent(r)) },
+		Complete:        func(r status.Report) status.Report { return parts.hub.Complete(parts.cluster.withAbsent(r)) },
 	}
 
 	if cache.memcached != nil {

@@ -17,11 +17,11 @@ func (n *node) laterCluster() *cluster { return n.cluster }
 func (n *node) refresh() {
 	if n.edge != nil {
 		n.edge.Refresh()
-		n.live.Notice()
+		n.hub.Notice()
 	}
 }
 
-// endAliases makes the lane forget what it has recorded about clients. A constructor may call it.
+// endAliases makes the fast path forget what it has recorded about clients. A constructor may call it.
 func (n *node) endAliases() {
 	if n.edge != nil {
 		n.edge.Relocated()

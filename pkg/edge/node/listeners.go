@@ -22,12 +22,12 @@ import (
 
 // listeners holds a node's sockets and servers. A disabled listener is nil.
 type listeners struct {
-	http, https, admin *httpListener
-	http3              *http3Listener
-	dns                *dns.Server
-	lane, secureLane   *fastpath.Listener  // the fast path in front of http and https
-	public             []*watchedListener  // the sockets of http and https
-	connections        sockets.Connections // of http, https and admin
+	http, https, admin       *httpListener
+	http3                    *http3Listener
+	dns                      *dns.Server
+	fastPath, secureFastPath *fastpath.Listener  // the fast path in front of http and https
+	public                   []*watchedListener  // the sockets of http and https
+	connections              sockets.Connections // of http, https and admin
 }
 
 // An httpListener is an HTTP server with its socket.
@@ -45,9 +45,9 @@ func (l *listeners) open(n *node) (err error) {
 	if l.http, err = l.openPublic(n, c.HTTP); err != nil {
 		return fmt.Errorf("listen.http: %w", err)
 	}
-	withLinks := laneConfig(n)
+	withLinks := fastPathConfig(n)
 	withLinks.Link = link.Server(n.keys.linkKeys)
-	if l.lane, err = fastpath.Wrap(l.http.socket, l.http.server, withLinks); err != nil {
+	if l.fastPath, err = fastpath.Wrap(l.http.socket, l.http.server, withLinks); err != nil {
 		return fmt.Errorf("listen.http: %w", err)
 	}
 
@@ -80,21 +80,21 @@ func (l *listeners) open(n *node) (err error) {
 	return nil
 }
 
-func laneConfig(n *node) fastpath.Config {
-	c := n.edge.Lane()
+func fastPathConfig(n *node) fastpath.Config {
+	c := n.edge.FastPath()
 	c.CallHandler = true
 	c.BBR = !n.config.NoBBR
 	return c
 }
 
-// configureTLS adds the certificates, HTTP/2 and the lane to l.https.
+// configureTLS adds the certificates, HTTP/2 and the fast path to l.https.
 func (l *listeners) configureTLS(n *node) (err error) {
 	server := l.https.server
 	server.TLSConfig = n.cert.tls()
-	if l.secureLane, err = fastpath.WrapTLS(l.https.socket, server, laneConfig(n)); err != nil {
+	if l.secureFastPath, err = fastpath.WrapTLS(l.https.socket, server, fastPathConfig(n)); err != nil {
 		return err
 	}
-	layer, err := h2.New(server, l.secureLane)
+	layer, err := h2.New(server, l.secureFastPath)
 	if err != nil {
 		return err
 	}
@@ -118,10 +118,12 @@ func (l *listeners) track(socket net.Listener, server *http.Server) *httpListene
 
 // serve starts a task for each listener.
 func (l *listeners) serve(t *tasks) {
-	l.http.task = t.start("listen.http", func(context.Context) error { return ignoreClosed(l.http.server.Serve(l.lane)) })
+	l.http.task = t.start("listen.http", func(context.Context) error {
+		return ignoreClosed(l.http.server.Serve(l.fastPath))
+	})
 	if l.https != nil {
 		l.https.task = t.start("listen.https", func(context.Context) error {
-			return ignoreClosed(l.https.server.Serve(l.secureLane))
+			return ignoreClosed(l.https.server.Serve(l.secureFastPath))
 		})
 	}
 	if l.http3 != nil {
@@ -147,10 +149,10 @@ func (l *listeners) shutdown(ctx context.Context) error {
 	if l.https != nil {
 		https.Go(func() error {
 			defer l.https.server.Close()
-			return errors.Join(l.https.server.Shutdown(ctx), l.secureLane.Drain(ctx))
+			return errors.Join(l.https.server.Shutdown(ctx), l.secureFastPath.Drain(ctx))
 		})
 	}
-	err := errors.Join(l.http.server.Shutdown(ctx), l.lane.Drain(ctx), https.Wait())
+	err := errors.Join(l.http.server.Shutdown(ctx), l.fastPath.Drain(ctx), https.Wait())
 	if err != nil {
 		l.http.server.Close()
 	}
@@ -179,12 +181,13 @@ func adminServer(n *node) *http.Server {
 	host, _, _ := net.SplitHostPort(n.config.Admin)
 	token := openAdminToken(n.config, n.logger)
 	handler := n.adminRoutes(admin.Config{
-		Guard: reqguard.Guard{Hosts: []string{host}, Token: token.Current, TokenFile: token.File(), Reads: n.config.GuardReads},
+		Guard: reqguard.Guard{Hosts: []string{host}, Token: token.Current, TokenFile: token.File(),
+			Reads: n.config.GuardReads},
 		Ready: n.report.ready, Warnings: n.report.warnings, Status: n.report.adminStatus, Metrics: n.metrics.Handler(),
-		Refresh: n.live.FetchAll,
+		Refresh: n.hub.FetchAll,
 		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains, Reopen: n.edge.Reopen,
 		ReloadReport: func() (any, error) { return n.reloader.reload() },
-		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
+		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.hub.OperatorEvents(),
 		Promote: n.promote, PromoteDataset: n.promoteDataset,
 		History: n.history, Purge: n.adminPurge, DrainsFrozen: n.restarts.drainsFrozen,
 		Extra: map[string]func(*http.Request) error{"/restart": n.restarts.request},

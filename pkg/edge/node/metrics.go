@@ -204,7 +204,7 @@ func distribution(l store.Latency) observe.Distribution {
 
 // versions returns the name, region and version of each live node.
 func (r *reporter) versions() (rows [][]string) {
-	for _, m := range r.node.live.Complete(r.node.edge.Status()).Nodes {
+	for _, m := range r.node.hub.Complete(r.node.edge.Status()).Nodes {
 		if m.Self || m.Membership == "alive" || m.Membership == "suspect" {
 			rows = append(rows, []string{m.Name, string(m.Region), cmp.Or(m.Version, "unknown")})
 		}

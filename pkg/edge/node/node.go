@@ -60,7 +60,7 @@ type node struct {
 
 	edge        *edge.Edge
 	pages       *dashboard.Pages
-	live        *eventstream.Hub
+	hub         *eventstream.Hub
 	history     *traffichistory.Store
 	report      *reporter
 	reloader    *reloader
@@ -149,7 +149,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 	}
 
 	toNodes := fetch.ToNodes(transport, keys.hopKeys)
-	live := newHub(logger, toNodes, report)
+	hub := newHub(logger, toNodes, report)
 	history := newHistory(c, logger, metrics, toNodes, cluster)
 	pages, err := newPages(geo, history)
 	if err != nil {
@@ -164,7 +164,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 	edge, err := newEdge(c, version, logs, edgeParts{
 		metrics: metrics, tracer: tracer, transport: transport, cache: cache, purgeLog: purgeLog,
 		maps: maps, locator: geo.locator, health: health, cluster: cluster, drains: drains, blocks: blocks,
-		keys: keys, originKeys: originKeys, pages: pages, live: live, history: history,
+		keys: keys, originKeys: originKeys, pages: pages, hub: hub, history: history,
 	})
 	if err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 	reloader := &reloader{
 		config: c, logger: logger, access: access, transport: transport, stalls: stalls, memory: memory, cache: cache,
 		regions: regions, revisions: revisions, geo: geo, keys: keys, originKeys: originKeys, cert: cert,
-		nameServer: nameServer, edge: edge, live: live,
+		nameServer: nameServer, edge: edge, hub: hub,
 	}
 	inviter := newInviter(c, logger, sockets, invitingNode{
 		config: c, current: reloader.current, restarts: restarts, revisions: revisions, maps: maps, keys: keys, originKeys: originKeys,
@@ -188,7 +188,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 		geo: geo, keys: keys, originKeys: originKeys, cache: cache,
 		nameServer: nameServer, orders: orders, cert: cert, health: health,
 		cluster: cluster, drains: drains, blocks: blocks, purgeLog: purgeLog, inviter: inviter, rotation: rotation,
-		edge: edge, pages: pages, live: live, history: history,
+		edge: edge, pages: pages, hub: hub, history: history,
 		report: report, reloader: reloader, stopTracing: stopTracing,
 	}
 	logs.Publish(metrics)

@@ -44,7 +44,7 @@ type reloader struct {
 	cert       *certificates   // nil without HTTPS
 	nameServer *atomic.Pointer[dns.Server]
 	edge       *edge.Edge
-	live       *eventstream.Hub
+	hub        *eventstream.Hub
 
 	running  sync.Mutex                      // held during a reload
 	count    atomic.Uint64                   // of started reloads
@@ -72,7 +72,7 @@ func (r *reloader) reload() (adminapi.Reload, error) {
 		r.logger.Info("a revision overrides the region files; to change a region, use edge regions apply",
 			"revision", result.AppliedRevision, "folder", r.config.Regions)
 	}
-	r.live.Notice()
+	r.hub.Notice()
 	return result, err
 }
 

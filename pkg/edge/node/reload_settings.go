@@ -58,7 +58,7 @@ func (r *reloader) reloadDNS(next settings.Config) (change, error) {
 	return change{apply: func() { server.SetLimit(next.DNS.Limit) }}, nil
 }
 
-// reloadEdge is the last step, because it invalidates the lane's aliases.
+// reloadEdge is the last step, because it invalidates the fast path's aliases.
 func (r *reloader) reloadEdge(next settings.Config) (change, error) {
 	if next.Files.Default != r.config.Files.Default {
 		return change{}, errors.New("files: a reload cannot exchange an API and a download site; restart the node")

@@ -90,7 +90,7 @@ func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func())
 	t.start("edge", n.edge.Run)
 	t.start("reload", n.reloader.reloadOnHangup)
 	t.startExclusive("history", n.history.Run)
-	events := t.startExclusive("events", n.live.Run)
+	events := t.startExclusive("events", n.hub.Run)
 	var membership task
 	if n.cluster.gossip != nil {
 		membership = t.startExclusive("gossip", n.cluster.gossip.Run)

@@ -37,7 +37,7 @@ type adminStatus struct {
 	Gossip   []gossip.Node         `json:"gossip"`
 	Warnings []string              `json:"warnings,omitempty"`
 	gossipStatus
-	Lane      laneStats             `json:"lane"`
+	FastPath  fastPathStats         `json:"lane"`
 	Memory    *store.MemoryStats    `json:"memory,omitempty"`
 	Memcached *store.MemcachedStats `json:"memcached,omitempty"`
 	Disk      *store.DiskStats      `json:"disk,omitempty"`
@@ -53,7 +53,7 @@ func (r *reporter) status() status.Report { return r.node.cluster.withAbsent(r.n
 func (r *reporter) adminStatus() any {
 	n := r.node
 	report := r.status()
-	d := adminStatus{Report: n.live.Operators(report), Regions: n.config.Regions, Problems: r.problems(),
+	d := adminStatus{Report: n.hub.Operators(report), Regions: n.config.Regions, Problems: r.problems(),
 		Geo: n.geo.locator.Info(), ASNs: n.geo.locator.ASNInfo(), Warnings: r.warnings(), Applied: n.revisions.Applied()}
 	d.Health = slices.AppendSeq(d.Health, maps.Values(n.health.View().Status))
 	if n.cluster.gossip != nil {
@@ -62,7 +62,7 @@ func (r *reporter) adminStatus() any {
 	d.GeoUpdate = n.geo.updateStatus()
 	d.gossipStatus = r.gossipStatus()
 	d.Setup = r.setup()
-	d.Lane = laneStats{
+	d.FastPath = fastPathStats{
 		Aliases: n.cache.aliases.Len(), Bytes: n.cache.aliases.Bytes(), Evictions: n.cache.aliases.Evictions(),
 	}
 	if n.cache.memory != nil {
@@ -116,8 +116,8 @@ func (r *reporter) ready() error {
 	return nil
 }
 
-// laneStats describes the lane, the fast path for cache hits.
-type laneStats struct {
+// fastPathStats describes the fast path, the fast path for cache hits.
+type fastPathStats struct {
 	Aliases   int
 	Bytes     int64
 	Evictions int64

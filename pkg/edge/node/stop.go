@@ -98,9 +98,9 @@ func lastRequestsTimeout(ctx context.Context) time.Duration {
 }
 
 func (l *listeners) endKeepAlive() {
-	l.lane.Bypass()
-	if l.secureLane != nil {
-		l.secureLane.Bypass()
+	l.fastPath.Bypass()
+	if l.secureFastPath != nil {
+		l.secureFastPath.Bypass()
 	}
 	l.connections.EndKeepAlive()
 }

@@ -16,7 +16,7 @@ const briefCopy = 200 * time.Millisecond
 
 func warmStart(c settings.Config, cache *tiers, keys *keyring) edge.WarmStart {
 	return edge.WarmStart{Time: c.WarmTime, Bandwidth: c.WarmBandwidth,
-		Bytes: c.Memory - cache.laneShare(c.Memory),
+		Bytes: c.Memory - cache.fastPathShare(c.Memory),
 		Keys:  keys.gossipKeys}
 }
 

@@ -180,7 +180,7 @@ func (snap *Snapshot) hasServingNodeBehind(e entrance) bool {
 // access is the state of a region's entrances for one IP family.
 //
 //	access      the family's clients
-//	noEntrance  are left to reach.WithObstacles, which judges them by the region's addresses
+//	noEntrance  are left to route.WithObstacles, which judges them by the region's addresses
 //	allClosed   go to another region
 //	someOpen    get the region
 type access uint8

@@ -65,7 +65,8 @@ func (e *dnaEncoder) decode(bases []byte, place int64, record []byte) error {
 // dnaPart returns a row of the dna table that holds the bases from an offset on, so that a chromosome need not be in
 // memory. The offset is a third value. It is a multiple of a piece's length, and a sequence's parts come in order.
 func dnaPart(id, offset int64, bases []byte) []mysqldump.Value {
-	return []mysqldump.Value{{Kind: mysqldump.IsInt, Int: id}, {Kind: mysqldump.IsText, Data: bases}, {Kind: mysqldump.IsInt, Int: offset}}
+	return []mysqldump.Value{{Kind: mysqldump.IsInt, Int: id}, {Kind: mysqldump.IsText, Data: bases},
+		{Kind: mysqldump.IsInt, Int: offset}}
 }
 
 // addDNA adds a sequence or a result of dnaPart, piece by piece.

@@ -51,7 +51,8 @@ func slowSite(t *testing.T, network *simnet.Network, kind string, before func(ta
 		folder.ServeHTTP(w, r)
 	}))
 
-	client := &sitefetch.Client{HTTP: network.Host("loader").Client(), Idle: time.Hour, Connections: sitefetch.NewConnections(4)}
+	client := &sitefetch.Client{HTTP: network.Host("loader").Client(), Idle: time.Hour,
+		Connections: sitefetch.NewConnections(4)}
 	return load.Config{From: server.URL, DB: newFolder(t), Site: client}
 }
 

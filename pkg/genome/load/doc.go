@@ -15,9 +15,9 @@
 // Text columns use COLLATE NOCASE, like MySQL's default collations, unless the schema declares them binary. NOCASE
 // folds only ASCII, which is enough for Ensembl's identifiers.
 //
-// Package btree writes tables and indexes directly in SQLite's file format, which is several times faster than INSERT.
-// SQLite only adopts the finished trees in one transaction and computes statistics. In the tests it also checks every
-// page.
+// Package sqlitefile writes tables and indexes directly in SQLite's file format, which is several times faster than
+// INSERT. SQLite only adopts the finished trees in one transaction and computes statistics. In the tests it also checks
+// every page.
 //
 // Rows that repeat a unique key are dropped, as with MySQL's IGNORE. A repeated primary key is an error, because no
 // server can have dumped it.

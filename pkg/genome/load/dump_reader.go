@@ -116,7 +116,7 @@ func (f file) verify() error {
 	return f.compareRest(f.sum.NewDigest(), opened)
 }
 
-// compareRest completes the digest of a local file. A mismatch with its checksum is a *dump.Error.
+// compareRest completes the digest of a local file. A mismatch with its checksum is a *mysqldump.Error.
 func (f file) compareRest(digest sitefetch.Digest, rest io.Reader) error {
 	if _, err := io.Copy(digest, rest); err != nil {
 		return err

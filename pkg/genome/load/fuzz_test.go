@@ -99,7 +99,8 @@ func FuzzStoredIndex(f *testing.F) {
 			return
 		}
 
-		key := mysqldump.Key{Kind: mysqldump.Unique, Name: "k", Parts: []mysqldump.KeyPart{{Column: column, Prefix: int(prefix)}}}
+		key := mysqldump.Key{Kind: mysqldump.Unique, Name: "k",
+			Parts: []mysqldump.KeyPart{{Column: column, Prefix: int(prefix)}}}
 		table := &mysqldump.Table{Name: "t", Keys: []mysqldump.Key{key},
 			Columns: []mysqldump.Column{{Name: "id", Type: "bigint"}, {Name: column, Type: "longtext"}}}
 		stored := &storedTable{name: "d.t", definition: table}

@@ -104,7 +104,7 @@ type Loaded struct {
 
 // Run loads all dumps of c.From into c.DB. If it fails or ctx is done, the data in c.DB is unchanged, and the finished
 // tables stay in DB/.partial for the next Run; those of a single file stay in DB.partial. A malformed dump yields a
-// *dump.Error with file and line. Processes that have c.DB open keep reading the old data.
+// *mysqldump.Error with file and line. Processes that have c.DB open keep reading the old data.
 func Run(ctx context.Context, c Config) (Report, error) {
 	report, err := run(ctx, c)
 	if err != nil {

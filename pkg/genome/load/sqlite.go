@@ -81,7 +81,8 @@ func indexesOf(database string, t *mysqldump.Table) []index {
 
 		for _, p := range k.Parts {
 			c, _ := t.Column(p.Column)
-			part := sqlitefile.Part{Column: slices.IndexFunc(t.Columns, func(o mysqldump.Column) bool { return o.Name == c.Name }),
+			part := sqlitefile.Part{Column: slices.IndexFunc(t.Columns,
+				func(o mysqldump.Column) bool { return o.Name == c.Name }),
 				Fold: c.Affinity() == mysqldump.Text && !c.Binary}
 			columns = append(columns, quote(c.Name))
 			full.parts = append(full.parts, part)

@@ -142,7 +142,8 @@ func TestQueueKeepsTheLimits(t *testing.T) {
 
 func TestQueueIsFairAndForgetsClientsThatLeave(t *testing.T) {
 	withQueue(t, standin.Config{}, func(t *testing.T, q *queued) {
-		flood, stop := context.WithCancel(fairqueue.WithClient(t.Context(), fairqueue.ClientOf(netip.MustParseAddr("192.0.2.1"))))
+		flood, stop := context.WithCancel(fairqueue.WithClient(t.Context(),
+			fairqueue.ClientOf(netip.MustParseAddr("192.0.2.1"))))
 		go q.crowd(flood, "/xrefs/id/F", 500, 1)
 		time.Sleep(time.Second)
 

@@ -42,8 +42,8 @@ func ExamplePath(c *apispec.Catalogue) string {
 	return Ping
 }
 
-// DescribeData says which release a server has and where it comes from, as in "Release 115, held locally". upstream names the
-// mirrored server, if there is one.
+// DescribeData says which release a server has and where it comes from, as in "Release 115, held locally". upstream
+// names the mirrored server, if there is one.
 func DescribeData(c *apispec.Catalogue, upstream string, localData bool) string {
 	source := "mirrored from " + upstream
 	if c.Offline {

@@ -84,7 +84,7 @@ type Figures struct {
 	Requests  float64            `json:"requests_per_s"`
 	P50       float64            `json:"p50_ms"` // time to the end of the response; 0 without requests
 	P99       float64            `json:"p99_ms"`
-	Hits      map[string]float64 `json:"hits"`      // share of API requests by tier: lane, memory, memcached, disk
+	Hits      map[string]float64 `json:"hits"`      // share of API requests by tier: fast path, memory, memcached, disk
 	Decisions []Count            `json:"decisions"` // the most frequent first
 	Memory    *CacheSize         `json:"memory,omitempty"`
 	Memcached *CacheSize         `json:"memcached,omitempty"`

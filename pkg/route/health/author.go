@@ -15,7 +15,7 @@ import (
 // This file fails the probes that another program has answered in the place of an edge or an origin. entrance.go has
 // other rules, because a page in front of a region may be meant for its visitors.
 
-// checkAuthor returns an [*author.Foreign] unless the target itself has sent a probe's response.
+// checkAuthor returns an [*provenance.Foreign] unless the target itself has sent a probe's response.
 func checkAuthor(c client, t Target, resp *http.Response, body []byte) error {
 	if t.Kind == Edge {
 		return checkNode(t, resp, body)

@@ -14,7 +14,7 @@ import (
 func (r *rig) measureMemory(ctx context.Context, name string, row row) (sample, error) {
 	if isEdge(name) {
 		// The edge's heap grows towards its limit, so set the limit as an operator would for this many entries.
-		// The lane takes a quarter of it.
+		// The fast path takes a quarter of it.
 		row.setup.CacheMB = (r.o.entries*row.size*7/4)>>20 + 64
 	}
 

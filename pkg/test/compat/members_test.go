@@ -123,7 +123,8 @@ func (m *member) apply(v version, title string) string {
 		m.t.Fatalf("no receipt: %s (%v)", out, err)
 	}
 
-	want := map[string]rollout.State{"europe-1": rollout.Confirmed, "asia-1": rollout.Confirmed, "useast-1": rollout.Confirmed}
+	want := map[string]rollout.State{"europe-1": rollout.Confirmed, "asia-1": rollout.Confirmed,
+		"useast-1": rollout.Confirmed}
 	got := map[string]rollout.State{}
 	for _, n := range receipt.Nodes {
 		got[n.Node] = n.State

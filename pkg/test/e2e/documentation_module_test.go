@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// module builds the origin with the API module of pkg/origin/ensembl/README.md, and calls the module. A build overlay keeps
-// the tree unchanged.
+// module builds the origin with the API module of pkg/origin/ensembl/README.md, and calls the module. A build overlay
+// keeps the tree unchanged.
 func module(t *testing.T, root, text string) {
 	if testing.Short() {
 		t.Skip("size: compiles and links another origin")

@@ -21,7 +21,8 @@ type block struct {
 }
 
 // pagesOutsideDocs are the other pages whose blocks the tests run.
-var pagesOutsideDocs = []string{"README.md", "ARCHITECTURE.md", "pkg/origin/ensembl/README.md", "pkg/genome/genomedb/README.md"}
+var pagesOutsideDocs = []string{"README.md", "ARCHITECTURE.md", "pkg/origin/ensembl/README.md",
+	"pkg/genome/genomedb/README.md"}
 
 // pages returns the texts of the pages below docs and of pagesOutsideDocs by path.
 func pages(t *testing.T, root string) map[string]string {

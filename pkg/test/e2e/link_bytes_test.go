@@ -81,7 +81,8 @@ func linkCases(t *testing.T, origin *link) (cases []linkCase) {
 	for _, e := range catalogue.Endpoints {
 		switch c, found := longest[e.ID]; {
 		case !found:
-			t.Errorf("no request for %s %s succeeds; add one to pkg/origin/ensembl/all/testdata/answers/sample", e.Method, e.Path)
+			t.Errorf("no request for %s %s succeeds; add one to pkg/origin/ensembl/all/testdata/answers/sample", e.Method,
+				e.Path)
 		case c.isLong():
 			withLong++
 		default:

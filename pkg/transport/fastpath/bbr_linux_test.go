@@ -16,7 +16,7 @@ import (
 
 // onSocket calls f with the server's only connection.
 func (s *server) onSocket(f func(fd int)) {
-	s.lane.each(func(c *conn) bool {
+	s.fastPath.each(func(c *conn) bool {
 		raw, _ := c.TCPConn.SyscallConn()
 		raw.Control(func(fd uintptr) { f(int(fd)) })
 		return true
@@ -70,7 +70,7 @@ func testSwitchToBBR(t *testing.T, path string) {
 	c := s.dial(t)
 	afterRequests := func(size int) (congestion string) {
 		for range 4 {
-			// net/http answers a request that arrives during its background read, although the lane has it.
+			// net/http answers a request that arrives during its background read, although the fast path has it.
 			until(t, "a response of that size", func() bool {
 				_, body := c.get(fmt.Sprint("/", size))
 				return len(body) == size

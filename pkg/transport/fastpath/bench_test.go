@@ -28,7 +28,7 @@ func BenchmarkRespond(b *testing.B) {
 			}
 			key, ok := AppendForwardedKey(nil, r, nil, false)
 			if !ok {
-				b.Fatal("the request is not eligible for the lane")
+				b.Fatal("the request is not eligible for the fast path")
 			}
 			h := http.Header{"Age": {"7"}, "Cache-Status": {"ttl=93"}, "Content-Length": {"1024"}}
 			table.Put(newAlias(key, 0, 200, h, make([]byte, 1024)))
@@ -49,10 +49,10 @@ func BenchmarkRespond(b *testing.B) {
 
 // BenchmarkHit is a hit over loopback, one at a time, client included.
 func BenchmarkHit(b *testing.B) {
-	for _, lane := range []bool{true, false} {
+	for _, fastPath := range []bool{true, false} {
 		for _, size := range []int{1 << 10, 10 << 10, 100 << 10} {
-			b.Run(fmt.Sprintf("lane=%v/%dkB", lane, size>>10), func(b *testing.B) {
-				s := serve(b, lane, nil)
+			b.Run(fmt.Sprintf("fastpath=%v/%dkB", fastPath, size>>10), func(b *testing.B) {
+				s := serve(b, fastPath, nil)
 				target := fmt.Sprint("/size/", size)
 				s.warm(b, target)
 				c := s.dial(b)

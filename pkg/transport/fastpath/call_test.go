@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/util/wake"
 )
 
-// The tests of aliases also pass if the lane calls the handler; see serve.
+// The tests of aliases also pass if the fast path calls the handler; see serve.
 func TestCalling(t *testing.T) {
 	t.Parallel()
 	t.Run("Differential", TestDifferential)
@@ -48,12 +48,12 @@ func TestCallingOverTLS(t *testing.T) {
 	t.Run("RequestsOfCalls", TestRequestsOfCalls)
 }
 
-// serveCalls starts a server whose handler must be called by the lane.
+// serveCalls starts a server whose handler must be called by the fast path.
 func serveCalls(t testing.TB, handler http.HandlerFunc, setup ...func(*http.Server)) *server {
 	return serve(t, true, func(srv *http.Server, c *Config) {
 		c.CallHandler = true
 		srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if !calledByLane(w) {
+			if !calledByFastPath(w) {
 				t.Errorf("net/http called the handler for %s", r.RequestURI)
 			}
 			handler(w, r)
@@ -176,7 +176,7 @@ func TestShutdownFinishesCalls(t *testing.T) {
 	s := serve(t, true, func(srv *http.Server, c *Config) {
 		c.CallHandler = true
 		srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if calledByLane(w) && r.URL.Path == "/wait" {
+			if calledByFastPath(w) && r.URL.Path == "/wait" {
 				http.NewResponseController(w).SetReadDeadline(time.Time{})
 				entered <- struct{}{}
 				<-proceed
@@ -187,8 +187,8 @@ func TestShutdownFinishesCalls(t *testing.T) {
 
 	isNew, isIdle := s.dial(t), s.dial(t)
 	isIdle.get("/a", "Content-Length: 0")
-	until(t, "back in the lane", func() bool {
-		return !s.lane.each(func(c *conn) bool { return !c.phase.is(waiting) })
+	until(t, "back in the fast path", func() bool {
+		return !s.fastPath.each(func(c *conn) bool { return !c.phase.is(waiting) })
 	})
 	for _, c := range []*client{isNew, isIdle} {
 		c.send(get("/wait"))
@@ -196,9 +196,9 @@ func TestShutdownFinishesCalls(t *testing.T) {
 	}
 
 	stopped := make(chan error, 1)
-	go func() { stopped <- errors.Join(s.http.Shutdown(t.Context()), s.lane.Drain(t.Context())) }()
+	go func() { stopped <- errors.Join(s.http.Shutdown(t.Context()), s.fastPath.Drain(t.Context())) }()
 	until(t, "closed", func() bool {
-		return s.lane.draining.Load() && s.lane.each(func(c *conn) bool { return c.phase.is(lastResponse) })
+		return s.fastPath.draining.Load() && s.fastPath.each(func(c *conn) bool { return c.phase.is(lastResponse) })
 	})
 	if len(stopped) > 0 {
 		t.Error("the shutdown did not wait")
@@ -229,7 +229,7 @@ func TestDrainCancelsCalls(t *testing.T) {
 
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := s.lane.Drain(ended); err != context.Canceled {
+	if err := s.fastPath.Drain(ended); err != context.Canceled {
 		t.Error(err)
 	}
 	receiveFrom(t, events)
@@ -312,7 +312,7 @@ func TestCallOutlastsDeadlines(t *testing.T) {
 
 		if r.URL.Path == "/read" {
 			r.Context().Value(connKey{}).(*conn).expire()
-			wake.After(r.Context(), 3*brief) // the lane starts to watch the connection
+			wake.After(r.Context(), 3*brief) // the fast path starts to watch the connection
 		}
 
 		body := fmt.Sprint(r.Context().Err())
@@ -361,8 +361,8 @@ type discarding struct{ io.Reader }
 
 func (discarding) Write(p []byte) (int, error) { return len(p), nil }
 
-// net/http starts the ReadTimeout of its first request when the connection opens. The lane may serve that connection
-// for much longer before it passes a request on.
+// net/http starts the ReadTimeout of its first request when the connection opens. The fast path may serve that
+// connection for much longer before it passes a request on.
 func TestUploadOnOldConnection(t *testing.T) {
 	for name, k := range map[string]struct {
 		atFirst, later time.Duration // the ReadTimeout

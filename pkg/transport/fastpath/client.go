@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// MaxHTTP2Body is the longest body that the lane sends over HTTP/2. The server interleaves longer ones with other
+// MaxHTTP2Body is the longest body that the fast path sends over HTTP/2. The server interleaves longer ones with other
 // streams, and a reset ends them.
 const MaxHTTP2Body = 128 << 10
 

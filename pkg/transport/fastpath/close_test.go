@@ -38,7 +38,7 @@ func TestHalfClose(t *testing.T) {
 }
 
 func (s *server) open() (list []*conn) {
-	s.lane.each(func(c *conn) bool { list = append(list, c); return false })
+	s.fastPath.each(func(c *conn) bool { list = append(list, c); return false })
 	return list
 }
 
@@ -51,13 +51,13 @@ func (s *server) shutdown(t testing.TB) {
 	}
 }
 
-// Shutdown closes connections that wait in the lane, in any net/http state. net/http alone would give a new
+// Shutdown closes connections that wait in the fast path, in any net/http state. net/http alone would give a new
 // connection 5 s.
 func TestShutdownClosesIdleConnections(t *testing.T) {
 	s := serve(t, true, nil)
 	isNew, isIdle, half := s.dial(t), s.dial(t), s.dial(t)
 	isIdle.get("/a")
-	until(t, "back in the lane", func() bool { isIdle.get("/a"); return s.hits.Load() > 0 })
+	until(t, "back in the fast path", func() bool { isIdle.get("/a"); return s.hits.Load() > 0 })
 	isNew.get("/a")
 	half.get("/a")
 	half.send("GET /a HTTP/1.1\r\n")
@@ -71,7 +71,7 @@ func TestShutdownClosesIdleConnections(t *testing.T) {
 	half.ended()
 
 	s.shutdown(t)
-	if err := s.lane.Drain(t.Context()); err != nil {
+	if err := s.fastPath.Drain(t.Context()); err != nil {
 		t.Error(err)
 	}
 	if len(s.open()) > 0 {
@@ -79,7 +79,7 @@ func TestShutdownClosesIdleConnections(t *testing.T) {
 	}
 }
 
-// busy returns connections on which the lane's write is blocked. Each has read one byte of a long response.
+// busy returns connections on which the fast path's write is blocked. Each has read one byte of a long response.
 func (s *server) busy(t testing.TB, n int) (list []*client) {
 	s.warm(t, "/a")
 	for i := range n {
@@ -89,7 +89,7 @@ func (s *server) busy(t testing.TB, n int) (list []*client) {
 		if i%2 == 1 { // idle, not new, to net/http
 			c.get("/a", "Cookie: a=b")
 			before := s.hits.Load()
-			until(t, "back in the lane", func() bool { c.get("/a"); return s.hits.Load() > before })
+			until(t, "back in the fast path", func() bool { c.get("/a"); return s.hits.Load() > before })
 		}
 		for _, k := range s.open() {
 			k.SetWriteBuffer(32 << 10)
@@ -114,10 +114,10 @@ func TestShutdownFinishesResponses(t *testing.T) {
 		defer close(down)
 		s.shutdown(t)
 	}()
-	until(t, "shutdown", func() bool { return s.lane.draining.Load() })
+	until(t, "shutdown", func() bool { return s.fastPath.draining.Load() })
 	until(t, "closed", func() bool { // the connections that net/http considers idle
 		n := 0
-		s.lane.each(func(c *conn) bool {
+		s.fastPath.each(func(c *conn) bool {
 			if c.phase.is(lastResponse) {
 				n++
 			}
@@ -126,7 +126,7 @@ func TestShutdownFinishesResponses(t *testing.T) {
 		return n >= len(clients)/2 // after 5 s, the new ones too
 	})
 	drained := make(chan error, 1)
-	go func() { drained <- s.lane.Drain(context.Background()) }()
+	go func() { drained <- s.fastPath.Drain(context.Background()) }()
 	for i, c := range clients {
 		select {
 		case err := <-drained:
@@ -153,7 +153,7 @@ func TestDrainTimeout(t *testing.T) {
 	clients := s.busy(t, 2)
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer cancel()
-	if err := s.lane.Drain(ctx); !errors.Is(err, context.DeadlineExceeded) {
+	if err := s.fastPath.Drain(ctx); !errors.Is(err, context.DeadlineExceeded) {
 		t.Error(err)
 	}
 	for _, c := range clients {
@@ -186,10 +186,10 @@ func TestSlowReader(t *testing.T) {
 	slow.get("/a")
 	until(t, "the response is counted", func() bool { return s.sent.Load() >= int64(len(want)) })
 
-	// Only the lane's copy of the timeout becomes brief. net/http's also limits the requests of busy.
-	s.lane.mu.Lock()
-	s.lane.write /= time.Hour / brief
-	s.lane.mu.Unlock()
+	// Only the fast path's copy of the timeout becomes brief. net/http's also limits the requests of busy.
+	s.fastPath.mu.Lock()
+	s.fastPath.write /= time.Hour / brief
+	s.fastPath.mu.Unlock()
 
 	for range s.busy(t, 2) {
 		if n := receiveFrom(t, cut); n <= 0 && !s.secure && !s.linked {

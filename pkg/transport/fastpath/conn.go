@@ -14,12 +14,12 @@ import (
 	"mirrornet/pkg/transport/tcptune"
 )
 
-// minBuffer is the smallest Read buffer that the lane accepts as net/http's request buffer.
+// minBuffer is the smallest Read buffer that the fast path accepts as net/http's request buffer.
 const minBuffer = 512
 
-// missLimit is the number of consecutive requests for net/http after which a connection bypasses the lane for about as
-// many requests. A lookup costs a tenth of what a hit saves, and some clients never hit, for example because they only
-// send POST.
+// missLimit is the number of consecutive requests for net/http after which a connection bypasses the fast path for
+// about as many requests. A lookup costs a tenth of what a hit saves, and some clients never hit, for example because
+// they only send POST.
 const missLimit = 32
 
 // peeked is the number of bytes that net/http peeks before it reads a subsequent request. If the stream ends earlier,
@@ -42,7 +42,7 @@ type conn struct {
 
 	// The fields below are used only in Read and the ConnState hook, which net/http serializes.
 
-	// between is true while net/http is between requests, so the lane may take over the next Read.
+	// between is true while net/http is between requests, so the fast path may take over the next Read.
 	between bool
 	idle    bool // the state was StateIdle rather than StateNew
 	armed   bool // net/http has set the idle deadline since StateIdle
@@ -52,8 +52,8 @@ type conn struct {
 
 	arriving arrivingHead
 
-	misses int // consecutive reads in which the lane served nothing
-	skip   int // number of requests that will bypass the lane
+	misses int // consecutive reads in which the fast path served nothing
+	skip   int // number of requests that will bypass the fast path
 
 	class          uint32
 	generation     uint64 // generation for which class, ok and trusted are valid
@@ -64,7 +64,7 @@ type conn struct {
 	// deadline.
 	due, set time.Time
 
-	// State of the current Read. p is net/http's buffer, and n counts its unserved bytes. ours is true once the lane
+	// State of the current Read. p is net/http's buffer, and n counts its unserved bytes. ours is true once the fast path
 	// has replaced net/http's deadline. out is the error to return with the bytes.
 	p    []byte
 	n    int
@@ -95,10 +95,10 @@ func (c *conn) stateChanged(s http.ConnState) {
 }
 
 // restartReadTimeout gives the body of net/http's first request the server's ReadTimeout. net/http counts that time
-// from the start of the connection, so the requests that the lane has served since may have used it up.
+// from the start of the connection, so the requests that the fast path has served since may have used it up.
 func (c *conn) restartReadTimeout() {
-	followsLane := c.ours && !c.idle
-	if timeout := c.l.server.ReadTimeout; followsLane && timeout > 0 {
+	followsFastPath := c.ours && !c.idle
+	if timeout := c.l.server.ReadTimeout; followsFastPath && timeout > 0 {
 		c.TCPConn.SetReadDeadline(time.Now().Add(timeout))
 	}
 }
@@ -137,7 +137,7 @@ func (c *conn) serveOrRead(p []byte) (n int, err error) {
 		return c.read(p)
 	}
 	defer func() { // also after a handler's panic, which net/http recovers
-		if !c.leaveLane() {
+		if !c.leaveFastPath() {
 			n, err = 0, io.EOF
 		}
 	}()
@@ -300,13 +300,14 @@ func (c *conn) firedEarly() bool {
 	return true
 }
 
-// Responding reports whether the lane is serving a request. net/http considers such a connection idle.
+// Responding reports whether the fast path is serving a request. net/http considers such a connection idle.
 func (c *conn) Responding() bool { return c.phase.is(responding) }
 
-// LastHit returns when the lane last served an alias, as Unix time in nanoseconds. net/http does not learn of that.
+// LastHit returns when the fast path last served an alias, as Unix time in nanoseconds. net/http does not learn of
+// that.
 func (c *conn) LastHit() int64 { return c.lastHit.Load() }
 
-// Close closes the connection. If the lane is serving a request, the connection closes after the response.
+// Close closes the connection. If the fast path is serving a request, the connection closes after the response.
 func (c *conn) Close() error {
 	if !c.phase.close() {
 		return nil
@@ -327,8 +328,8 @@ func (c *conn) closeSocket() error {
 	return c.TCPConn.Close()
 }
 
-// leaveLane returns the connection to net/http. It returns false if net/http must close it.
-func (c *conn) leaveLane() bool {
+// leaveFastPath returns the connection to net/http. It returns false if net/http must close it.
+func (c *conn) leaveFastPath() bool {
 	open := c.phase.leave()
 	if c.l.draining.Load() {
 		select {

@@ -129,7 +129,7 @@ func TestOtherTransports(t *testing.T) {
 		s.warm(t, "/a")
 		s.warm(t, "/a")
 		if s.hits.Load() != 0 {
-			t.Error("the lane served an ineligible client")
+			t.Error("the fast path served an ineligible client")
 		}
 	})
 }
@@ -163,7 +163,7 @@ func TestPartialHeaderAtBufferEnd(t *testing.T) {
 	}
 }
 
-// After repeated misses, the lane skips a connection for a while and then tries again.
+// After repeated misses, the fast path skips a connection for a while and then tries again.
 func TestBackoffAfterMisses(t *testing.T) {
 	var looks atomic.Int64
 	var generation *atomic.Uint64
@@ -185,7 +185,7 @@ func TestBackoffAfterMisses(t *testing.T) {
 		c.get("/a")
 	}
 	if s.hits.Load() == hits {
-		t.Error("the lane did not resume serving hits")
+		t.Error("the fast path did not resume serving hits")
 	}
 }
 
@@ -204,7 +204,7 @@ func TestBackoffEndsForAClientThatLoops(t *testing.T) {
 			c.get("/own")
 		}
 		if s.hits.Load() == hits {
-			t.Errorf("phase %d: the lane did not resume serving hits", phase)
+			t.Errorf("phase %d: the fast path did not resume serving hits", phase)
 		}
 	}
 }

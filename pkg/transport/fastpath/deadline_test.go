@@ -11,15 +11,15 @@ import (
 	"mirrornet/pkg/test/sim/simnet"
 )
 
-// The lane runs only on real sockets. TestWhenAConnectionEnds therefore plays the socket, to check exact times. In the
-// other tests, a timeout is either an hour or it is meant to expire.
+// The fast path runs only on real sockets. TestWhenAConnectionEnds therefore plays the socket, to check exact times. In
+// the other tests, a timeout is either an hour or it is meant to expire.
 const brief = 20 * time.Millisecond
 
 const (
 	halfHead   = "GET /long HTT"
 	restOfHead = "P/1.1\r\nHost: test\r\n\r\n"
 	hitHead    = halfHead + restOfHead
-	// foreignHead is unfinished, and the lane passes it to net/http.
+	// foreignHead is unfinished, and the fast path passes it to net/http.
 	foreignHead = "GET /a HTTP/1.1\r\nHost: test\r\nAuthorization: a\r\n"
 )
 
@@ -57,9 +57,9 @@ func TestWhenAConnectionEnds(t *testing.T) {
 			srv.ReadTimeout = k.read * time.Second
 		}
 
-		plain, lane := k.sends.endInNetHTTP(t, setup), k.sends.endInLane(t, setup)
-		if plain != k.want || lane != k.want {
-			t.Errorf("%s: the lane ends at %d s and net/http at %d s, want %d s", name, lane, plain, k.want)
+		plain, fastPath := k.sends.endInNetHTTP(t, setup), k.sends.endInFastPath(t, setup)
+		if plain != k.want || fastPath != k.want {
+			t.Errorf("%s: the fast path ends at %d s and net/http at %d s, want %d s", name, fastPath, plain, k.want)
 		}
 	}
 }
@@ -86,8 +86,8 @@ func (sends timeline) endInNetHTTP(t *testing.T, setup func(*http.Server, *Confi
 	return second
 }
 
-// endInLane does the work of conn.run and of the socket's timer. The responses go to a socket that nobody reads.
-func (sends timeline) endInLane(t *testing.T, setup func(*http.Server, *Config)) (second int) {
+// endInFastPath does the work of conn.run and of the socket's timer. The responses go to a socket that nobody reads.
+func (sends timeline) endInFastPath(t *testing.T, setup func(*http.Server, *Config)) (second int) {
 	s := serve(t, true, setup)
 	s.long(16)
 
@@ -97,7 +97,7 @@ func (sends timeline) endInLane(t *testing.T, setup func(*http.Server, *Config))
 	}
 	defer sink.Close()
 
-	c := &conn{TCPConn: dialTCP(t, sink.Addr().String()).tcp, l: s.lane, p: make([]byte, 4096)}
+	c := &conn{TCPConn: dialTCP(t, sink.Addr().String()).tcp, l: s.fastPath, p: make([]byte, 4096)}
 	c.phase.move(inHTTP, waiting)
 	socket, _ := c.SyscallConn()
 
@@ -122,13 +122,13 @@ func (sends timeline) endInLane(t *testing.T, setup func(*http.Server, *Config))
 	return second
 }
 
-// inLane gets a hit on the server's only connection. It then calls change, while the lane waits for a request.
-func (s *server) inLane(c *client, change func(*conn)) {
+// inFastPath gets a hit on the server's only connection. It then calls change, while the fast path waits for a request.
+func (s *server) inFastPath(c *client, change func(*conn)) {
 	s.long(16)
 	until(c.t, "a hit", func() bool { c.get("/long"); return s.hits.Load() > 0 })
 
 	k := s.open()[0]
-	until(c.t, "the lane waits", func() bool { return k.phase.is(waiting) })
+	until(c.t, "the fast path waits", func() bool { return k.phase.is(waiting) })
 	change(k)
 	k.phase.move(waiting, waiting) // publishes the change
 }
@@ -143,29 +143,29 @@ func TestDeadlines(t *testing.T) {
 
 	for name, run := range map[string]func(*server, *client){
 		"idle after a hit": func(s *server, c *client) {
-			s.inLane(c, briefIdle)
+			s.inFastPath(c, briefIdle)
 			c.get("/long")
-			s.lane.each(func(k *conn) bool { k.expire(); return false })
+			s.fastPath.each(func(k *conn) bool { k.expire(); return false })
 			c.ended()
 		},
 		"half a later head": func(s *server, c *client) {
-			s.inLane(c, briefHead)
+			s.inFastPath(c, briefHead)
 			c.send(halfHead)
 			c.ended()
 		},
 		"half a head after net/http's response": func(s *server, c *client) {
 			c.get("/a", "Content-Length: 0")
-			s.inLane(c, briefHead)
+			s.inFastPath(c, briefHead)
 			c.send(halfHead)
 			c.ended()
 		},
 		"a head is passed on": func(s *server, c *client) {
-			s.inLane(c, briefHead)
+			s.inFastPath(c, briefHead)
 			c.send(foreignHead)
 			c.ended()
 		},
 		"an earlier deadline ends nothing": func(s *server, c *client) {
-			s.inLane(c, (*conn).expire)
+			s.inFastPath(c, (*conn).expire)
 			c.get("/long")
 			c.get("/long")
 			c.get("/a", "Content-Length: 0")

@@ -66,11 +66,11 @@ func withoutDates(b []byte) []byte {
 // taken waits until the server has read the input, so that the next piece arrives in a separate read. The wait
 // is bounded because a busy handler reads nothing.
 func (s *server) taken(client string) {
-	if s.lane == nil {
+	if s.fastPath == nil {
 		return
 	}
 	for range 300 {
-		taken := s.lane.each(func(c *conn) bool { return c.RemoteAddr().String() == client && unread(c.TCPConn) == 0 })
+		taken := s.fastPath.each(func(c *conn) bool { return c.RemoteAddr().String() == client && unread(c.TCPConn) == 0 })
 		if taken {
 			return
 		}
@@ -78,8 +78,8 @@ func (s *server) taken(client string) {
 	}
 }
 
-// pair is one site behind a lane and behind net/http alone.
-type pair struct{ lane, plain *server }
+// pair is one site behind a fast path and behind net/http alone.
+type pair struct{ fastPath, plain *server }
 
 func newPair(t testing.TB) pair {
 	setup := func(srv *http.Server, _ *Config) { srv.MaxHeaderBytes = 4 << 10 }
@@ -101,7 +101,7 @@ func (p pair) equal(t testing.TB, want []byte, wantReset bool, stream string, cu
 		pieces = append(pieces, stream[from:cut])
 		from = cut
 	}
-	got, gotReset := p.lane.exchange(t, append(pieces, stream[from:])...)
+	got, gotReset := p.fastPath.exchange(t, append(pieces, stream[from:])...)
 	if bytes.Equal(got, want) || gotReset && bytes.HasPrefix(want, got) || wantReset && bytes.HasPrefix(got, want) {
 		return
 	}
@@ -119,11 +119,11 @@ func TestDifferential(t *testing.T) {
 			p.equal(t, want, reset, s, nil)
 		}
 	}
-	if p.lane.hits.Load() < 300 {
-		t.Errorf("only %d hits: this compares net/http with itself", p.lane.hits.Load())
+	if p.fastPath.hits.Load() < 300 {
+		t.Errorf("only %d hits: this compares net/http with itself", p.fastPath.hits.Load())
 	}
-	if p.lane.hits.Load()+p.lane.calls.Load() < rounds*p.plain.calls.Load() {
-		t.Errorf("%d hits and %d calls, of %d", p.lane.hits.Load(), p.lane.calls.Load(), rounds*p.plain.calls.Load())
+	if p.fastPath.hits.Load()+p.fastPath.calls.Load() < rounds*p.plain.calls.Load() {
+		t.Errorf("%d hits and %d calls, of %d", p.fastPath.hits.Load(), p.fastPath.calls.Load(), rounds*p.plain.calls.Load())
 	}
 }
 

@@ -1,11 +1,12 @@
-// Package fastpath is a fast path below an unmodified net/http. It works on HTTP/1.1 over TCP ([Wrap]) and TLS ([WrapTLS]),
-// from inside the connection's Read. A request takes the first of three ways that fits:
+// Package fastpath is a fast path below an unmodified net/http. It works on HTTP/1.1 over TCP ([Wrap]) and TLS
+// ([WrapTLS]), from inside the connection's Read. A request takes the first of three ways that fits:
 //
-//  1. It has an alias, and the lane repeats a recorded response. Package h2 does the same for HTTP/2.
-//  2. It is a plain GET or HEAD, and Config.CallHandler is set. The lane calls the server's handler itself.
+//  1. It has an alias, and the fast path repeats a recorded response. Package h2 does the same for HTTP/2.
+//  2. It is a plain GET or HEAD, and Config.CallHandler is set. The fast path calls the server's handler itself.
 //  3. It reaches net/http byte for byte.
 //
-// The lane makes no decision of its own about a response. Differential tests and fuzzing hold it to net/http's bytes.
+// The fast path makes no decision of its own about a response. Differential tests and fuzzing hold it to net/http's
+// bytes.
 //
 // # Aliases
 //
@@ -37,18 +38,18 @@
 // A handler and its server can notice these differences:
 //   - The ResponseWriter is neither a Hijacker nor a CloseNotifier, and its header map is reused after the call.
 //   - A departed client cancels the context at the earliest 20 ms after the first call of Done or Err. Only then does
-//     the lane read from the connection, so a quick response needs no second goroutine.
+//     the fast path read from the connection, so a quick response needs no second goroutine.
 //   - Server.Shutdown and Server.Close leave a running handler to [Listener.Drain].
-//   - Server.SetKeepAlivesEnabled has no effect on the lane's responses.
+//   - Server.SetKeepAlivesEnabled has no effect on the fast path's responses.
 //
 // # Interaction with net/http
 //
-// Between requests, net/http blocks in Read with an empty buffer. The lane reads into that buffer, serves what it can
-// and returns the remaining bytes. It buffers no input itself, so a handler that net/http calls can hijack the
+// Between requests, net/http blocks in Read with an empty buffer. The fast path reads into that buffer, serves what it
+// can and returns the remaining bytes. It buffers no input itself, so a handler that net/http calls can hijack the
 // connection and loses nothing.
 //
-// The lane relies on the following properties of net/http, and each has a test. With a series of Go that has not passed
-// these tests, the lane is not [Available], and net/http gets all requests and ordinary TLS connections.
+// The fast path relies on the following properties of net/http, and each has a test. With a series of Go that has not
+// passed these tests, the fast path is not [Available], and net/http gets all requests and ordinary TLS connections.
 //   - The ConnState hook runs before the first Read (StateNew), before a body is read (StateActive), and between a
 //     response and the next Read (StateIdle).
 //   - The bufio.Reader slides its data before it fills, so a Read into the entire buffer means that the buffer is
@@ -61,7 +62,7 @@
 //   - A ConnectionState method is called before the header deadline is set, and its result becomes Request.TLS.
 //
 // There is one known difference from plain net/http. After a POST, net/http tolerates empty lines before the next
-// request. Requests served by the lane do not end this tolerance, which RFC 9112 §2.2 recommends anyway.
+// request. Requests served by the fast path do not end this tolerance, which RFC 9112 §2.2 recommends anyway.
 //
 // # Decisions
 //
@@ -69,8 +70,8 @@
 // drained. This saves one of three system calls per response. A handler runs outside that Read, which would block
 // Close.
 //
-// The lane never takes bytes back from net/http. A request goes to net/http if it is pipelined behind one that went
-// there, or if it arrives during net/http's background read.
+// The fast path never takes bytes back from net/http. A request goes to net/http if it is pipelined behind one that
+// went there, or if it arrives during net/http's background read.
 //
 // Deadlines are lazy. A hit sets no timer; an old deadline is extended when it fires. A write deadline is set only if a
 // write would block.
@@ -78,8 +79,8 @@
 // Close lets a request in progress finish, because net/http considers the connection idle and Shutdown may close it at
 // any time. To abort such requests after Server.Close, call [Listener.Drain] with a canceled context.
 //
-// If-None-Match and Range are deciding headers. A 304 or 206 has its own alias, so the lane never compares entity tags
-// or cuts a body.
+// If-None-Match and Range are deciding headers. A 304 or 206 has its own alias, so the fast path never compares entity
+// tags or cuts a body.
 //
 // An edge marks a replayed response with "lane" in Server-Timing. It replays nothing over HTTP/3 or to htslib.
 package fastpath

@@ -28,7 +28,7 @@ const (
 	cdnLoop
 	deciding // number of deciding headers
 
-	excluded   field = -1 // leaves the lane
+	excluded   field = -1 // leaves the fast path
 	harmless   field = -2
 	host       field = -3
 	connection field = -4 // only keep-alive is harmless
@@ -38,7 +38,7 @@ const (
 	// Headers of proxies. The key records their presence; see [AppendForwardedKey].
 	forwardedFor field = -7 // its value selects the client's class
 	via          field = -8
-	traceParent  field = -9  // a sampled one leaves the lane
+	traceParent  field = -9  // a sampled one leaves the fast path
 	proxyDetail  field = -10 // any other
 )
 

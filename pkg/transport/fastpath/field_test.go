@@ -41,15 +41,15 @@ var reviewedUses = map[string][]string{
 	"Cookie": {"pkg/edge", "pkg/edge/miss", "pkg/protocol/provenance", "pkg/cache/httpcache",
 		"pkg/transport/fastpath"},
 
-	// For logs, traces and the node's own requests, and for htslib and mirrored files, which leave the lane.
+	// For logs, traces and the node's own requests, and for htslib and mirrored files, which leave the fast path.
 	"Referer": {"pkg/edge"},
 	"User-Agent": {"pkg/edge", "pkg/edge/filesite", "pkg/cache/warm", "pkg/transport/fetch", "pkg/route/health",
 		"pkg/protocol/provenance", "pkg/transport/egress", "pkg/protocol/rfc9111", "pkg/util/observe/tracing", unlocated},
 
-	// Read for purges, which never use the lane.
+	// Read for purges, which never use the fast path.
 	"Soft-Purge": {"pkg/edge"}, "Fastly-Soft-Purge": {"pkg/edge"}, "X-Real-Ip": {"pkg/edge", "pkg/cache/purge"},
 
-	// Read for POSTs, which never use the lane.
+	// Read for POSTs, which never use the fast path.
 	"Ensembl-Forward": {"pkg/edge"},
 
 	// The client's class, Alt-Svc (by their presence), purges and requests to sources.
@@ -70,7 +70,8 @@ var reviewedUses = map[string][]string{
 	"X-Http-Method-Override": {"pkg/edge"}, "X-Original-Url": {"pkg/edge"}, "X-Rewrite-Url": {"pkg/edge"},
 }
 
-// The lane skips harmless and unknown headers and the values of cookies. Code that starts to read one must be reviewed.
+// The fast path skips harmless and unknown headers and the values of cookies. Code that starts to read one must be
+// reviewed.
 func TestRequestPathReadsKnownHeaders(t *testing.T) {
 	if race.Enabled {
 		t.Skip("reads only source files; run it without -race")
@@ -93,7 +94,7 @@ func TestRequestPathReadsKnownHeaders(t *testing.T) {
 				if f := fieldOf(name); f != harmless && skippedBy(f) == 0 {
 					known++
 				} else if !slices.Contains(responseHeaders, name) && !slices.Contains(reviewedUses[name], packages[i]) {
-					t.Errorf("%s uses %s, which the lane skips; add it to fieldOf, responseHeaders or reviewedUses", file, name)
+					t.Errorf("%s uses %s, which the fast path skips; add it to fieldOf, responseHeaders or reviewedUses", file, name)
 				}
 			}
 		}
@@ -169,12 +170,12 @@ func TestEachDecidingHeaderChangesTheKey(t *testing.T) {
 	}
 }
 
-func TestHeadersThatLeaveTheLane(t *testing.T) {
+func TestHeadersThatLeaveTheFastPath(t *testing.T) {
 	for name := range strings.FieldsSeq(`Trailer Expect Upgrade Http2-Settings Keep-Alive Cache-Control Pragma
 		Content-Length Transfer-Encoding If-Match If-Unmodified-Since Proxy-Connection Access-Control-Request-Method
 		Mirror-Prefer Authorization X_Id`) {
 		if fieldOf(name) != excluded {
-			t.Errorf("%s stays in the lane", name)
+			t.Errorf("%s stays in the fast path", name)
 		}
 	}
 }

@@ -9,8 +9,8 @@ import (
 )
 
 // AppendForwardedKey appends the alias key of r: scheme, protocol, method, host, target and the exact values of the
-// deciding headers. The lane derives the same key from the raw request. r must be unmodified since net/http passed it
-// to the handler.
+// deciding headers. The fast path derives the same key from the raw request. r must be unmodified since net/http passed
+// it to the handler.
 //
 // Requests that differ only in the values of a cookie or of unknown headers share the key; see Alias.Cookie. vary lists
 // the headers that the response depends on. If requests with the key could differ in one of them, or if r is not

@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// FuzzLane compares net/http with and without the lane on a stream that is split at cuts. It sends the stream
+// FuzzFastPath compares net/http with and without the fast path on a stream that is split at cuts. It sends the stream
 // twice, so that the second pass finds aliases.
-func FuzzLane(f *testing.F) {
+func FuzzFastPath(f *testing.F) {
 	for i, s := range streams() {
 		if len(s) < 2000 && (!testing.Short() || i%4 == 0) { // TestDifferential sends all streams
 			f.Add([]byte(s), []byte{byte(i), byte(7 * i)})
@@ -34,10 +34,10 @@ func FuzzLane(f *testing.F) {
 	})
 }
 
-// FuzzOverTLS is FuzzLane with a TLS record for each piece.
-func FuzzOverTLS(f *testing.F) { FuzzLane(f) }
+// FuzzOverTLS is FuzzFastPath with a TLS record for each piece.
+func FuzzOverTLS(f *testing.F) { FuzzFastPath(f) }
 
-// FuzzKey checks that net/http agrees with the lane on every accepted request and its length, and that both
+// FuzzKey checks that net/http agrees with the fast path on every accepted request and its length, and that both
 // give the same key.
 func FuzzKey(f *testing.F) {
 	for _, s := range streams() {
@@ -79,7 +79,7 @@ func FuzzKey(f *testing.F) {
 	})
 }
 
-// checkForwardedKeys compares the lane's reading of a request, h, with net/http's.
+// checkForwardedKeys compares the fast path's reading of a request, h, with net/http's.
 func checkForwardedKeys(t *testing.T, h head[[]byte], r *http.Request) {
 	list := strings.Join(r.Header["X-Forwarded-For"], ",")
 	if strings.TrimLeft(list, ",") != strings.TrimLeft(string(h.forwardedFor), ",") {

@@ -8,7 +8,7 @@ import (
 )
 
 // allowAnyHeaderCount leaves MaxHeaderBytes as the only limit on a request's head, unless srv sets another. By default
-// net/http refuses more than 500 headers, which both the lane and Go 1.26 accept.
+// net/http refuses more than 500 headers, which both the fast path and Go 1.26 accept.
 func allowAnyHeaderCount(srv *http.Server) {
 	if srv.MaxHeaderValueCount == 0 {
 		srv.MaxHeaderValueCount = math.MaxInt32

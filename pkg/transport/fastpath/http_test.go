@@ -35,7 +35,7 @@ func TestBackgroundRead(t *testing.T) {
 	<-s.gone
 }
 
-// A request that arrives between a response and the end of the background read is served by the lane or by
+// A request that arrives between a response and the end of the background read is served by the fast path or by
 // net/http.
 func TestAbortWindow(t *testing.T) {
 	s := serve(t, true, nil)
@@ -61,11 +61,11 @@ func TestAbortWindow(t *testing.T) {
 	}
 	wg.Wait()
 	if s.hits.Load() == 0 {
-		t.Error("the lane did not resume after a miss")
+		t.Error("the fast path did not resume after a miss")
 	}
 }
 
-// The lane resumes at the right byte after every kind of request body.
+// The fast path resumes at the right byte after every kind of request body.
 func TestBodiesResume(t *testing.T) {
 	post := "POST /own HTTP/1.1\r\nHost: test\r\n"
 	bodies := []string{
@@ -95,7 +95,7 @@ func TestBodiesResume(t *testing.T) {
 			}
 			c.answer(method)
 			hits := s.hits.Load()
-			until(t, "back in the lane", func() bool {
+			until(t, "back in the fast path", func() bool {
 				if _, got := c.get("/a"); got != want {
 					t.Fatalf("after %.60q: %q", b, got)
 				}
@@ -150,7 +150,7 @@ func TestHijack(t *testing.T) {
 			}
 			defer nc.Close()
 			if n := len(s.open()); n != 0 {
-				t.Errorf("%d connections are the lane's", n)
+				t.Errorf("%d connections are the fast path's", n)
 			}
 			first := make([]byte, rw.Reader.Buffered())
 			io.ReadFull(rw, first)
@@ -174,8 +174,8 @@ func TestHijack(t *testing.T) {
 	}
 }
 
-// The lane is inactive below TLS and with other kinds of listeners.
-func TestOtherListenersBypassLane(t *testing.T) {
+// The fast path is inactive below TLS and with other kinds of listeners.
+func TestOtherListenersBypassFastPath(t *testing.T) {
 	quietly := log.New(io.Discard, "", 0)
 	t.Run("TLS", func(t *testing.T) {
 		var hits atomic.Int64
@@ -280,12 +280,12 @@ func TestGeneration(t *testing.T) {
 		c.get("/a")
 	}
 	if s.calls.Load() != calls+5 {
-		t.Error("the lane served a client that is no longer eligible")
+		t.Error("the fast path served a client that is no longer eligible")
 	}
 	serves.Store(true)
 	generation.Add(1)
 	s.warm(t, "/a")
-	until(t, "back in the lane", func() bool { c.get("/a"); return s.hits.Load() > before })
+	until(t, "back in the fast path", func() bool { c.get("/a"); return s.hits.Load() > before })
 }
 
 // The server's own hook is still called.

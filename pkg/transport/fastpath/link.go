@@ -18,7 +18,7 @@ func (c *conn) Read(p []byte) (int, error) {
 	}
 	c.mayBeLink = false
 
-	// If the lane has served a request, these bytes are not the connection's first.
+	// If the fast path has served a request, these bytes are not the connection's first.
 	n, err := c.serveOrRead(p)
 	if n == 0 || p[0] != tlsHandshake || c.ours {
 		return n, err

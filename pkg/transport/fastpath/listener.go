@@ -20,10 +20,10 @@ import (
 // Config configures [Wrap].
 type Config struct {
 	Table *Table // required, unless Disabled or CallHandler is set
-	// CallHandler lets the lane call the server's handler for a plain GET or HEAD that has no alias. Such a handler
+	// CallHandler lets the fast path call the server's handler for a plain GET or HEAD that has no alias. Such a handler
 	// cannot hijack the connection, and must not keep the response's header map after it has returned.
 	CallHandler bool
-	// Disabled passes all requests to net/http without parsing them. [Wrap] sets it unless the lane is [Available].
+	// Disabled passes all requests to net/http without parsing them. [Wrap] sets it unless the fast path is [Available].
 	Disabled bool
 	// BBR switches a connection to that congestion control during its first long response, if the host offers it.
 	BBR bool
@@ -31,7 +31,7 @@ type Config struct {
 	// always 0.
 	Generation *atomic.Uint64
 	// Class returns a client's class and the generation for which the result is valid. For the peer, it is called at
-	// most once per connection and generation. If ok is false, the client bypasses the lane until the generation
+	// most once per connection and generation. If ok is false, the client bypasses the fast path until the generation
 	// changes. If Class is nil, all clients have class 0.
 	Class func(netip.AddrPort) (class uint32, generation uint64, ok bool)
 	// Trusts reports whether a peer is a proxy that may name its clients. It is called once per connection and
@@ -62,8 +62,8 @@ type Config struct {
 	Now func() time.Time
 }
 
-// Listener accepts connections whose hits are served by the lane. Connections other than *net.TCPConn and those of
-// package proxied bypass the lane.
+// Listener accepts connections whose hits are served by the fast path. Connections other than *net.TCPConn and those of
+// package proxyproto bypass the fast path.
 type Listener struct {
 	net.Listener
 	Config
@@ -74,7 +74,7 @@ type Listener struct {
 	buffers           sync.Pool                      // *responseBatch
 	bypassed          atomic.Bool
 	draining          atomic.Bool
-	left              chan struct{} // signaled when a connection leaves the lane while draining
+	left              chan struct{} // signaled when a connection leaves the fast path while draining
 
 	mu    sync.Mutex
 	conns map[*conn]struct{}
@@ -82,13 +82,14 @@ type Listener struct {
 
 // Wrap returns a listener for srv.Serve. It copies srv's timeouts, wraps its Handler, ConnState and ConnContext, and
 // registers a shutdown hook. srv must be fully configured and not yet serving. The caller must call [Listener.Drain]
-// after srv.Shutdown or srv.Close. The lane is inactive under ServeTLS or another wrapping listener; see [WrapTLS].
+// after srv.Shutdown or srv.Close. The fast path is inactive under ServeTLS or another wrapping listener; see
+// [WrapTLS].
 func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 	if c.Table == nil && !c.Disabled && !c.CallHandler {
-		return nil, errors.New("lane: Table is required")
+		return nil, errors.New("fastpath: Table is required")
 	}
 	if srv.Protocols != nil && srv.Protocols.UnencryptedHTTP2() {
-		return nil, errors.New("lane: unencrypted HTTP/2 is not supported; remove it from the server's Protocols")
+		return nil, errors.New("fastpath: unencrypted HTTP/2 is not supported; remove it from the server's Protocols")
 	}
 
 	if !Available() {
@@ -180,16 +181,16 @@ func (l *Listener) Accept() (net.Conn, error) {
 // Bypass passes all later requests to net/http, whose handler can then add "Connection: close". It closes nothing.
 func (l *Listener) Bypass() { l.bypassed.Store(true) }
 
-// Drain stops the lane and waits for the requests that it is serving. If ctx is done first, Drain closes their
+// Drain stops the fast path and waits for the requests that it is serving. If ctx is done first, Drain closes their
 // connections and returns ctx.Err(). It does not wait for requests that net/http is handling.
 func (l *Listener) Drain(ctx context.Context) error {
 	l.drain()
-	for l.each(func(c *conn) bool { return c.phase.inLane() }) {
+	for l.each(func(c *conn) bool { return c.phase.inFastPath() }) {
 		select {
 		case <-l.left:
 		case <-ctx.Done():
 			l.each(func(c *conn) bool {
-				if c.phase.inLane() {
+				if c.phase.inFastPath() {
 					c.TCPConn.Close()
 				}
 				return false

@@ -19,7 +19,8 @@ const (
 // parse parses the request head at the start of b and returns its length. Afterwards h points into b. parse accepts a
 // subset of the requests that net/http accepts, and interprets them identically.
 //
-// Like net/http, parse checks a line once its LF has arrived. The lane therefore never delays a rejection by net/http.
+// Like net/http, parse checks a line once its LF has arrived. The fast path therefore never delays a rejection by
+// net/http.
 func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 	h.has = 0
 	h.host = nil

@@ -23,8 +23,8 @@ const (
 func (p *phase) is(v uint32) bool          { return p.v.Load() == v }
 func (p *phase) move(from, to uint32) bool { return p.v.CompareAndSwap(from, to) }
 
-// inLane reports whether the lane controls the connection.
-func (p *phase) inLane() bool {
+// inFastPath reports whether the fast path controls the connection.
+func (p *phase) inFastPath() bool {
 	v := p.v.Load()
 	return v != inHTTP && v != closed && v != handedOver
 }

@@ -41,13 +41,13 @@ type testKey struct{}
 // scripted is a handler that does what the hexadecimal script in a request's path says. For any other path, it
 // describes the request in a response header.
 type scripted struct {
-	results atomic.Pointer[string] // of the previous request
-	byLane  atomic.Int64
+	results    atomic.Pointer[string] // of the previous request
+	byFastPath atomic.Int64
 }
 
 func (s *scripted) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if calledByLane(w) {
-		s.byLane.Add(1)
+	if calledByFastPath(w) {
+		s.byFastPath.Add(1)
 	}
 
 	var results strings.Builder
@@ -71,14 +71,15 @@ func (s *scripted) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// copiesPastLength is true if net/http's ReadFrom sends bytes beyond the Content-Length, which the lane never does.
+// copiesPastLength is true if net/http's ReadFrom sends bytes beyond the Content-Length, which the fast path never
+// does.
 var copiesPastLength = version.Lang(strings.Fields(runtime.Version())[0]) == "go1.26"
 
 type withoutReadFrom struct{ http.ResponseWriter }
 
 func (w withoutReadFrom) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-func calledByLane(w http.ResponseWriter) bool {
+func calledByFastPath(w http.ResponseWriter) bool {
 	_, hijacks := w.(http.Hijacker)
 	return !hijacks
 }
@@ -147,15 +148,15 @@ func interrupt(w http.ResponseWriter, choice int) string {
 	return ""
 }
 
-// scriptedPair serves scripts with and without the lane, which has no aliases.
+// scriptedPair serves scripts with and without the fast path, which has no aliases.
 type scriptedPair struct {
 	pair
-	inLane, inPlain *scripted
+	inFastPath, inPlain *scripted
 }
 
 func newScriptedPair(t testing.TB) scriptedPair {
-	start := func(withLane bool, handler *scripted) *server {
-		return serve(t, withLane, func(srv *http.Server, c *Config) {
+	start := func(withFastPath bool, handler *scripted) *server {
+		return serve(t, withFastPath, func(srv *http.Server, c *Config) {
 			srv.Handler, c.Table, c.CallHandler = handler, nil, true
 			srv.BaseContext = func(net.Listener) context.Context {
 				return context.WithValue(context.Background(), testKey{}, "base")
@@ -166,8 +167,8 @@ func newScriptedPair(t testing.TB) scriptedPair {
 		})
 	}
 
-	p := scriptedPair{inLane: new(scripted), inPlain: new(scripted)}
-	p.pair = pair{start(true, p.inLane), start(false, p.inPlain)}
+	p := scriptedPair{inFastPath: new(scripted), inPlain: new(scripted)}
+	p.pair = pair{start(true, p.inFastPath), start(false, p.inPlain)}
 	return p
 }
 
@@ -183,12 +184,12 @@ func (p scriptedPair) compareScript(t testing.TB, variant byte, script []byte) {
 		request = get("/run/"+hex.EncodeToString(script), "Connection: close")
 	}
 
-	before := p.inLane.byLane.Load()
+	before := p.inFastPath.byFastPath.Load()
 	p.compare(t, request)
-	if p.inLane.byLane.Load() == before {
-		t.Fatalf("the lane did not call the handler for %q", request)
+	if p.inFastPath.byFastPath.Load() == before {
+		t.Fatalf("the fast path did not call the handler for %q", request)
 	}
-	if got, want := *p.inLane.results.Load(), *p.inPlain.results.Load(); got != want {
+	if got, want := *p.inFastPath.results.Load(), *p.inPlain.results.Load(); got != want {
 		t.Errorf("%q: the calls returned\n%s\nin net/http\n%s", request, got, want)
 	}
 
@@ -220,7 +221,7 @@ func TestRequestsOfCalls(t *testing.T) {
 	}
 
 	for b := range byte(0x81) {
-		if testing.Short() && p.lane.secure {
+		if testing.Short() && p.fastPath.secure {
 			break // cleartext has the same parser
 		}
 
@@ -232,10 +233,10 @@ func TestRequestsOfCalls(t *testing.T) {
 	}
 
 	for _, request := range plainRequests() {
-		before := p.inLane.byLane.Load()
+		before := p.inFastPath.byFastPath.Load()
 		p.compare(t, request)
-		if p.inLane.byLane.Load() == before {
-			t.Errorf("the lane did not call the handler for %q", request)
+		if p.inFastPath.byFastPath.Load() == before {
+			t.Errorf("the fast path did not call the handler for %q", request)
 		}
 	}
 }
@@ -251,7 +252,7 @@ func plainRequests() []string {
 	}
 }
 
-// FuzzCall compares the lane with net/http on a handler's script, and on a stream of requests.
+// FuzzCall compares the fast path with net/http on a handler's script, and on a stream of requests.
 func FuzzCall(f *testing.F) {
 	for i, request := range plainRequests() {
 		f.Add(byte(i), []byte{0, byte(3 * i), 7, byte(i), byte(i), byte(i + 1), 9, byte(i)}, request)

@@ -188,27 +188,27 @@ func newAlias(key []byte, generation uint64, status int, h http.Header, body []b
 		Status: status}
 }
 
-// server is a site behind a lane, or behind net/http alone.
+// server is a site behind a fast path, or behind net/http alone.
 type server struct {
 	*site
-	http   *http.Server
-	lane   *Listener
-	addr   string
-	secure bool
-	linked bool
-	hits   atomic.Int64
-	sent   atomic.Int64 // body bytes reported to Hit
-	done   chan struct{}
+	http     *http.Server
+	fastPath *Listener
+	addr     string
+	secure   bool
+	linked   bool
+	hits     atomic.Int64
+	sent     atomic.Int64 // body bytes reported to Hit
+	done     chan struct{}
 }
 
-// serve starts a server; setup may change the server and the lane's Config. If the test's name contains
-// OverTLS, the server and its clients use TLS. With OverLink, they use a link to the lane. If it contains Calling, the
-// lane calls the handler.
-func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *server {
+// serve starts a server; setup may change the server and the fast path's Config. If the test's name contains
+// OverTLS, the server and its clients use TLS. With OverLink, they use a link to the fast path. If it contains Calling,
+// the fast path calls the handler.
+func serve(t testing.TB, withFastPath bool, setup func(*http.Server, *Config)) *server {
 	t.Helper()
 	needFastPath(t)
 
-	return serveWithAnyGo(t, withLane, setup)
+	return serveWithAnyGo(t, withFastPath, setup)
 }
 
 func needFastPath(t testing.TB) {
@@ -218,7 +218,7 @@ func needFastPath(t testing.TB) {
 }
 
 // serveWithAnyGo is like serve, for a test that also holds without the fast path.
-func serveWithAnyGo(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *server {
+func serveWithAnyGo(t testing.TB, withFastPath bool, setup func(*http.Server, *Config)) *server {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -234,19 +234,19 @@ func serveWithAnyGo(t testing.TB, withLane bool, setup func(*http.Server, *Confi
 	if s.secure = strings.Contains(t.Name(), "OverTLS"); s.secure {
 		wrap, s.http.TLSConfig = WrapTLS, serverTLS()
 	}
-	if s.linked = withLane && strings.Contains(t.Name(), "OverLink"); s.linked {
+	if s.linked = withFastPath && strings.Contains(t.Name(), "OverLink"); s.linked {
 		c.Link = serverTLS()
 	}
 	if setup != nil {
 		setup(s.http, &c)
 	}
 	allowAnyHeaderCount(s.http) // as Wrap does, so that net/http alone has the same limits
-	if withLane {
+	if withFastPath {
 		s.table, s.generation = c.Table, c.Generation
-		if s.lane, err = wrap(ln, s.http, c); err != nil {
+		if s.fastPath, err = wrap(ln, s.http, c); err != nil {
 			t.Fatal(err)
 		}
-		ln = s.lane
+		ln = s.fastPath
 	} else if s.secure {
 		ln = tls.NewListener(ln, s.http.TLSConfig)
 	}
@@ -259,10 +259,10 @@ func serveWithAnyGo(t testing.TB, withLane bool, setup func(*http.Server, *Confi
 	t.Cleanup(func() {
 		s.http.Close()
 		<-s.done
-		if s.lane != nil {
+		if s.fastPath != nil {
 			ended, cancel := context.WithCancel(context.Background())
 			cancel()
-			s.lane.Drain(ended)
+			s.fastPath.Drain(ended)
 		}
 	})
 	return s

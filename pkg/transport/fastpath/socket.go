@@ -15,7 +15,7 @@ type socket struct {
 	raw       io.ReadWriter
 	handshake sync.Once
 
-	// The lane changes these fields only while it responds. Nothing else writes to the connection in that phase.
+	// The fast path changes these fields only while it responds. Nothing else writes to the connection in that phase.
 	batch  *responseBatch // if not nil, Write appends to its records
 	broken error          // a record may be incomplete, so nothing may follow it
 

@@ -11,7 +11,7 @@ import (
 // errDrained interrupts a TLS read. crypto/tls keeps a partial record after a temporary error.
 var errDrained net.Error = syscall.EAGAIN
 
-// socketIO is the state of readableTLS. While polling is true, the lane holds fd, and Read does not wait.
+// socketIO is the state of readableTLS. While polling is true, the fast path holds fd, and Read does not wait.
 type socketIO struct {
 	polling, drained bool
 	fd               uintptr

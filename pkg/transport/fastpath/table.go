@@ -25,7 +25,7 @@ type Alias struct {
 	Head [3][]byte
 	Body []byte // nil for HEAD and 304
 	// Fetch, if not nil, supplies the body of each response instead of Body. It may block. If it returns false,
-	// the handler gets the request. The body must have the length stated in Head. The lane does not modify it.
+	// the handler gets the request. The body must have the length stated in Head. The fast path does not modify it.
 	Fetch func() ([]byte, bool)
 	// Age and TTL are the response's age and remaining freshness at the time At. A stale response has a negative TTL.
 	Age, TTL time.Duration

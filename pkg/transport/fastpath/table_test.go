@@ -269,7 +269,7 @@ func TestAliasServesManyTargets(t *testing.T) {
 	})
 	c := s.dial(t)
 	s.warm(t, "/alike/warm")
-	until(t, "in the lane", func() bool { c.get("/alike/x"); return len(told) > 0 })
+	until(t, "in the fast path", func() bool { c.get("/alike/x"); return len(told) > 0 })
 
 	// A hit is reported after its response, so earlier reports may still be on their way.
 	c.get("/alike/last")

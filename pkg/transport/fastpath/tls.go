@@ -18,7 +18,7 @@ import (
 // *tls.Conn as a new connection.
 func WrapTLS(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 	if srv.TLSConfig == nil {
-		return nil, errors.New("lane: the server's TLSConfig is required")
+		return nil, errors.New("fastpath: the server's TLSConfig is required")
 	}
 	l, err := Wrap(ln, srv, c)
 	if err == nil {
@@ -27,8 +27,8 @@ func WrapTLS(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 	return l, err
 }
 
-// newPlainTLSConn returns the connection for a net/http that the lane was not tested with. The server gets an ordinary
-// *tls.Conn, and performs the handshake itself. Below it, c only passes the encrypted bytes on.
+// newPlainTLSConn returns the connection for a net/http that the fast path was not tested with. The server gets an
+// ordinary *tls.Conn, and performs the handshake itself. Below it, c only passes the encrypted bytes on.
 func newPlainTLSConn(c *conn) *tls.Conn {
 	c.cleartext = c.tuning.Stream(rawio.NewBelowTLS(c.TCPConn))
 	c.between = true // the first Read then waits for a proxy's header

@@ -55,7 +55,7 @@ func (s *server) stream(t testing.TB, nc net.Conn) stream {
 	}
 
 	config := clientTLS()
-	if s.lane == nil { // the cheapest handshake will do for net/http alone
+	if s.fastPath == nil { // the cheapest handshake will do for net/http alone
 		config.MaxVersion, config.ClientSessionCache = tls.VersionTLS12, sessions
 	}
 	return secureClient(t, limited, config).stream
@@ -171,7 +171,7 @@ func TestAliasStaysWithinScheme(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv, config := &http.Server{Handler: plain.site, TLSConfig: serverTLS()}, plain.lane.Config
+	srv, config := &http.Server{Handler: plain.site, TLSConfig: serverTLS()}, plain.fastPath.Config
 	var peer atomic.Value
 	config.Hit = func(client netip.AddrPort, _ *Alias, _ []byte, _ int64) { peer.Store(client.String()) }
 	l, err := WrapTLS(&proxyproto.Listener{Listener: ln, Trusted: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")},

@@ -226,7 +226,7 @@ type Client struct {
 	timeout       atomic.Int64 // a time.Duration
 	unsafeTimeout atomic.Int64 // a time.Duration
 	hopKeys       func() *HopKeys
-	vouch         func() *clientsig.Keys
+	clientKeys    func() *clientsig.Keys
 	now           func() time.Time
 	report        func(Attempt)
 	hedged        func(won bool)
@@ -261,7 +261,7 @@ func New(c Config) *Client {
 	}
 
 	client := &Client{transport: c.Transport, node: c.Node, loop: loopMember(c.Node), sending: c.Sending,
-		hopKeys: c.HopKeys, vouch: c.ClientKeys, now: c.Now, report: c.Report, hedged: c.Hedged,
+		hopKeys: c.HopKeys, clientKeys: c.ClientKeys, now: c.Now, report: c.Report, hedged: c.Hedged,
 		transportFor: c.TransportFor}
 	client.SetTimeouts(c.HeaderTimeout, c.UnsafeTimeout)
 	return client

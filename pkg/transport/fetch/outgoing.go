@@ -103,7 +103,7 @@ func (c *call) addNetworkFields(out *http.Request) {
 	}
 
 	// An origin learns the client's address, if this node has a key to sign it.
-	if keys := c.vouch(); keys != nil && source.Kind == Origin {
+	if keys := c.clientKeys(); keys != nil && source.Kind == Origin {
 		out.Header[clientsig.Field] = []string{keys.Sign(c.req.Client, c.now())}
 	}
 

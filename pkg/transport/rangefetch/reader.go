@@ -22,7 +22,7 @@ const LongFile = 4 << 20
 
 // ErrYielded is the error of a range whose connection the caller needs for something else. Unlike other failures, it
 // says nothing against the server, so the file may be split again.
-var ErrYielded = errors.New("ranges: the connection is needed elsewhere")
+var ErrYielded = errors.New("rangefetch: the connection is needed elsewhere")
 
 // File is the part of a remote file that a caller wants.
 type File struct {

@@ -23,7 +23,7 @@ const (
 // that has asked for a pause a single connection. It is safe for concurrent use.
 type Connections struct {
 	limit   int
-	servers sync.Map // *ranges.Server by host
+	servers sync.Map // *rangefetch.Server by host
 	hosts   slowdown.Hosts
 }
 

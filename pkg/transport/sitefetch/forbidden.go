@@ -6,7 +6,7 @@ import (
 	"mirrornet/pkg/transport/slowdown"
 )
 
-// This file holds what a client knows when it judges a 403. Package refusal has the rule.
+// This file holds what a client knows when it judges a 403. Package slowdown has the rule.
 
 // hosts returns the client's record of the hosts that have sent data.
 func (c *Client) hosts() *slowdown.Hosts {

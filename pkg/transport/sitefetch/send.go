@@ -68,7 +68,9 @@ func isRefusal(err error) bool {
 }
 
 // send returns a response with the status 200 or 206. It calls ended when the request fails or the body is closed.
-func (c *Client) send(ctx context.Context, to *rangefetch.Server, req *http.Request, ended func()) (*http.Response, error) {
+func (c *Client) send(
+	ctx context.Context, to *rangefetch.Server, req *http.Request, ended func(),
+) (*http.Response, error) {
 	client := *cmp.Or(c.HTTP, http.DefaultClient)
 	client.Transport = withoutReferer{cmp.Or(client.Transport, http.DefaultTransport)}
 

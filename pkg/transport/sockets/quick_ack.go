@@ -7,7 +7,7 @@ import (
 	"mirrornet/pkg/transport/tcptune"
 )
 
-// QuickACK returns a listener on which no request waits for a delayed ACK. Package lane does the same itself.
+// QuickACK returns a listener on which no request waits for a delayed ACK. Package fastpath does the same itself.
 func QuickACK(l net.Listener) net.Listener { return quickListener{l} }
 
 type quickListener struct{ net.Listener }

@@ -47,7 +47,7 @@ type Outcome struct {
 	Status   int
 	Bytes    int64
 	Cache    string // hit or the RFC 9211 fwd token; "" if the cache was not consulted
-	Tier     string // lane, memory, memcached, disk; "" unless stored
+	Tier     string // fast path, memory, memcached, disk; "" unless stored
 	Source   string // upstream of a forwarded request
 	IsFile   bool   // the dataset is a mirrored download site
 

@@ -16,8 +16,8 @@ import (
 func TestMetrics(t *testing.T) {
 	m := NewMetrics("asia-1", "asia")
 	m.Request(Outcome{Action: "serve", Cache: "hit", Tier: "memory", Status: 200, Bytes: 10, Duration: time.Millisecond})
-	lane := m.Series(Outcome{Action: "serve", Cache: "hit", Tier: "lane", Endpoint: "lookup_id", Status: 200})
-	if n := testing.AllocsPerRun(100, func() { lane.Add(0, 1) }); n != 0 {
+	fastPath := m.Series(Outcome{Action: "serve", Cache: "hit", Tier: "lane", Endpoint: "lookup_id", Status: 200})
+	if n := testing.AllocsPerRun(100, func() { fastPath.Add(0, 1) }); n != 0 {
 		t.Errorf("%v allocations to count", n)
 	}
 	m.Request(Outcome{Action: "serve", Cache: "uri-miss", Status: 404})

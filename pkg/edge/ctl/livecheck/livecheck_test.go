@@ -211,7 +211,10 @@ func TestCertificateTrustAndRenewal(t *testing.T) {
 
 func TestOpenAdminListener(t *testing.T) {
 	for guarded, want := range map[bool]State{false: Failed, true: Warning} {
-		handler := admin.New(admin.Config{Guard: reqguard.Guard{Token: func() (string, error) { return "a long random text", nil }, Reads: guarded}, Status: func() any { return 1 }})
+		handler := admin.New(admin.Config{Guard: reqguard.Guard{Token: func() (string, error) {
+			return "a long random text",
+				nil
+		}, Reads: guarded}, Status: func() any { return 1 }})
 		server := httptest.NewServer(handler)
 		defer server.Close()
 

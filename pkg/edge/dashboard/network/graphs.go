@@ -43,7 +43,8 @@ type quantity struct {
 
 var quantities = []quantity{
 	{"requests", "Requests/s", "Requests per second", "", 1, func(s traffichistory.Series) []*float64 { return s.Rate }},
-	{"latency", "Response time", "Median response time", " ms", 1, func(s traffichistory.Series) []*float64 { return s.P50 }},
+	{"latency", "Response time", "Median response time", " ms", 1,
+		func(s traffichistory.Series) []*float64 { return s.P50 }},
 	{"hits", "Cache hits", "Cache hits", "%", 100, func(s traffichistory.Series) []*float64 { return s.HitRatio }},
 	{"errors", "Errors", "Server errors", "%", 100, func(s traffichistory.Series) []*float64 { return s.ErrorRatio }},
 }
@@ -158,7 +159,9 @@ func (v *View) chooseLines(g *graphs, q quantity, all []traffichistory.Series) (
 }
 
 // leading returns the series of the kept regions, and of those others whose values have the highest sums.
-func leading(all []traffichistory.Series, rank func(traffichistory.Series) []*float64, kept ...region.Name) []traffichistory.Series {
+func leading(
+	all []traffichistory.Series, rank func(traffichistory.Series) []*float64, kept ...region.Name,
+) []traffichistory.Series {
 	sums := map[region.Name]float64{}
 	var chosen, others []traffichistory.Series
 	for _, s := range all {
@@ -172,7 +175,10 @@ func leading(all []traffichistory.Series, rank func(traffichistory.Series) []*fl
 		}
 	}
 
-	slices.SortStableFunc(others, func(a, b traffichistory.Series) int { return cmp.Compare(sums[b.Region], sums[a.Region]) })
+	slices.SortStableFunc(others, func(a, b traffichistory.Series) int {
+		return cmp.Compare(sums[b.Region],
+			sums[a.Region])
+	})
 	return append(others[:busiest], chosen...) // later lines cover earlier ones
 }
 

@@ -390,12 +390,12 @@ func TestRequestThatHtslibHasLeftBehindFetchesNothing(t *testing.T) {
 	})
 }
 
-func TestLaneLeavesHtslibToTheHandler(t *testing.T) {
+func TestFastPathLeavesHtslibToTheHandler(t *testing.T) {
 	n := rig.New(t)
-	e := n.Edge("europe-1", rig.NoCatalogue, rig.Lane)
+	e := n.Edge("europe-1", rig.NoCatalogue, rig.FastPath)
 	e.Origin.Handle(rig.Respond(200, "old", "Cache-Control", "max-age=60"))
 
-	conn := e.DialLane("127.0.0.1")
+	conn := e.DialFastPath("127.0.0.1")
 	conn.Warm("GET", edgetest.VcfFile+".tbi", "User-Agent: curl/8")
 
 	e.Origin.Handle(rig.Respond(200, "new", "Cache-Control", "max-age=60"))

@@ -18,19 +18,20 @@ import (
 	"mirrornet/pkg/util/observe"
 )
 
-// A lane hit is logged with its own headers, not with those of the request that made the alias.
-func TestLaneAccessLog(t *testing.T) {
+// A fast path hit is logged with its own headers, not with those of the request that made the alias.
+func TestFastPathAccessLog(t *testing.T) {
 	var log bytes.Buffer
 	logs := observe.OpenLogs(io.Discard, &log, false, 0)
 	logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: observe.Combined})
-	c := rig.New(t).Edge("europe-1", rig.Lane, func(c *edge.Config) { c.Access = logs.Access }).DialLane("127.0.0.1")
+	c := rig.New(t).Edge("europe-1", rig.FastPath,
+		func(c *edge.Config) { c.Access = logs.Access }).DialFastPath("127.0.0.1")
 	c.Warm("GET", "/thing/x?expand=1", "User-Agent: first", "Referer: http://first/")
 	hit := c.Do("GET", "/thing/x?expand=1", `user-AGENT:  a "b" `, "Referer: http://r/")
 	logs.Access.Log(&observe.Outcome{Forwarded: true, Status: 200})
 	logs.Close()
 	text := log.String()
-	if !hit.ByLane || !strings.Contains(text, ` "http://r/" "a \x22b\x22"`+"\n") {
-		t.Errorf("lane %v: %s", hit.ByLane, text)
+	if !hit.ByFastPath || !strings.Contains(text, ` "http://r/" "a \x22b\x22"`+"\n") {
+		t.Errorf("fast path %v: %s", hit.ByFastPath, text)
 	}
 	if !strings.Contains(text, ` "http://first/" "first"`+"\n") || strings.Contains(text, `"first" "http`) {
 		t.Errorf("the requests that made the alias: %s", text)
@@ -43,11 +44,12 @@ func TestLaneAccessLog(t *testing.T) {
 }
 
 // The hits of one read are sent together. Each is logged with its own client, or with the proxy if it names none.
-func TestLaneLogsEachClientOfABatch(t *testing.T) {
+func TestFastPathLogsEachClientOfABatch(t *testing.T) {
 	var log bytes.Buffer
 	logs := observe.OpenLogs(io.Discard, &log, false, 0)
 	logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: observe.Combined})
-	c := rig.New(t).Edge("europe-1", rig.Lane, func(c *edge.Config) { c.Access = logs.Access }).DialLane("127.0.0.1")
+	c := rig.New(t).Edge("europe-1", rig.FastPath,
+		func(c *edge.Config) { c.Access = logs.Access }).DialFastPath("127.0.0.1")
 	c.Warm("GET", "/thing/x", "X-Forwarded-For: 192.0.2.1")
 
 	logged := map[string]string{"192.0.2.2": "192.0.2.2", "192.0.2.3:5, 127.0.0.2": "192.0.2.3", "unknown": "127.0.0.1"}
@@ -57,8 +59,8 @@ func TestLaneLogsEachClientOfABatch(t *testing.T) {
 	}
 	c.Write(requests)
 	for range logged {
-		if got := c.Receive("GET"); !got.ByLane {
-			t.Fatalf("got %v, want it from the lane", got)
+		if got := c.Receive("GET"); !got.ByFastPath {
+			t.Fatalf("got %v, want it from the fast path", got)
 		}
 	}
 
@@ -70,13 +72,13 @@ func TestLaneLogsEachClientOfABatch(t *testing.T) {
 	}
 }
 
-func TestLaneAccessLogDoesNotAllocate(t *testing.T) {
+func TestFastPathAccessLogDoesNotAllocate(t *testing.T) {
 	logs := observe.OpenLogs(io.Discard, io.Discard, false, 0)
 	defer logs.Close()
-	e := rig.New(t).Edge("europe-1", rig.Lane, func(c *edge.Config) { c.Access = logs.Access })
+	e := rig.New(t).Edge("europe-1", rig.FastPath, func(c *edge.Config) { c.Access = logs.Access })
 	logs.Access.Configure(observe.AccessConfig{Enabled: true})
 
-	log := e.Lane().Log
+	log := e.FastPath().Log
 	r := e.NewRequest("GET", "/thing/x", nil)
 	key, _ := fastpath.AppendForwardedKey(nil, r, nil, false)
 	a := edgetest.AliasOf(e, r, key)

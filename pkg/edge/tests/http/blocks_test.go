@@ -136,6 +136,7 @@ func TestBlockRefusesMissingParts(t *testing.T) {
 			"User-Agent", edgetest.HtslibAgent), true)
 		s.WantAsked(edgetest.PartsFrom(0, 1))
 
-		s.WantRange(file, fileparts.Size, fileparts.Size+9, "X-Forwarded-For", edgetest.Flooder, "User-Agent", edgetest.HtslibAgent)
+		s.WantRange(file, fileparts.Size, fileparts.Size+9, "X-Forwarded-For", edgetest.Flooder, "User-Agent",
+			edgetest.HtslibAgent)
 	})
 }

@@ -92,7 +92,7 @@ func TestBioMartQueryIsCachedAsItsTranslation(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Publish(wideCatalogue())
 		n.Origin("a.test", edgetest.Cacheable)
-		e := n.Edge("europe-1", rig.Lane)
+		e := n.Edge("europe-1", rig.FastPath)
 
 		e.Origin.Handle(rig.Respond(200, "row\n", "Cache-Control", "max-age=60", "Content-Type", apispec.Plain))
 		form := "query=" + url.QueryEscape(query)
@@ -107,7 +107,7 @@ func TestBioMartQueryIsCachedAsItsTranslation(t *testing.T) {
 		wantRequests(t, e.Origin, "POST "+martquery.QueryPath)
 
 		if count := e.Aliases.Len(); count != 0 {
-			t.Errorf("the lane has %d aliases", count)
+			t.Errorf("the fast path has %d aliases", count)
 		}
 	})
 }

@@ -152,15 +152,15 @@ func TestFastPathObeysTheRateLimit(t *testing.T) {
 	for _, missesOnly := range []bool{false, true} {
 		limits := edge.Limits{PerHour: 1, Exempt: exempt, MissesOnly: missesOnly}
 
-		c := rig.New(t).Edge("europe-1", rig.Lane, withClientLimits(limits)).DialLane("127.0.0.1")
+		c := rig.New(t).Edge("europe-1", rig.FastPath, withClientLimits(limits)).DialFastPath("127.0.0.1")
 		c.Warm("GET", "/thing/x", "X-Forwarded-For: 192.0.2.1")
 
 		c.Do("GET", "/thing/x", "X-Forwarded-For: 192.0.2.2")
 		second := c.Do("GET", "/thing/x", "X-Forwarded-For: 192.0.2.2")
 
 		refused := second.Header.Get("Retry-After") != ""
-		if second.ByLane != missesOnly || refused == missesOnly {
-			t.Errorf("%+v: fast path %t, refused %t", limits, second.ByLane, refused)
+		if second.ByFastPath != missesOnly || refused == missesOnly {
+			t.Errorf("%+v: fast path %t, refused %t", limits, second.ByFastPath, refused)
 		}
 	}
 }

@@ -102,7 +102,7 @@ func TestCollapsedRequestsShareNoCookie(t *testing.T) {
 func TestFastPathReplaysNoCookie(t *testing.T) {
 	n := rig.New(t)
 	n.Origin("origin", rig.Respond(200, "page", "Cache-Control", "max-age=60", "Set-Cookie", "session=ann"))
-	c := n.Edge("europe-1", rig.NoCatalogue, rig.Lane).DialLane("127.0.0.1")
+	c := n.Edge("europe-1", rig.NoCatalogue, rig.FastPath).DialFastPath("127.0.0.1")
 
 	normal, fast := c.Warm("GET", "/page")
 	if normal.Header["Set-Cookie"] != nil || fast.Header["Set-Cookie"] != nil {

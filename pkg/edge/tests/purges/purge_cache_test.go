@@ -41,20 +41,20 @@ func TestSoftAndHardPurge(t *testing.T) {
 }
 
 func TestPurgeEndsAliasesAndParts(t *testing.T) {
-	e := rig.New(t).Edge("europe-1", rig.Lane, rig.NoCatalogue)
+	e := rig.New(t).Edge("europe-1", rig.FastPath, rig.NoCatalogue)
 	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "max-age=600")
 		w.Header().Set("Surrogate-Key", "all")
 		w.Header().Set("ETag", fmt.Sprintf(`"%d"`, e.Origin.Count()))
 		http.ServeContent(w, r, "", time.Time{}, strings.NewReader("0123456789"))
 	})
-	c := e.DialLane("127.0.0.1")
+	c := e.DialFastPath("127.0.0.1")
 	for round, soft := range []bool{true, false, false} {
 		for range 4 {
 			c.Do("GET", "/whole")
 			e.Get("/part", "Range", "bytes=0-3")
 		}
-		if got := c.Do("GET", "/whole"); !got.ByLane || e.Origin.Count() != 2*(round+1) {
+		if got := c.Do("GET", "/whole"); !got.ByFastPath || e.Origin.Count() != 2*(round+1) {
 			t.Fatalf("round %d: %+v after %d origin requests", round, got, e.Origin.Count())
 		}
 		edgetest.MustPurge(t, e, purge.Request{Tags: []string{"all"}, Soft: soft})

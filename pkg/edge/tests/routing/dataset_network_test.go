@@ -148,11 +148,11 @@ func TestResponseOfAnotherDatasetIsRefused(t *testing.T) {
 	}
 }
 
-func TestLaneKeepsDatasetsApart(t *testing.T) {
+func TestFastPathKeepsDatasetsApart(t *testing.T) {
 	n := rig.New(t)
 	edgetest.DeclareDatasets(n, nil)
-	e := n.Edge("europe-1", rig.Lane)
-	c := e.DialLane("127.0.0.1")
+	e := n.Edge("europe-1", rig.FastPath)
+	c := e.DialFastPath("127.0.0.1")
 
 	choices := []struct{ dataset, field, host, prefix string }{
 		{"e115", "e115", "europe.test", "/datasets/e115"}, {"grch37", "grch37", "grch37.rest.test", ""},
@@ -169,14 +169,14 @@ func TestLaneKeepsDatasetsApart(t *testing.T) {
 }
 
 // Both clients are nearest to europe for e115, which asia lacks. Their ways differ for grch37 and the default dataset.
-func TestLaneFollowsTheRoutingOfEachDataset(t *testing.T) {
+func TestFastPathFollowsTheRoutingOfEachDataset(t *testing.T) {
 	n := rig.New(t)
 	n.Peer("asia-1", nil)
 	edgetest.DeclareDatasets(n, nil)
-	e := n.Edge("europe-1", rig.Lane)
+	e := n.Edge("europe-1", rig.FastPath)
 	n.Place("192.0.2.1", geo.Place{Country: "GB", Continent: "EU"})
 	announceDatasets(e, "asia-1", "grch37")
-	c := e.DialLane("127.0.0.1")
+	c := e.DialFastPath("127.0.0.1")
 
 	for _, q := range []struct{ client, dataset, nearest string }{
 		{rig.Japan.String(), "e115", "europe"}, {"192.0.2.1", "e115", "europe"},
@@ -190,14 +190,14 @@ func TestLaneFollowsTheRoutingOfEachDataset(t *testing.T) {
 }
 
 // One alias repeats the redirect for all targets of a host. It must neither come from nor apply to a dataset's prefix.
-func TestLaneRedirectLeavesDatasetsAlone(t *testing.T) {
+func TestFastPathRedirectLeavesDatasetsAlone(t *testing.T) {
 	n := rig.New(t)
 	n.Peer("asia-1", nil)
 	homeInAsia(n)
 	edgetest.DeclareDatasets(n, nil)
-	e := n.Edge("europe-1", rig.Lane)
+	e := n.Edge("europe-1", rig.FastPath)
 	announceDatasets(e, "asia-1", "grch37")
-	c := e.DialLane("127.0.0.1")
+	c := e.DialFastPath("127.0.0.1")
 
 	for range 3 {
 		for _, q := range []struct{ target, location string }{

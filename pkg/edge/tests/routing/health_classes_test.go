@@ -124,14 +124,14 @@ func TestLostClassesOfOtherRegions(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		e := fiveRegions(n)
 		up := health.TargetStatus{State: health.Serving}
-		generation := e.Lane().Generation.Load()
+		generation := e.FastPath().Generation.Load()
 		with := up
 		with.Without = []string{"lookup", "sequence"}
 		e.SeeStatus("asia-1", with)
 		if st := regionStatus(e, "asia"); !slices.Equal(st.Without, []string{"lookup", "sequence"}) || !st.Serving {
 			t.Errorf("%+v", st)
 		}
-		if e.Lane().Generation.Load() == generation {
+		if e.FastPath().Generation.Load() == generation {
 			t.Error("aliases stayed")
 		}
 		// A second node of the region serves one of the classes.

@@ -40,7 +40,7 @@ func TestVotesDecide(t *testing.T) {
 		for _, node := range []string{"asia-1", "useast-1", "africa-1", "oceania-1"} {
 			e.Hear(node, topology.HealthTopic, `{"seen":null}`)
 		}
-		generation := e.Lane().Generation.Load()
+		generation := e.FastPath().Generation.Load()
 
 		// Only this node loses asia. It still redirects there but does not proxy.
 		e.See("asia-1", health.Unreachable)
@@ -54,7 +54,7 @@ func TestVotesDecide(t *testing.T) {
 			`{"seen":["africa-1","asia-1","oceania-1","useast-1"],"not":{"asia-1":"unreachable"}}` {
 			t.Errorf("says %s", got)
 		}
-		if e.Lane().Generation.Load() != generation {
+		if e.FastPath().Generation.Load() != generation {
 			t.Error("decisions are the same, but aliases ended")
 		}
 		report := e.Status()
@@ -69,7 +69,7 @@ func TestVotesDecide(t *testing.T) {
 		if st := regionStatus(e, "asia"); st.Serving || st.Why != "asia-1 is unreachable, 1 of 4 nodes sees it" {
 			t.Errorf("one of four sees asia: %+v", st)
 		}
-		if e.Lane().Generation.Load() == generation {
+		if e.FastPath().Generation.Load() == generation {
 			t.Error("asia failed, but aliases were not invalidated")
 		}
 		if m := e.MetricsPage(); !strings.Contains(m,
@@ -184,12 +184,12 @@ func TestDrainStatements(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		drains := map[string]string{}
 		e := fiveRegions(n, func(c *edge.Config) { c.Drains = func() map[string]string { return drains } })
-		generation := e.Lane().Generation.Load()
+		generation := e.FastPath().Generation.Load()
 		drains = map[string]string{"region asia": "until 14:05 UTC, by europe-1: disks", "node useast-1": "by x"}
 		if st := regionStatus(e, "asia"); st.Draining != "until 14:05 UTC, by europe-1: disks" || !st.Serving {
 			t.Errorf("%+v", st)
 		}
-		if e.Lane().Generation.Load() == generation {
+		if e.FastPath().Generation.Load() == generation {
 			t.Error("aliases stayed")
 		}
 		if st := regionStatus(e, "useast"); st.Serving || st.Why != "useast-1 is draining by x" ||

@@ -145,7 +145,7 @@ func TestLoadOfRegion(t *testing.T) {
 			}
 		}
 		e.See("europe-0", "unreachable") // europe-1 takes over with the same spill
-		generation := e.Lane().Generation.Load()
+		generation := e.FastPath().Generation.Load()
 		sampleLoad()
 		if _, spill, _ := e.Load("europe"); spill != 35 {
 			t.Errorf("the new leader starts with %d", spill)
@@ -156,7 +156,7 @@ func TestLoadOfRegion(t *testing.T) {
 		if _, spill, _ := e.Load("europe"); spill != 0 {
 			t.Errorf("without load it still spills %d", spill)
 		}
-		if e.Lane().Generation.Load() == generation {
+		if e.FastPath().Generation.Load() == generation {
 			t.Error("the spill changed, but aliases were not invalidated")
 		}
 	})

@@ -225,7 +225,7 @@ func TestRedirectsThatTheFastPathMustNotRepeat(t *testing.T) {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			n.Peer("asia-1", nil)
 			homeInAsia(n)
-			e := n.Edge("europe-1", rig.Lane)
+			e := n.Edge("europe-1", rig.FastPath)
 			e.SeeStatus("asia-1", health.TargetStatus{State: health.Serving, Without: test.lacks})
 
 			if alias := redirectAlias(e, test.target); (alias != nil) != test.recorded {

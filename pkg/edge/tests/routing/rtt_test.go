@@ -22,14 +22,14 @@ func TestConnectionsAreMeasured(t *testing.T) {
 	}{{"loopback", false, false, 0}, {"a private network", false, true, 1}, {"a proxy", true, true, 0}} {
 		t.Run(c.name, func(t *testing.T) {
 			n := rig.New(t)
-			e := n.Edge("europe-1", rig.Lane, rig.NoCatalogue, func(cfg *edge.Config) {
+			e := n.Edge("europe-1", rig.FastPath, rig.NoCatalogue, func(cfg *edge.Config) {
 				cfg.PrivateClients = c.private
 				if !c.trusted {
 					cfg.TrustedProxies = nil
 				}
 			})
 			for range 3 {
-				conn := e.DialLane("127.0.0.1")
+				conn := e.DialFastPath("127.0.0.1")
 				conn.Write([]byte("GET /thing/x HTTP/1.1\r\nHost: europe.test\r\nConnection: close\r\n\r\n"))
 				var text bytes.Buffer
 				if _, err := text.ReadFrom(conn); err != nil || !strings.HasPrefix(text.String(), "HTTP/1.1 200") {

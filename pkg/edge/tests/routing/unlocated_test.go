@@ -129,8 +129,8 @@ func TestUnlocatedCountsTheFastPath(t *testing.T) {
 	} {
 		n := rig.New(t)
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1", rig.Lane)
-		c := e.DialLane("127.0.0.1")
+		e := n.Edge("europe-1", rig.FastPath)
+		c := e.DialFastPath("127.0.0.1")
 		c.Warm("GET", "/thing/a", test.line)
 
 		for range 200 {

@@ -133,7 +133,7 @@ func (a *userAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	io.WriteString(w, "made for "+made)
 }
 
-// front is an edge with a listener for HTTP/1.1, which has the lane, and one for HTTP/2.
+// front is an edge with a listener for HTTP/1.1, which has the fast path, and one for HTTP/2.
 type front struct {
 	*rig.Network
 	plain, tls  string
@@ -146,7 +146,7 @@ func newFront(t *testing.T, change ...rig.Option) *front {
 	f := &front{Network: rig.New(t)}
 	f.Origin("origin", func(w http.ResponseWriter, r *http.Request) { f.api.Load().ServeHTTP(w, r) })
 
-	e := f.Edge("europe-1", append(change, rig.Lane)...)
+	e := f.Edge("europe-1", append(change, rig.FastPath)...)
 	e.Handle(func(w http.ResponseWriter, r *http.Request) {
 		f.arrived()
 		e.ServeHTTP(w, r)
@@ -156,7 +156,7 @@ func newFront(t *testing.T, change ...rig.Option) *front {
 	tls.EnableHTTP2 = true
 	tls.StartTLS()
 	t.Cleanup(tls.Close)
-	f.plain, f.tls, f.client = "http://"+e.LaneAddress(), tls.URL, tls.Client()
+	f.plain, f.tls, f.client = "http://"+e.FastPathAddress(), tls.URL, tls.Client()
 	return f
 }
 

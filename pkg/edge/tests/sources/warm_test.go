@@ -123,20 +123,20 @@ func TestWarmStartWithinLimits(t *testing.T) {
 	})
 }
 
-func TestLaneHitsCountForWarmStart(t *testing.T) {
-	old := rig.New(t).Edge("europe-1", rig.Lane, func(c *edge.Config) {
+func TestFastPathHitsCountForWarmStart(t *testing.T) {
+	old := rig.New(t).Edge("europe-1", rig.FastPath, func(c *edge.Config) {
 		c.WarmStart = edge.WarmStart{Time: time.Minute,
 			Bytes: 1 << 20}
 	})
 	old.WarmUp(t.Context(), nil)
-	c := old.DialLane("127.0.0.1")
+	c := old.DialFastPath("127.0.0.1")
 	for range 10 {
 		old.Get("/thing/b")
 		c.Do("GET", "/thing/a")
 		c.Do("GET", "/thing/a")
 	}
-	if !c.Do("GET", "/thing/a").ByLane {
-		t.Fatal("the lane is not in use")
+	if !c.Do("GET", "/thing/a").ByFastPath {
+		t.Fatal("the fast path is not in use")
 	}
 
 	takeOverOneEntry(t, old)

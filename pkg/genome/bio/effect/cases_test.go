@@ -18,7 +18,7 @@ const (
 	bySO     source = "the Sequence Ontology's definitions, applied to the edited sequence"
 	byHGVS   source = "the HGVS recommendations"
 	byVEP    source = "the rules of VEP 115"
-	byOracle source = "the conventions of mirrortest/oracle and docs/ensembl-differences.md"
+	byOracle source = "the conventions of pkg/test/e2e/oracle and docs/ensembl-differences.md"
 	byDoc    source = "the package's documentation, because no standard covers the input"
 )
 

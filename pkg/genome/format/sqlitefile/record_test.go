@@ -30,7 +30,8 @@ func TestHeaderOfARecordCountsItself(t *testing.T) {
 
 func TestNullIsFoundAfterAnyValue(t *testing.T) {
 	for _, first := range []mysqldump.Value{
-		{Kind: mysqldump.IsInt, Int: -300}, {Kind: mysqldump.IsInt, Int: math.MaxInt64}, {Kind: mysqldump.IsFloat, Float: 0.5},
+		{Kind: mysqldump.IsInt, Int: -300}, {Kind: mysqldump.IsInt, Int: math.MaxInt64},
+		{Kind: mysqldump.IsFloat, Float: 0.5},
 		{Kind: mysqldump.IsText, Data: []byte("a\x00b")}, {Kind: mysqldump.IsBlob, Data: []byte{0, 0, 1}},
 	} {
 		key := AppendKey(nil, &first, false)

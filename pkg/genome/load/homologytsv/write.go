@@ -26,7 +26,7 @@ const (
 // BlockColumns are the columns that a [Writer] gives to its Blocks.
 var BlockColumns = []string{"species", "other_species", "collection", "data"}
 
-// Writer fills the tables of package homologystore. Call Add for each file, then Keep, then FillMeta.
+// Writer fills the tables of package homologyschema. Call Add for each file, then Keep, then FillMeta.
 type Writer struct {
 	Blocks *generate.Rows
 
@@ -42,7 +42,7 @@ type Input struct {
 	Text    io.Reader
 
 	SkipsOdd    bool // the file is from a site or a copy of one, so its odd rows are skipped and counted
-	WholeFolder bool // as in [homologystore.Part]
+	WholeFolder bool // as in [homologyschema.Part]
 
 	Source   func() genomedb.SourceFile // is called after Text is read
 	Progress func()

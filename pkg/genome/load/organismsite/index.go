@@ -1,5 +1,5 @@
-// Package organismsite finds and downloads genomes on a site laid out like Ensembl's "ensemblorganisms" folder. The file
-// species.json lists species, their assemblies, and the gene sets of each assembly by provider and date.
+// Package organismsite finds and downloads genomes on a site laid out like Ensembl's "ensemblorganisms" folder. The
+// file species.json lists species, their assemblies, and the gene sets of each assembly by provider and date.
 package organismsite
 
 import (

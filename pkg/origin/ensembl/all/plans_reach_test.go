@@ -18,7 +18,8 @@ var notServing = []string{
 	"genome/load", "genome/format/mysqldump", "genome/format/sqlitefile",
 	"genome/sample", "genome/genomedb/fingerprint", "genome/genomedb/idindex",
 	"genome/reader/genestore/prepare.go",
-	"genome/genomedb/entries.go", "genome/genomedb/sqlite.go", "genome/genomedb/server.go", "genome/genomedb/schema/loadlog", // lists of databases
+	"genome/genomedb/entries.go", "genome/genomedb/sqlite.go", "genome/genomedb/server.go",
+	"genome/genomedb/schema/loadlog",                   // lists of databases
 	"origin/ensembl/vep/scores_check.go",               // at the start
 	"genome/reader/annotation/database/populations.go", // once by origin annotate, with limits
 	"genome/reader/genetable/forecast.go",              // once for an incomplete or downloaded database

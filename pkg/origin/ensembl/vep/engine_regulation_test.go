@@ -27,8 +27,8 @@ func (r regulated) String() string {
 		math.Abs(r.Change)*1000)
 }
 
-// TestEngineRegulation compares pkg/genome/bio/effect with the recorded regulatory and motif consequences. Old caches have no
-// feature IDs, so a variant's consequences are compared as a set.
+// TestEngineRegulation compares pkg/genome/bio/effect with the recorded regulatory and motif consequences. Old caches
+// have no feature IDs, so a variant's consequences are compared as a set.
 func TestEngineRegulation(t *testing.T) {
 	l := newLibrary(t)
 	compared, wrong := 0, 0

@@ -14,8 +14,8 @@ import (
 	"mirrornet/pkg/test/kit/vepfault"
 )
 
-// TestEngine compares pkg/genome/bio/effect with the transcript consequences in the recorded /vep responses. Human transcripts
-// come from the VEP cache, and others from the databases.
+// TestEngine compares pkg/genome/bio/effect with the transcript consequences in the recorded /vep responses. Human
+// transcripts come from the VEP cache, and others from the databases.
 func TestEngine(t *testing.T) {
 	l := newLibrary(t)
 	var compared, renamed, raised, respliced, translated, wrong int

@@ -4,9 +4,9 @@
 // A handler (handlers.go, lines.go) makes a request, which holds the options and the data sources. A worker then passes
 // the input through three stages:
 //
-//   - internal/input makes variants of text;
-//   - internal/annotate predicts their consequences;
-//   - internal/output encodes those.
+//   - input makes variants of text;
+//   - annotate predicts their consequences;
+//   - output encodes those.
 //
 // No stage imports another. They share the packages variant, result and source, and each has its own options.
 // The recoder uses only the reader. Other modules call a [Predictor]. docs/vep.md describes the data sources and the

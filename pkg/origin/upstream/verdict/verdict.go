@@ -28,7 +28,7 @@ const (
 	WrongFormat
 	// Redirected is a redirect to something else than the same request, as a retired archive sends.
 	Redirected
-	// Foreign is another program's response. The header shows that, and not the body; see package author.
+	// Foreign is another program's response. The header shows that, and not the body; see package provenance.
 	Foreign
 )
 

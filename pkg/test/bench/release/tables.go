@@ -140,7 +140,10 @@ func (b *bench) exportFromShell(ctx context.Context, dir string) (export, error)
 	defer snapshot.Close()
 
 	databases := snapshot.Manifest.Databases
-	i := slices.IndexFunc(databases, func(d manifest.Database) bool { return d.Owner == "homo_sapiens" && d.Kind == "core" })
+	i := slices.IndexFunc(databases, func(d manifest.Database) bool {
+		return d.Owner == "homo_sapiens" &&
+			d.Kind == "core"
+	})
 	if i < 0 {
 		return export{}, fmt.Errorf("%s has no human core database", dir)
 	}

@@ -39,11 +39,11 @@ func BenchmarkBatch(b *testing.B) {
 				}
 			}
 			for b.Loop() {
-				n.Edge("europe-1", rig.Lane)
+				n.Edge("europe-1", rig.FastPath)
 				measure("950-cold", lookupID, ids[50:], 950)
 				measure("1000", lookupID, ids, 50)
 				measure("repeated", lookupID, ids)
-				n.Edge("europe-1", rig.Lane)
+				n.Edge("europe-1", rig.FastPath)
 				measure("unsplit", lookupID+"?undeclared=1", ids, 1000)
 				measure("50-alone", lookupID, ids[:50], 50)
 			}
@@ -59,7 +59,7 @@ func BenchmarkBatch(b *testing.B) {
 // timed returns the duration of a POST to an edge. It checks the body and the sizes of the origin's requests.
 func timed(t testing.TB, e *rig.Edge, target, text string, sizes []int) (wall, cpu time.Duration) {
 	want := e.Origin.Post(target, text).Body
-	r, _ := http.NewRequest(http.MethodPost, "http://"+e.LaneAddress()+target, strings.NewReader(text))
+	r, _ := http.NewRequest(http.MethodPost, "http://"+e.FastPathAddress()+target, strings.NewReader(text))
 	r.Header = http.Header{"Content-Type": {apispec.JSON}, "Accept-Encoding": {"identity"}}
 	got, began := bytes.NewBuffer(make([]byte, 0, 2*len(want))), time.Now()
 	cpu = -processTime(t)

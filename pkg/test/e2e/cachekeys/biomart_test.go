@@ -161,14 +161,14 @@ func martFailureNeverLooksLikeATable(t *testing.T, _ *rig.Network, e *rig.Edge) 
 func TestFastPathChangesNoMartResponse(t *testing.T) {
 	n := rig.New(t)
 	addMart(t, n, martOrigin(t, origin.Config{Genome: fixture.OpenSample(t)}))
-	e := n.Edge("europe-1", rig.Lane)
-	conn := e.DialLane("127.0.0.1")
+	e := n.Edge("europe-1", rig.FastPath)
+	conn := e.DialFastPath("127.0.0.1")
 
 	for _, query := range []string{geneNames(humanMart, brafID, "a;b"), geneNames("unknown", brafID), "<Query><x"} {
 		want := postForm(e.Origin.Caller, query)
 
 		for path, host := range map[string]string{martService: "europe.test", "/mart:80" + martService + "/": "rest.test"} {
-			for range laneRepeats {
+			for range fastPathRepeats {
 				got := conn.Do(http.MethodGet, path+"?query="+strings.ReplaceAll(query, " ", "%20"), "Host: "+host)
 
 				sameLifetime := got.Header.Get("Cache-Control") == want.Header.Get("Cache-Control")
@@ -204,9 +204,9 @@ func TestMartRegistryNamesTheClientsAddress(t *testing.T) {
 	n := rig.New(t) // the fast path needs real sockets
 	addMart(t, n, martOrigin(t, origin.Config{Genome: fixture.OpenSample(t)}))
 
-	var conns []*rig.LaneConn
+	var conns []*rig.FastPathConn
 	for _, name := range []string{"europe-1", "europe-2", "asia-1"} {
-		conns = append(conns, n.Edge(name, rig.Lane).DialLane("127.0.0.1"))
+		conns = append(conns, n.Edge(name, rig.FastPath).DialFastPath("127.0.0.1"))
 	}
 
 	e := n.Node("europe-1")
@@ -223,7 +223,7 @@ func TestMartRegistryNamesTheClientsAddress(t *testing.T) {
 		{"rest.test:8000", "/datasets/e1:80", "rest.test:8000/datasets/e1/mart 80 "},
 	} {
 		for _, conn := range conns {
-			for range laneRepeats {
+			for range fastPathRepeats {
 				got := conn.Do(http.MethodGet, test.before+registry, "Host: "+test.host)
 				isE1 := strings.Contains(test.host+test.before, "e1")
 
@@ -254,7 +254,7 @@ func TestMartRegistryNamesTheClientsAddress(t *testing.T) {
 	script, browser := []string{"Host: rest.test"}, []string{"Accept: text/html", "Sec-Fetch-Mode: navigate"}
 	for _, lines := range [][]string{script, slices.Concat(script, browser)} {
 		for _, target := range []string{martService, "/mart:80" + martService + "/", registry + "&redirect=force"} {
-			for range laneRepeats { // the fast path learns to redirect any target
+			for range fastPathRepeats { // the fast path learns to redirect any target
 				if got := conns[0].Do(http.MethodGet, "/info/ping", lines...); got.Status != 307 {
 					t.Fatalf("/info/ping %q: got %v, want 307", lines, got)
 				}

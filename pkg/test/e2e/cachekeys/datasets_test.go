@@ -19,8 +19,9 @@ import (
 const (
 	// pairsPerDatasetCase makes both parts of TestKeys send about the same number of requests.
 	pairsPerDatasetCase = 20
-	// laneRepeats is the number of equal requests of which the last takes the fast path: a miss, two hits and an alias.
-	laneRepeats = 4
+	// fastPathRepeats is the number of equal requests of which the last takes the fast path: a miss, two hits and an
+	// alias.
+	fastPathRepeats = 4
 )
 
 // datasetCounts counts the responses of one dataset.
@@ -28,7 +29,7 @@ type datasetCounts struct {
 	responses int
 	marked    int // with the dataset's mark in the body
 	hits      int
-	lane      int
+	fastPath  int
 	hops      int // that passed a sibling
 	batches   int // that reused stored elements
 }
@@ -44,7 +45,7 @@ func (c *datasetCounts) add(rec *rig.Response, marked bool) {
 	c.responses++
 	count(&c.marked, marked)
 	count(&c.hits, strings.Contains(status, "; hit"))
-	count(&c.lane, strings.HasSuffix(rec.Header.Get("Server-Timing"), ", lane"))
+	count(&c.fastPath, strings.HasSuffix(rec.Header.Get("Server-Timing"), ", lane"))
 	count(&c.hops, strings.Count(status, "europe-") > 1)
 	count(&c.batches, strings.Count(status, "elements: ") > strings.Count(status, "elements: 0 store"))
 }
@@ -55,13 +56,13 @@ func (w *oracle) checkDatasets(t *testing.T, v *values, seed uint64, first, end 
 	n := rig.New(t) // the fast path needs real sockets
 	datasets := addDatasets(n, w.origin)
 
-	conns := map[*rig.Edge]*rig.LaneConn{}
+	conns := map[*rig.Edge]*rig.FastPathConn{}
 	for _, name := range []string{"europe-1", "europe-2"} {
 		memory := store.NewMemory(store.MemoryConfig{Bytes: 512 << 20})
 		go memory.Run(t.Context())
 
 		e := n.Edge(name, withStore(memory), func(c *edge.Config) { c.Aliases = fastpath.NewTable(64 << 20) })
-		conns[e] = e.DialLane("127.0.0.1")
+		conns[e] = e.DialFastPath("127.0.0.1")
 	}
 
 	for i := first; i < end && !t.Failed(); i++ {
@@ -86,11 +87,11 @@ func (w *oracle) checkDatasets(t *testing.T, v *values, seed uint64, first, end 
 	for _, d := range datasets {
 		c := d.counts
 		t.Logf("%s: %d responses, %d with a marked body, %d hits, %d on the fast path, %d through a sibling, "+
-			"%d batches with stored elements", d.name, c.responses, c.marked, c.hits, c.lane, c.hops, c.batches)
+			"%d batches with stored elements", d.name, c.responses, c.marked, c.hits, c.fastPath, c.hops, c.batches)
 
 		isDefaultRun := *pairs == 0 && *seeds == 0 && *only < 0
 		manyCases := end-first >= round/pairsPerDatasetCase
-		if (isDefaultRun || manyCases) && min(c.marked, c.hits, c.lane, c.hops, c.batches) == 0 {
+		if (isDefaultRun || manyCases) && min(c.marked, c.hits, c.fastPath, c.hops, c.batches) == 0 {
 			t.Errorf("%s: the cases left out one of these paths", d.name)
 		}
 	}
@@ -110,8 +111,8 @@ func turns(random *rand.Rand, datasets []*markedDataset, a rawRequest) iter.Seq2
 	}
 
 	repeats := 2
-	if a.suitsLane() {
-		repeats = laneRepeats
+	if a.suitsFastPath() {
+		repeats = fastPathRepeats
 	}
 
 	return func(yield func(*markedDataset, rawRequest) bool) {

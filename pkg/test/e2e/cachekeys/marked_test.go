@@ -74,8 +74,8 @@ func (d *markedDataset) marking(h http.Handler, claimed region.DatasetName) http
 	}
 }
 
-// suitsLane reports whether a may take the fast path, and reaches a handler unchanged over a connection.
-func (a rawRequest) suitsLane() bool {
+// suitsFastPath reports whether a may take the fast path, and reaches a handler unchanged over a connection.
+func (a rawRequest) suitsFastPath() bool {
 	reads := a.method == http.MethodGet || a.method == http.MethodHead
 	padded := slices.ContainsFunc(a.fields, func(f field) bool { return f.value != strings.TrimSpace(f.value) })
 
@@ -83,9 +83,9 @@ func (a rawRequest) suitsLane() bool {
 }
 
 // sendTo returns an edge's response. A request that suits the fast path goes over the connection.
-func (a rawRequest) sendTo(e *rig.Edge, conn *rig.LaneConn) *rig.Response {
+func (a rawRequest) sendTo(e *rig.Edge, conn *rig.FastPathConn) *rig.Response {
 	r, _ := a.request()
-	if !a.suitsLane() {
+	if !a.suitsFastPath() {
 		return e.Send(r)
 	}
 

@@ -145,7 +145,7 @@ func TestServersAreNoProxies(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			n := rig.New(t) // the fast path needs real sockets
 			addMart(t, n, originOf(t, c.cfg))
-			e := n.Edge("asia-1", rig.Lane)
+			e := n.Edge("asia-1", rig.FastPath)
 
 			ways := []struct{ server, prefix string }{{"origin", ""}, {"edge", ""}, {"edge", "/datasets/e1"}}
 			if c.noEdge {
@@ -158,7 +158,7 @@ func TestServersAreNoProxies(t *testing.T) {
 					if way.server == "origin" {
 						got = e.Origin.Do(method, target, "", "Host", host, "Accept", apispec.JSON)
 					} else {
-						got = e.DialLane("127.0.0.1").Do(method, target, "Host: "+host, "Accept: "+apispec.JSON)
+						got = e.DialFastPath("127.0.0.1").Do(method, target, "Host: "+host, "Accept: "+apispec.JSON)
 					}
 
 					if got.Status != want {
@@ -180,7 +180,7 @@ func TestServersAreNoProxies(t *testing.T) {
 					if host == unknownMonth || (host == c.unknown && way.server == "edge") {
 						wantByHost = http.StatusOK
 					}
-					for range laneRepeats {
+					for range fastPathRepeats {
 						check(http.MethodGet, path, host, wantByHost)
 					}
 					check(http.MethodGet, "http://"+host+path, host, want)

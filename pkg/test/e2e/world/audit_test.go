@@ -38,7 +38,8 @@ func (p promise) brokenBy(s sample) bool {
 }
 
 // An audit samples a document on all nodes, and compares the samples with the nodes' promises. The first key uses the
-// lane and the second the handler. The others are requested only at the end, so their old copies stay in the stores.
+// fast path and the second the handler. The others are requested only at the end, so their old copies stay in the
+// stores.
 type audit struct {
 	*round
 	document *document

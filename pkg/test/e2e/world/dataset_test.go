@@ -33,7 +33,7 @@ func datasetLosesOrigin(r *round) {
 	r.awaitDataset(e114, genesOf(e114.prefix(), 0))
 	r.wantHostname(grch37)
 
-	stopStored := r.repeat(r.forLane, r.nodes, func(int) call { return stored })
+	stopStored := r.repeat(r.forFastPath, r.nodes, func(int) call { return stored })
 	stopOther := r.repeat(r.patient, r.nodes, func(n int) call { return genesOf(e114.prefix(), n) })
 	stopDefault := r.repeat(r.patient, r.nodes, func(n int) call { return genesOf("", n) })
 

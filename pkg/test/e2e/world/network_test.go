@@ -62,8 +62,9 @@ type World struct {
 	regional  map[string]*host // the hosts of regionalOrigins, by region
 	publicKey string           // of the published folder
 
-	// These clients connect from inside a node's namespace. forLane's connections carry only what the lane can serve.
-	local, patient, forLane *http.Client
+	// These clients connect from inside a node's namespace. forFastPath's connections carry only what the fast path can
+	// serve.
+	local, patient, forFastPath *http.Client
 }
 
 // A setup is a scenario's variation of the nodes.
@@ -143,7 +144,7 @@ func newWorld(t testing.TB, s setup) *World {
 	}
 	w.fw = newForwarder(ends)
 	t.Cleanup(w.fw.end)
-	w.local, w.patient, w.forLane = w.localClient(2*time.Second), w.localClient(2*hold), w.localClient(2*hold)
+	w.local, w.patient, w.forFastPath = w.localClient(2*time.Second), w.localClient(2*hold), w.localClient(2*hold)
 	t.Cleanup(w.end)
 	w.start()
 	return w

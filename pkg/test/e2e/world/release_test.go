@@ -34,7 +34,7 @@ func releaseSpreads(r *round) {
 	file, release := releaseFile(r.World, next), strconv.Itoa(next)
 	r.awaitReplicas()
 
-	stopLane := r.repeat(r.forLane, r.nodes, func(int) call { return call{target: "/lookup/id/" + humanGene} })
+	stopFastPath := r.repeat(r.forFastPath, r.nodes, func(int) call { return call{target: "/lookup/id/" + humanGene} })
 	stopMixed := r.repeat(r.patient, r.nodes, func(n int) call { return mixedCall(n, n/len(r.nodes)) })
 	wait(time.Second)
 
@@ -59,7 +59,7 @@ func releaseSpreads(r *round) {
 	}
 	r.wait(hold)
 
-	r.judgeRelease(slices.Concat(stopLane(), stopMixed()), release, begin)
+	r.judgeRelease(slices.Concat(stopFastPath(), stopMixed()), release, begin)
 	r.noFailures("clients failed", r.collect(), anybody)
 }
 

@@ -140,7 +140,7 @@ type sample struct {
 	node    string
 	begin   time.Time
 	version int64
-	tier    string // lane, memory or memcached; empty for a miss
+	tier    string // fast path, memory or memcached; empty for a miss
 	status  string // the node's Cache-Status
 	err     error
 }
@@ -151,10 +151,10 @@ func (s sample) String() string {
 }
 
 // sample requests a key from inside a node's namespace, over a kept connection.
-func (w *World) sample(h *host, k *key, useLane bool) sample {
+func (w *World) sample(h *host, k *key, useFastPath bool) sample {
 	s := sample{node: h.name, begin: time.Now()}
-	header, client := http.Header{"Accept": {"application/json"}}, w.forLane
-	if !useLane {
+	header, client := http.Header{"Accept": {"application/json"}}, w.forFastPath
+	if !useFastPath {
 		// No alias serves a sampled trace. A Cache-Control directive would also skip siblings and the shield.
 		header.Set("Traceparent", "00-11111111111111111111111111111111-1111111111111111-01")
 		client = w.patient

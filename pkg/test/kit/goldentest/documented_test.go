@@ -12,7 +12,7 @@ import (
 )
 
 // TestDocumentedRows checks the rows of [vepfault.Documented] whose input is of the test databases. Some record
-// with that input must have VEP's values, and our answer to it ours. Package mirrortest/genomes checks the other rows.
+// with that input must have VEP's values, and our answer to it ours. Package e2e/genomes checks the other rows.
 func TestDocumentedRows(t *testing.T) {
 	examples, err := vepfault.Documented("../../../..")
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 )
 
 // FreeAddrs sets each string to a loopback address, which is reserved until this process ends. The ports lie below
-// the ephemeral ones, so they stay free while a program restarts. They also lie below those of mirrortest's networks.
+// the ephemeral ones, so they stay free while a program restarts. They also lie below those of the networks in e2e.
 func FreeAddrs(addrs ...*string) error {
 	const first, end = 10100, 17900 // Node.js and browsers refuse the port 10080
 

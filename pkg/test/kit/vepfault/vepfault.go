@@ -3,7 +3,7 @@
 // VEP's own trackers have two of them: the early stop (ensembl-vep 1710) and the late frameshift (ensembl-variation
 // 1184).
 //
-// A condition looks only at the form of both results. Package mirrortest/oracle checks that ours is right.
+// A condition looks only at the form of both results. Package e2e/oracle checks that ours is right.
 package vepfault
 
 import (

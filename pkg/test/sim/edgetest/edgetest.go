@@ -1,4 +1,4 @@
-// Package edgetest has what several subjects of pkg/edge/internal/tests need beyond package rig: origins and sites with
+// Package edgetest has what several subjects of pkg/edge/tests need beyond package rig: origins and sites with
 // a certain behaviour, options of an edge, and small checks. A helper that only one subject needs stays with that.
 package edgetest
 

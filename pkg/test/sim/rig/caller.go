@@ -112,12 +112,12 @@ func (c Caller) Connect() (*testconn.Conn, *bufio.Reader) {
 
 // Response is what a client has received.
 type Response struct {
-	Status int
-	Header http.Header
-	Body   string
-	Err    error // the response broke off
-	Took   time.Duration
-	ByLane bool // see [LaneConn]
+	Status     int
+	Header     http.Header
+	Body       string
+	Err        error // the response broke off
+	Took       time.Duration
+	ByFastPath bool // see [FastPathConn]
 }
 
 // CacheStatus returns the entries of all caches on the way. The client's own edge comes last.

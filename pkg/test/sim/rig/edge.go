@@ -55,7 +55,7 @@ type Edge struct {
 
 	options        []Option
 	view           *view
-	lane           *laneListener
+	fastPath       *fastPathListener
 	alive          context.Context
 	end            context.CancelFunc
 	running        sync.WaitGroup

@@ -82,8 +82,8 @@ func RunCase(t *testing.T, name string, test func(*testing.T, *Network)) {
 	t.Run(name, func(t *testing.T) { Run(t, test) })
 }
 
-// New returns a network in real time, for benchmarks, fuzz targets, the lane and memcached. A pause of the machine must
-// change no result there. So the clocks stand still, the edges wait an hour for an origin, and they do nothing
+// New returns a network in real time, for benchmarks, fuzz targets, the fast path and memcached. A pause of the machine
+// must change no result there. So the clocks stand still, the edges wait an hour for an origin, and they do nothing
 // in the background before [Edge.StartBackground].
 func New(t testing.TB) *Network {
 	n := newNetwork(t, simnet.New(t))

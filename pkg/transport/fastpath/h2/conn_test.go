@@ -28,7 +28,7 @@ func TestHitsShareOneWrite(t *testing.T) {
 		equal(t, "writes", c.far.writes.Load(), 1)
 		equal(t, "hits", s.hits.Load(), 3)
 		equal(t, "log", s.logged.Load(), "GET /hit/40000 HTTP/2.0\r\nhost: example.com\r\nuser-agent: test\r\n\r\n")
-		s.lane.Bypass()
+		s.fastPath.Bypass()
 		c.fetch("/hit/1000", 1000)
 		equal(t, "handler calls", s.handled.Load(), 1)
 	})
@@ -37,7 +37,7 @@ func TestHitsShareOneWrite(t *testing.T) {
 func TestRedirectSeesAllCookies(t *testing.T) {
 	run(t, func(t *testing.T, s *server, c *client) {
 		key, _ := fastpath.AppendForwardedAnyKey(nil, secureRequest("GET", "/"), false)
-		s.lane.Table.Put(&fastpath.Alias{Key: key, Until: time.Now().Add(time.Hour), Body: []byte("see "),
+		s.fastPath.Table.Put(&fastpath.Alias{Key: key, Until: time.Now().Add(time.Hour), Body: []byte("see "),
 			Alike: func(_, cookie []byte) bool { return string(cookie) == "a=1; b=2" },
 			Head: [3][]byte{[]byte("HTTP/1.1 307 Temporary Redirect\r\nLocation: https://eu"),
 				[]byte("\r\nContent-Length: "), []byte("\r\n\r\n")}})

@@ -1,4 +1,4 @@
-// Package h2 is the fast path of package lane for HTTP/2. It is a layer between a TLS connection and Go's HTTP/2
+// Package h2 is the fast path of package fastpath for HTTP/2. It is a layer between a TLS connection and Go's HTTP/2
 // server. It serves aliases from inside the server's Read, with one write for all requests of one read.
 // All other frames reach the server with their meaning unchanged, and the server reports all protocol errors.
 //

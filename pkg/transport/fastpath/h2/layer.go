@@ -20,7 +20,7 @@ const idleSteps = 32
 
 // Layer adds the fast path to the HTTP/2 connections of one server.
 type Layer struct {
-	lane                        *fastpath.Listener
+	fastPath                    *fastpath.Listener
 	maxFields, maxFrame         int // the server's limits for a header list and a frame
 	requestTable, responseTable uint32
 	idleStep                    time.Duration // not positive: no idle timeout
@@ -31,7 +31,7 @@ func New(srv *http.Server, l *fastpath.Listener) (*Layer, error) {
 	const fieldOverhead = 10 * 32 // the server adds this to MaxHeaderBytes
 	c := cmp.Or(srv.HTTP2, new(http.HTTP2Config))
 	layer := &Layer{
-		lane:          l,
+		fastPath:      l,
 		maxFields:     cmp.Or(max(0, srv.MaxHeaderBytes), http.DefaultMaxHeaderBytes) + fieldOverhead,
 		maxFrame:      cmp.Or(c.MaxReadFrameSize, 1<<20),
 		requestTable:  uint32(cmp.Or(c.MaxDecoderHeaderTableSize, initialTableSize)),
@@ -52,13 +52,13 @@ type tlsConn interface {
 }
 
 // Wrap returns the connection for the HTTP/2 server. Nothing must have been read from nc. If nc has no
-// ConnectionState method or the lane is disabled, Wrap returns nc.
+// ConnectionState method or the fast path is disabled, Wrap returns nc.
 func (l *Layer) Wrap(nc net.Conn) net.Conn {
 	secure, ok := nc.(tlsConn)
-	if !ok || l.lane.Disabled {
+	if !ok || l.fastPath.Disabled {
 		return nc
 	}
-	c := &conn{tlsConn: secure, layer: l, client: l.lane.Client(nc.RemoteAddr()), announced: time.Now(),
+	c := &conn{tlsConn: secure, layer: l, client: l.fastPath.Client(nc.RemoteAddr()), announced: time.Now(),
 		verbatim: len(http2.ClientPreface), closed: make(chan struct{}), tuning: tuningOf(nc)}
 	c.fields.init(l.requestTable, l.maxFields)
 	c.out.conn, c.out.writing = nc, make(chan struct{}, 1)
@@ -67,7 +67,7 @@ func (l *Layer) Wrap(nc net.Conn) net.Conn {
 	return c
 }
 
-// tuningOf finds the lane's socket below a connection. The result for any other connection changes nothing.
+// tuningOf finds the fast path's socket below a connection. The result for any other connection changes nothing.
 func tuningOf(nc net.Conn) *tcptune.Conn {
 	switch nc := nc.(type) {
 	case interface{ Tuning() *tcptune.Conn }:

@@ -33,9 +33,9 @@ const (
 // server responds to /hit/N and /miss/N with N bytes, and has aliases for some of the first kind. It never responds to
 // /wait. For other paths it echoes the request.
 type server struct {
-	http *http.Server
-	lane *fastpath.Listener
-	wrap func(net.Conn) net.Conn
+	http     *http.Server
+	fastPath *fastpath.Listener
+	wrap     func(net.Conn) net.Conn
 
 	serveHTTP2 func(net.Conn)
 
@@ -55,12 +55,13 @@ func newServer(t testing.TB) *server {
 		ErrorLog: log.New(io.Discard, "", 0)}
 	start := time.Now()
 	var err error
-	s.lane, err = fastpath.Wrap(nil, s.http, fastpath.Config{Table: fastpath.NewTable(4 << 20), Now: func() time.Time { return start },
+	s.fastPath, err = fastpath.Wrap(nil, s.http, fastpath.Config{Table: fastpath.NewTable(4 << 20),
+		Now: func() time.Time { return start },
 		Hit: func(netip.AddrPort, *fastpath.Alias, []byte, int64) { s.hits.Add(1) },
 		Log: func(_ netip.AddrPort, _ *fastpath.Alias, head []byte, _ int64) { s.logged.Store(string(head)) }})
 	must(t, err)
 	s.serveHTTP2 = newServe(t, s)
-	layer, err := h2.New(s.http, s.lane)
+	layer, err := h2.New(s.http, s.fastPath)
 	must(t, err)
 	s.wrap = layer.Wrap
 	for _, n := range []int{0, 1000, 40000, 200000} {
@@ -78,7 +79,7 @@ func secureRequest(method, path string) *http.Request {
 
 func (s *server) addAlias(method string, n int, body []byte) {
 	key, _ := fastpath.AppendForwardedKey(nil, secureRequest(method, fmt.Sprint("/hit/", n)), nil, false)
-	s.lane.Table.Put(&fastpath.Alias{Key: key, Body: body, Status: http.StatusOK,
+	s.fastPath.Table.Put(&fastpath.Alias{Key: key, Body: body, Status: http.StatusOK,
 		At: time.Now(), Until: time.Now().Add(time.Hour), Age: 3 * time.Second, TTL: time.Minute,
 		Head: [3][]byte{
 			fmt.Appendf(nil, "HTTP/1.1 200 OK\r\nContent-Length: %d\r\nContent-Type: a/b\r\nDate: %s\r\nAge: ", n, date),

@@ -26,13 +26,13 @@ import (
 	"mirrornet/pkg/transport/sockets"
 )
 
-// wholeServer joins the lane, the layer and package sockets as an edge does. Its tests hold with every Go, with and
-// without the fast path.
+// wholeServer joins the fast path, the layer and package sockets as an edge does. Its tests hold with every Go, with
+// and without the fast path.
 //
 // It has an alias for /hit in HTTP/2. /slow waits for release. Every response is "hello".
 type wholeServer struct {
 	http        *http.Server
-	lane        *fastpath.Listener
+	fastPath    *fastpath.Listener
 	connections sockets.Connections
 	trust       *tls.Config
 
@@ -54,15 +54,15 @@ func startWholeServer(t *testing.T, setup func(*http.Server)) *wholeServer {
 	socket, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 
-	s.lane, err = fastpath.WrapTLS(socket, s.http, fastpath.Config{Table: helloTable(), CallHandler: true,
+	s.fastPath, err = fastpath.WrapTLS(socket, s.http, fastpath.Config{Table: helloTable(), CallHandler: true,
 		Hit: func(netip.AddrPort, *fastpath.Alias, []byte, int64) { s.hits.Add(1) }})
 	must(t, err)
 
-	layer, err := h2.New(s.http, s.lane)
+	layer, err := h2.New(s.http, s.fastPath)
 	must(t, err)
 	must(t, s.connections.TrackHTTP2(s.http, layer.Wrap))
 
-	go s.http.Serve(s.lane)
+	go s.http.Serve(s.fastPath)
 	t.Cleanup(func() { s.http.Close() })
 	return s
 }
@@ -105,7 +105,7 @@ func (s *wholeServer) get(major int, path string, header http.Header) error {
 		DisableCompression: true}
 	defer transport.CloseIdleConnections()
 
-	request, _ := http.NewRequest(http.MethodGet, "https://"+s.lane.Addr().String()+path, nil)
+	request, _ := http.NewRequest(http.MethodGet, "https://"+s.fastPath.Addr().String()+path, nil)
 	request.Host = host
 	for name, values := range header {
 		request.Header[name] = values
@@ -126,7 +126,7 @@ func (s *wholeServer) get(major int, path string, header http.Header) error {
 
 // dialFrames returns an HTTP/2 connection on which the server has sent its settings.
 func (s *wholeServer) dialFrames(t *testing.T) *http2.Framer {
-	socket, err := net.Dial("tcp", s.lane.Addr().String())
+	socket, err := net.Dial("tcp", s.fastPath.Addr().String())
 	must(t, err)
 	t.Cleanup(func() { socket.Close() })
 

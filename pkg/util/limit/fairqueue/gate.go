@@ -22,7 +22,7 @@ const (
 )
 
 // ErrFull means that a client has [MaxWaiting] requests in its queue.
-var ErrFull = errors.New("turns: the client's queue is full")
+var ErrFull = errors.New("fairqueue: the client's queue is full")
 
 // Gate stands in front of a server that serves requests in the order of their arrival. It moves that server's queue to
 // itself, where clients take turns. The zero Gate is ready and safe for concurrent use.

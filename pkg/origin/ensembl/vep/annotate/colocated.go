@@ -40,7 +40,9 @@ func searchesKnown(data *source.Data, v *variant.Variant) bool {
 }
 
 // editsOf appends the edit of each allele of v to list. Every known variant with one of them touches search.
-func editsOf(list []alleleedit.Edit, v *variant.Variant, genome effect.Bases) (edits []alleleedit.Edit, search effect.Range) {
+func editsOf(
+	list []alleleedit.Edit, v *variant.Variant, genome effect.Bases,
+) (edits []alleleedit.Edit, search effect.Range) {
 	for i, a := range v.Each {
 		e := alleleedit.Of(&a.Variant)
 		e.Extend(genome)

@@ -1,5 +1,5 @@
 // Package http1 calls an http.Handler for a plain HTTP/1.1 GET or HEAD, as net/http's server would but with less work.
-// The handler sees the same request, and the client gets the same bytes. The tests of package lane compare the two.
+// The handler sees the same request, and the client gets the same bytes. The tests of package fastpath compare the two.
 package http1
 
 import (

@@ -14,7 +14,7 @@ import (
 // sniffed is the number of bytes from which a missing Content-Type is derived.
 const sniffed = 512
 
-var errFinished = errors.New("lane: the ResponseWriter was used after the handler had returned")
+var errFinished = errors.New("fastpath: the ResponseWriter was used after the handler had returned")
 
 // response is the handler's ResponseWriter. Writes pass through output.body to the output.
 type response struct {

@@ -149,8 +149,10 @@ func TestRequestsOfOneClient(t *testing.T) {
 		leave   int64
 		want    [][2]int64
 	}{
-		"a short range":        {nil, between(fileparts.Size-1, fileparts.Size+1), fileparts.Bounded, all, [][2]int64{{0, 2}}},
-		"around stored parts":  {[]int64{0, 3}, between(5, 6*fileparts.Size), fileparts.Bounded, all, [][2]int64{{1, 3}, {4, 6}}},
+		"a short range": {nil, between(fileparts.Size-1, fileparts.Size+1), fileparts.Bounded, all,
+			[][2]int64{{0, 2}}},
+		"around stored parts": {[]int64{0, 3}, between(5, 6*fileparts.Size), fileparts.Bounded, all,
+			[][2]int64{{1, 3}, {4, 6}}},
 		"a client that leaves": {nil, from(10*fileparts.Size + 5), fileparts.Open, 1000, [][2]int64{{10, 12}}},
 		"a client that stays": {nil, from(10 * fileparts.Size), fileparts.Open, all,
 			[][2]int64{{10, 12}, {12, 16}, {16, 24}, {24, 41}}},
@@ -299,7 +301,8 @@ func TestAnyClientsGetTheirBytes(t *testing.T) {
 		clients := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) client {
 			start := offsets.Draw(t, "start")
 			return client{between(start, max(start+1, offsets.Draw(t, "end"))),
-				fileparts.Reading(rapid.IntRange(0, 2).Draw(t, "reading")), rapid.SampledFrom([]int64{1, 1e6, all}).Draw(t, "leave"),
+				fileparts.Reading(rapid.IntRange(0, 2).Draw(t, "reading")),
+				rapid.SampledFrom([]int64{1, 1e6, all}).Draw(t, "leave"),
 				times.Draw(t, "delay"), times.Draw(t, "pause")}
 		}), 1, 6).Draw(rt, "clients")
 
@@ -327,7 +330,8 @@ func TestAnyClientsGetTheirBytes(t *testing.T) {
 }
 
 func TestOnlyFinishedPartsAreSaved(t *testing.T) {
-	for written, want := range map[int]int{fileparts.Size - 1: 0, fileparts.Size: 1, 3*fileparts.Size + 9: 3, len(content): 41} {
+	for written, want := range map[int]int{fileparts.Size - 1: 0, fileparts.Size: 1, 3*fileparts.Size + 9: 3,
+		len(content): 41} {
 		s := newSite()
 		s.file().SaveFrom(bytes.NewReader(content[:written]))
 

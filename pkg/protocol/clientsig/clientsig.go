@@ -38,15 +38,15 @@ const (
 
 // Errors of [Keys.Verify]; see also [SkewError].
 var (
-	ErrForm      = errors.New("vouch: malformed Mirror-Client header")
-	ErrSignature = errors.New("vouch: the signature matches no key of this origin")
+	ErrForm      = errors.New("clientsig: malformed Mirror-Client header")
+	ErrSignature = errors.New("clientsig: the signature matches no key of this origin")
 )
 
 // SkewError means that a header has a valid signature but a time outside [Window].
 type SkewError struct{ By time.Duration }
 
 func (e *SkewError) Error() string {
-	return fmt.Sprintf("vouch: the edge's clock differs by %s", words.Duration(e.By))
+	return fmt.Sprintf("clientsig: the edge's clock differs by %s", words.Duration(e.By))
 }
 
 // Keys sign and verify. They are immutable and safe for concurrent use.
@@ -55,11 +55,11 @@ type Keys struct{ keys signature.Keys }
 // New derives keys from the secrets of a key file. The first key signs, and all keys verify.
 func New(secrets [][]byte) (*Keys, error) {
 	if len(secrets) == 0 {
-		return nil, errors.New("vouch: no key")
+		return nil, errors.New("clientsig: no key")
 	}
 	keys, err := signature.Derive(secrets, info)
 	if err != nil {
-		return nil, fmt.Errorf("vouch: %w", err)
+		return nil, fmt.Errorf("clientsig: %w", err)
 	}
 	return &Keys{keys}, nil
 }

@@ -37,12 +37,12 @@ var balancerHeaders = map[string]string{
 }
 
 // Clients of two regions take turns on one connection.
-func TestLaneServesBalancers(t *testing.T) {
+func TestFastPathServesBalancers(t *testing.T) {
 	for name, lines := range balancerHeaders {
 		t.Run(name, func(t *testing.T) {
 			n := rig.New(t)
 			n.Peer("asia-1", nil)
-			c := n.Edge("europe-1", rig.Lane).DialLane("127.0.0.1")
+			c := n.Edge("europe-1", rig.FastPath).DialFastPath("127.0.0.1")
 			fields := func(client string, i int) []string {
 				return strings.Split(strings.NewReplacer("@", client, "#", fmt.Sprint(i)).Replace(lines), "|")
 			}
@@ -52,8 +52,8 @@ func TestLaneServesBalancers(t *testing.T) {
 			for i := 1; i < 4; i++ {
 				for client, nearest := range map[string]string{rig.Japan.String(): "asia", fmt.Sprint("192.0.2.", i): "europe"} {
 					a := c.Do("GET", "/thing/x", fields(client, i)...)
-					if got := a.Header.Get("Mirror-Nearest"); !a.ByLane || got != nearest {
-						t.Errorf("%s: lane %t, nearest region %q", client, a.ByLane, got)
+					if got := a.Header.Get("Mirror-Nearest"); !a.ByFastPath || got != nearest {
+						t.Errorf("%s: fast path %t, nearest region %q", client, a.ByFastPath, got)
 					}
 				}
 			}
@@ -62,11 +62,11 @@ func TestLaneServesBalancers(t *testing.T) {
 }
 
 // Once a proxy is no longer trusted, its open connection names no client.
-func TestLaneFollowsTrustedProxies(t *testing.T) {
+func TestFastPathFollowsTrustedProxies(t *testing.T) {
 	n := rig.New(t)
 	n.Peer("asia-1", nil)
-	e := n.Edge("europe-1", rig.Lane)
-	c, field := e.DialLane("127.0.0.1"), "X-Forwarded-For: "+rig.Japan.String()
+	e := n.Edge("europe-1", rig.FastPath)
+	c, field := e.DialFastPath("127.0.0.1"), "X-Forwarded-For: "+rig.Japan.String()
 	c.Warm("GET", "/thing/x", field)
 
 	if err := e.Reconfigure(edge.Settings{Origins: e.Origins}); err != nil {
@@ -77,8 +77,9 @@ func TestLaneFollowsTrustedProxies(t *testing.T) {
 	}
 }
 
-// Whatever other clients have left in the lane, it gives a client the response and the log line of the normal path.
-func FuzzLaneAgreesOnClient(f *testing.F) {
+// Whatever other clients have left in the fast path, it gives a client the response and the log line of the normal
+// path.
+func FuzzFastPathAgreesOnClient(f *testing.F) {
 	for _, list := range []string{"", "192.0.2.1", rig.Japan.String(), "192.0.2.2", "[2001:200::1]:443", "127.0.0.2",
 		"192.0.2.1, 133.39.1.1:5, 127.0.0.2", "133.39.1.1, unknown", `"::ffff:133.39.1.1"`, "fe80::1%eth0", ", ,"} {
 		for peer := range edgetest.Peers {
@@ -108,7 +109,7 @@ func FuzzLaneAgreesOnClient(f *testing.F) {
 			t.Errorf("from another request's alias:\n%v\nwant\n%v", early, want)
 		}
 		if got, ok := b.Fast(t, peer, head); !ok || !got.Equal(want) {
-			t.Errorf("lane %t:\n%v\nwant\n%v", ok, got, want)
+			t.Errorf("fast path %t:\n%v\nwant\n%v", ok, got, want)
 		}
 	})
 }
@@ -121,17 +122,17 @@ func bothSchemes(n *rig.Network) {
 }
 
 // On shared HTTP/1.1 connections, each client gets its own route and scheme. Only 127.0.0.1 is trusted.
-func TestLaneRoutesEachClientOfAConnection(t *testing.T) {
+func TestFastPathRoutesEachClientOfAConnection(t *testing.T) {
 	n := rig.New(t)
 	n.Peer("asia-1", nil)
 	bothSchemes(n)
-	e := n.Edge("europe-1", rig.Lane, func(c *edge.Config) {
+	e := n.Edge("europe-1", rig.FastPath, func(c *edge.Config) {
 		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 	})
 	n.Place("127.0.0.2", rig.Tokyo)
-	connections := map[string]*rig.LaneConn{}
+	connections := map[string]*rig.FastPathConn{}
 	for _, peer := range []string{"127.0.0.1", "127.0.0.2", "127.0.0.3"} {
-		connections[peer] = e.DialLane(peer)
+		connections[peer] = e.DialFastPath(peer)
 	}
 
 	compare := func(t rapid.TB, peer, accept, client, scheme, trace string) {
@@ -168,8 +169,8 @@ func TestLaneRoutesEachClientOfAConnection(t *testing.T) {
 	})
 
 	for _, action := range []string{"redirect", "serve"} {
-		if _, byLane := edgetest.CountedRequests(e, action); byLane == 0 {
-			t.Errorf("the lane counted no %s", action)
+		if _, byFastPath := edgetest.CountedRequests(e, action); byFastPath == 0 {
+			t.Errorf("the fast path counted no %s", action)
 		}
 	}
 }

@@ -15,19 +15,19 @@ import (
 	"mirrornet/pkg/util/observe"
 )
 
-// aliases feeds package lane, the fast path below net/http. An alias is a recorded response, which the lane replays
-// without calling the handler. Its alias key consists of the request's host, method and some headers. There are two
-// kinds:
+// aliases feeds package fastpath, the fast path below net/http. An alias is a recorded response, which the fast path
+// replays without calling the handler. Its alias key consists of the request's host, method and some headers. There are
+// two kinds:
 //
 //	kind        serves                    is recorded at           ends                      file
-//	a hit       one target                the second cache hit     with its stored response  lane_hit.go
-//	a redirect  most targets of its host  the second redirect      after a second            lane_redirect.go
+//	a hit       one target                the second cache hit     with its stored response  fast_path_hit.go
+//	a redirect  most targets of its host  the second redirect      after a second            fast_path_redirect.go
 //
 // A target is a path with its query. It is part of a hit's alias key, but not of a redirect's. A stored response ends
-// when it expires, or is replaced or deleted (lane_writes.go).
+// when it expires, or is replaced or deleted (fast_path_writes.go).
 //
-// An alias serves only clients of one routing class, which get the same routing decision (lane_class.go). All aliases
-// end when the generation changes.
+// An alias serves only clients of one routing class, which get the same routing decision (fast_path_class.go). All
+// aliases end when the generation changes.
 type aliases struct {
 	bodiesInStore func() bool         // Config.AliasHeads: an alias keeps only the header; the store has the body
 	onUse         func() func(string) // Config.AliasUsed
@@ -47,11 +47,11 @@ type aliases struct {
 	generation atomic.Uint64
 	writes     writeCounters
 	usage      *warm.Usage      // nil without warm starts
-	clock      func() time.Time // the lane's clock; if nil, the lane uses its own cached time
+	clock      func() time.Time // the fast path's clock; if nil, the fast path uses its own cached time
 }
 
-// Lane returns the configuration of the fast path below net/http. Its Table is nil if the fast path is off.
-func (e *Edge) Lane() fastpath.Config {
+// FastPath returns the configuration of the fast path below net/http. Its Table is nil if the fast path is off.
+func (e *Edge) FastPath() fastpath.Config {
 	al := e.aliases
 
 	return fastpath.Config{

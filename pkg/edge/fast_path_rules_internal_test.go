@@ -217,7 +217,8 @@ func TestAliasKeepsALongBodyOnlyForHTTP1(t *testing.T) {
 		http2  bool
 		length int
 		kept   bool
-	}{{false, fastpath.MaxHTTP2Body + 1, true}, {true, fastpath.MaxHTTP2Body, true}, {true, fastpath.MaxHTTP2Body + 1, false}} {
+	}{{false, fastpath.MaxHTTP2Body + 1, true}, {true, fastpath.MaxHTTP2Body, true},
+		{true, fastpath.MaxHTTP2Body + 1, false}} {
 		s := newAliasScene()
 		s.body = strings.Repeat("a", c.length)
 		if c.http2 {
@@ -301,7 +302,7 @@ func TestRedirectIntoAnotherDatasetIsNotOrdinary(t *testing.T) {
 	}
 }
 
-func TestSecondRedirectGetsAnAliasByTheLanesClock(t *testing.T) {
+func TestSecondRedirectGetsAnAliasByTheFastPathsClock(t *testing.T) {
 	s := newAliasScene()
 	later := s.ex.start.Add(time.Hour)
 	s.al.clock = func() time.Time { return later }

@@ -14,8 +14,8 @@ import (
 	"mirrornet/pkg/test/kit/sharedtest"
 )
 
-// endpoints is the origin's catalogue without its documentation. TestEndpointsOfTheMirrorsTests in pkg/test/e2e/cachekeys
-// keeps it up to date.
+// endpoints is the origin's catalogue without its documentation. TestEndpointsOfTheMirrorsTests in
+// pkg/test/e2e/cachekeys keeps it up to date.
 //
 //go:embed testdata/endpoints.jsonl
 var endpoints []byte

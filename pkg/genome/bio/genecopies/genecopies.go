@@ -1,5 +1,5 @@
-// Package genecopies tells the primary copy of a gene from those on haplotypes, patches and the like. It reads only names,
-// because annotation files have no other mark.
+// Package genecopies tells the primary copy of a gene from those on haplotypes, patches and the like. It reads only
+// names, because annotation files have no other mark.
 package genecopies
 
 import (

@@ -18,45 +18,46 @@ import (
 	"mirrornet/pkg/transport/fastpath"
 )
 
-// Lane gives an edge the table of the fast path.
-func Lane(c *edge.Config) { c.Aliases = fastpath.NewTable(1 << 20) }
+// FastPath gives an edge the table of the fast path.
+func FastPath(c *edge.Config) { c.Aliases = fastpath.NewTable(1 << 20) }
 
-// laneListener is a real socket, because the lane serves no other connection.
-type laneListener struct {
+// fastPathListener is a real socket, because the fast path serves no other connection.
+type fastPathListener struct {
 	address string
 	states  sync.Map  // http.ConnState by client address
-	served  chan bool // for each request that has been logged and counted, whether the lane has served it
+	served  chan bool // for each request that has been logged and counted, whether the fast path has served it
 }
 
-func (l *laneListener) report(byLane bool) {
+func (l *fastPathListener) report(byFastPath bool) {
 	select {
-	case l.served <- byLane:
+	case l.served <- byFastPath:
 	default: // the test has a client of its own
 	}
 }
 
-// LaneAddress returns the loopback address at which the edge serves with its fast path. It needs [New] and [Lane].
-func (e *Edge) LaneAddress() string {
+// FastPathAddress returns the loopback address at which the edge serves with its fast path. It needs [New] and
+// [FastPath].
+func (e *Edge) FastPathAddress() string {
 	if e.network.isSimulated() {
-		e.network.t.Fatal("the lane needs a real socket, which stops simulated time; use rig.New")
+		e.network.t.Fatal("the fast path needs a real socket, which stops simulated time; use rig.New")
 	}
 
 	if !fastpath.Available() {
 		e.network.t.Skip("the fast path is off with this Go; see pkg/transport/fastpath/README.md")
 	}
 
-	if e.lane == nil {
-		e.lane = e.listenWithLane()
+	if e.fastPath == nil {
+		e.fastPath = e.listenWithFastPath()
 	}
-	return e.lane.address
+	return e.fastPath.address
 }
 
-func (e *Edge) listenWithLane() *laneListener {
+func (e *Edge) listenWithFastPath() *fastPathListener {
 	n := e.network
 
 	socket, err := net.Listen("tcp", "127.0.0.1:0")
 	n.must(err)
-	l := &laneListener{address: socket.Addr().String(), served: make(chan bool, 1024)}
+	l := &fastPathListener{address: socket.Addr().String(), served: make(chan bool, 1024)}
 
 	server := &http.Server{
 		ConnState: func(c net.Conn, state http.ConnState) { l.states.Store(c.RemoteAddr().String(), state) },
@@ -66,7 +67,7 @@ func (e *Edge) listenWithLane() *laneListener {
 		}),
 	}
 
-	config := e.Lane()
+	config := e.FastPath()
 	count := config.Hit
 	config.Hit = func(client netip.AddrPort, a *fastpath.Alias, head []byte, sent int64) {
 		count(client, a, head, sent)
@@ -87,29 +88,29 @@ func (e *Edge) listenWithLane() *laneListener {
 	return l
 }
 
-// LaneConn is a connection to [Edge.LaneAddress]. Its responses tell which path has served them. For that, the
+// FastPathConn is a connection to [Edge.FastPathAddress]. Its responses tell which path has served them. For that, the
 // connections of an edge must take turns.
-type LaneConn struct {
+type FastPathConn struct {
 	net.Conn
 	edge *Edge
 	in   *bufio.Reader
 }
 
-// DialLane connects from a loopback address.
-func (e *Edge) DialLane(from string) *LaneConn {
+// DialFastPath connects from a loopback address.
+func (e *Edge) DialFastPath(from string) *FastPathConn {
 	n := e.network
 	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}
 
-	socket, err := dialer.DialContext(n.ctx, "tcp", e.LaneAddress())
+	socket, err := dialer.DialContext(n.ctx, "tcp", e.FastPathAddress())
 	n.must(err)
 	n.t.Cleanup(func() { socket.Close() })
 
 	conn := testconn.New(socket, time.Minute)
-	return &LaneConn{Conn: conn, edge: e, in: bufio.NewReader(conn)}
+	return &FastPathConn{Conn: conn, edge: e, in: bufio.NewReader(conn)}
 }
 
 // Do sends a request with these header lines, exactly as they are written. It adds a missing Host.
-func (c *LaneConn) Do(method, target string, lines ...string) *Response {
+func (c *FastPathConn) Do(method, target string, lines ...string) *Response {
 	c.edge.network.t.Helper()
 
 	if !slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, "Host:") }) {
@@ -121,8 +122,8 @@ func (c *LaneConn) Do(method, target string, lines ...string) *Response {
 }
 
 // Receive reads a response, and waits until the edge has finished its request.
-func (c *LaneConn) Receive(method string) *Response {
-	n, l := c.edge.network, c.edge.lane
+func (c *FastPathConn) Receive(method string) *Response {
+	n, l := c.edge.network, c.edge.fastPath
 	n.t.Helper()
 
 	head, err := http.ReadResponse(c.in, &http.Request{Method: method})
@@ -132,9 +133,9 @@ func (c *LaneConn) Receive(method string) *Response {
 
 	response := &Response{Status: head.StatusCode, Header: head.Header, Body: string(body)}
 	select {
-	case response.ByLane = <-l.served:
+	case response.ByFastPath = <-l.served:
 	case <-time.After(time.Minute):
-		n.t.Fatalf("neither the lane nor the handler has sent %v", response)
+		n.t.Fatalf("neither the fast path nor the handler has sent %v", response)
 	}
 
 	n.Await(func() bool { // net/http would keep a request that arrived sooner
@@ -144,13 +145,14 @@ func (c *LaneConn) Receive(method string) *Response {
 	return response
 }
 
-// Warm repeats a request until the lane serves it. It returns the last normal response, or nil, and the lane's first.
-func (c *LaneConn) Warm(method, target string, lines ...string) (normal, fast *Response) {
+// Warm repeats a request until the fast path serves it. It returns the last normal response, or nil, and the fast
+// path's first.
+func (c *FastPathConn) Warm(method, target string, lines ...string) (normal, fast *Response) {
 	c.edge.network.t.Helper()
 
 	c.edge.network.Await(func() bool {
 		normal, fast = fast, c.Do(method, target, lines...)
-		return fast.ByLane
+		return fast.ByFastPath
 	})
 	return normal, fast
 }

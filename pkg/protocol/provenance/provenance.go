@@ -1,5 +1,5 @@
-// Package provenance tells a source's own response from one that another program has sent in its place, such as a proxy's
-// maintenance page or the 404 of a router without a backend. Such a response is foreign, and counts as none.
+// Package provenance tells a source's own response from one that another program has sent in its place, such as a
+// proxy's maintenance page or the 404 of a router without a backend. Such a response is foreign, and counts as none.
 //
 // Each kind of source puts a mark on its responses, and has one document that only it serves, its proof (proof.go).
 // A response is foreign only if two signs agree:

@@ -283,9 +283,11 @@ func TestKeyOrder(t *testing.T) {
 		case 0:
 			return mysqldump.Value{}
 		case 1:
-			return mysqldump.Value{Kind: mysqldump.IsInt, Int: rapid.OneOf(rapid.Int64(), rapid.Int64Range(-300, 300)).Draw(t, "int")}
+			return mysqldump.Value{Kind: mysqldump.IsInt,
+				Int: rapid.OneOf(rapid.Int64(), rapid.Int64Range(-300, 300)).Draw(t, "int")}
 		case 2:
-			return mysqldump.Value{Kind: mysqldump.IsText, Data: []byte(rapid.StringMatching(`[aAbB_\x00]{0,3}`).Draw(t, "text"))}
+			return mysqldump.Value{Kind: mysqldump.IsText,
+				Data: []byte(rapid.StringMatching(`[aAbB_\x00]{0,3}`).Draw(t, "text"))}
 		}
 		return mysqldump.Value{Kind: mysqldump.IsBlob, Data: rapid.SliceOfN(rapid.Byte(), 0, 3).Draw(t, "blob")}
 	})

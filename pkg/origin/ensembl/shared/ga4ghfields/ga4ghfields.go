@@ -1,5 +1,5 @@
-// Package ga4ghfields reads the fields of GA4GH requests. Clients send numbers as strings and IDs as numbers, and they send
-// null or "" for a field that they do not use.
+// Package ga4ghfields reads the fields of GA4GH requests. Clients send numbers as strings and IDs as numbers, and they
+// send null or "" for a field that they do not use.
 package ga4ghfields
 
 import (

@@ -63,7 +63,7 @@ type Run struct {
 	overLimit  atomic.Int64 // the bytes of the loads that the limit has refused
 	abandoned  atomic.Bool  // the command has ended without an answer that a load was to supply
 	hasEnded   atomic.Bool  // the command has ended
-	sites      sync.Map     // *site.Patience by host
+	sites      sync.Map     // *sitefetch.Patience by host
 	folders    sync.Map     // has the paths of those that needed a load
 
 	mu       sync.Mutex

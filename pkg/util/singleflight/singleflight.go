@@ -1,6 +1,6 @@
-// Package singleflight merges concurrent calls for the same key into one flight. A flight usually has one attempt, which is
-// the first caller's function on its own goroutine. Each caller waits under its own context. When the last caller
-// leaves, the attempt is cancelled, unless it has called [Outlast].
+// Package singleflight merges concurrent calls for the same key into one flight. A flight usually has one attempt,
+// which is the first caller's function on its own goroutine. Each caller waits under its own context. When the last
+// caller leaves, the attempt is cancelled, unless it has called [Outlast].
 //
 // A caller that joins an overdue flight starts a second attempt, and the first answer wins (overdue.go).
 //
@@ -26,13 +26,13 @@ import (
 
 var (
 	// ErrGoexit is returned if the function called [runtime.Goexit].
-	ErrGoexit = errors.New("collapse: the function called runtime.Goexit")
+	ErrGoexit = errors.New("singleflight: the function called runtime.Goexit")
 	// ErrAbandoned is the cancellation cause of an attempt when all callers have left.
-	ErrAbandoned = errors.New("collapse: all callers have left")
+	ErrAbandoned = errors.New("singleflight: all callers have left")
 	// ErrOvertaken is the cancellation cause of an attempt that another has beaten or replaced.
-	ErrOvertaken = errors.New("flights: another attempt has taken over")
+	ErrOvertaken = errors.New("singleflight: another attempt has taken over")
 	// ErrLate is returned at [Work.Deadline].
-	ErrLate = fmt.Errorf("flights: no attempt has answered in time: %w", context.DeadlineExceeded)
+	ErrLate = fmt.Errorf("singleflight: no attempt has answered in time: %w", context.DeadlineExceeded)
 )
 
 // PanicError is returned if the function panicked. All waiters share it and must not modify it.
@@ -42,7 +42,9 @@ type PanicError struct {
 }
 
 // Error returns the panic value without the stack.
-func (e *PanicError) Error() string { return fmt.Sprintf("collapse: panic: %v", redact.Panic(e.Value)) }
+func (e *PanicError) Error() string {
+	return fmt.Sprintf("singleflight: panic: %v", redact.Panic(e.Value))
+}
 
 // Unwrap returns the panic value if it is an error.
 func (e *PanicError) Unwrap() error {
@@ -268,7 +270,7 @@ func (g *Group[K, V]) publish(f *flight[V], a *attempt[V], v V) bool {
 	defer g.mu.Unlock()
 
 	if f.result == a {
-		panic("collapse: published twice")
+		panic("singleflight: published twice")
 	}
 	if f.waiters == 0 || !slices.Contains(f.attempts, a) {
 		return false

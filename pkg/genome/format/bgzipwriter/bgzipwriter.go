@@ -1,5 +1,5 @@
-// Package bgzipwriter writes the block compression of bgzip, which gzip reads and tabix indexes. The writer of biogo/hts is
-// bound to the standard library's deflate, which takes longer than the annotation of the variants.
+// Package bgzipwriter writes the block compression of bgzip, which gzip reads and tabix indexes. The writer of
+// biogo/hts is bound to the standard library's deflate, which takes longer than the annotation of the variants.
 package bgzipwriter
 
 import (

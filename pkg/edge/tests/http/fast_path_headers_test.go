@@ -31,22 +31,22 @@ var clientHeaders = map[string]string{
 		"Sec-Fetch-Dest: empty|Sec-Fetch-Mode: cors|Sec-Fetch-Site: same-origin|Priority: u=4|TE: trailers",
 }
 
-func TestLaneServesRealClients(t *testing.T) {
-	e := rig.New(t).Edge("europe-1", rig.Lane)
+func TestFastPathServesRealClients(t *testing.T) {
+	e := rig.New(t).Edge("europe-1", rig.FastPath)
 	for name, lines := range clientHeaders {
 		a := new(rig.Response)
-		for i := 0; i < 50 && !a.ByLane; i++ {
-			a = e.DialLane("127.0.0.1").Do("GET", "/thing/x", strings.Split(strings.ReplaceAll(lines, "#", fmt.Sprint(i)),
+		for i := 0; i < 50 && !a.ByFastPath; i++ {
+			a = e.DialFastPath("127.0.0.1").Do("GET", "/thing/x", strings.Split(strings.ReplaceAll(lines, "#", fmt.Sprint(i)),
 				"|")...)
 		}
-		if !a.ByLane || a.Status != http.StatusOK {
-			t.Errorf("%s: status %d, lane %t", name, a.Status, a.ByLane)
+		if !a.ByFastPath || a.Status != http.StatusOK {
+			t.Errorf("%s: status %d, fast path %t", name, a.Status, a.ByFastPath)
 		}
 	}
 }
 
 // After requests with the first header, one with the second must not use an alias.
-func TestLaneKeepsClientsApart(t *testing.T) {
+func TestFastPathKeepsClientsApart(t *testing.T) {
 	const fresh, heuristic = "Cache-Control: max-age=60", "Last-Modified: Mon, 02 Jan 2006 15:04:05 GMT"
 	for _, k := range []struct{ lifetime, vary, first, second string }{
 		{fresh, "Cookie", "Cookie: id=1", "Cookie: id=2"},
@@ -75,20 +75,20 @@ func TestLaneKeepsClientsApart(t *testing.T) {
 	} {
 		n := rig.New(t)
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1", rig.Lane, rig.NoCatalogue)
+		e := n.Edge("europe-1", rig.FastPath, rig.NoCatalogue)
 		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 			name, value, _ := strings.Cut(k.lifetime, ": ")
 			w.Header().Set(name, value)
 			w.Header().Set("Vary", k.vary)
 			fmt.Fprint(w, "text")
 		})
-		c := e.DialLane("127.0.0.1")
+		c := e.DialFastPath("127.0.0.1")
 		c.Do("GET", "/x")
 		for range 4 {
 			c.Do("GET", "/x", k.first)
 		}
-		if e.DialLane("127.0.0.1").Do("GET", "/x", k.second).ByLane {
-			t.Errorf("%+v: served by the lane", k)
+		if e.DialFastPath("127.0.0.1").Do("GET", "/x", k.second).ByFastPath {
+			t.Errorf("%+v: served by the fast path", k)
 		}
 	}
 }
@@ -122,7 +122,7 @@ func TestHTTP2KeepsNoUnusableBodies(t *testing.T) {
 				r.Header.Set("Accept-Encoding", k.encoding)
 				e.Send(r)
 			}
-			l, _ := fastpath.Wrap(nil, new(http.Server), e.Lane())
+			l, _ := fastpath.Wrap(nil, new(http.Server), e.FastPath())
 			_, usable := l.Client(&net.TCPAddr{IP: net.IPv4(192, 0, 2, 1)}).Find(fmt.Appendf(nil, // httptest's client address
 				"%s /thing/x HTTP/1.1\r\nHost: europe.test\r\nAccept-Encoding: %s\r\n\r\n", k.method, k.encoding), time.Now())
 			if table.Len() != k.aliases || table.Bytes() > fastpath.MaxHTTP2Body || usable != k.usable {

@@ -31,7 +31,7 @@ func (al *aliases) classOf(ex *exchange) uint32 {
 	})
 }
 
-// combine makes one class of a client's ways in all datasets, because the lane does not know a request's dataset.
+// combine makes one class of a client's ways in all datasets, because the fast path does not know a request's dataset.
 // Ways differ if a region lacks a dataset. A collision could name a wrong nearest region, but never changes the data.
 func (al *aliases) combine(wayIn func(*dataset) uint32) uint32 {
 	usual := wayIn(al.datasets.standard)

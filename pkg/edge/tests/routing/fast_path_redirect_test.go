@@ -28,33 +28,33 @@ func homeInAsia(n *rig.Network) {
 }
 
 // loadPage sends the request of a browser.
-func loadPage(c *rig.LaneConn, target string, lines ...string) *rig.Response {
+func loadPage(c *rig.FastPathConn, target string, lines ...string) *rig.Response {
 	return c.Do("GET", target, append([]string{"Host: rest.test", "Accept: text/html", "Sec-Fetch-Mode: navigate"},
 		lines...)...)
 }
 
-// The lane's redirects equal the normal path's, for each target.
-func TestLaneRedirects(t *testing.T) {
+// The fast path's redirects equal the normal path's, for each target.
+func TestFastPathRedirects(t *testing.T) {
 	lines := &logtest.Buffer{}
 	n := rig.New(t)
 	n.Peer("asia-1", nil)
 	homeInAsia(n)
-	e := n.Edge("europe-1", rig.Lane, func(c *edge.Config) {
+	e := n.Edge("europe-1", rig.FastPath, func(c *edge.Config) {
 		c.AccessLog = slog.New(slog.NewJSONHandler(lines, nil))
 	})
-	c := e.DialLane("127.0.0.1")
-	warm := func() { n.Await(func() bool { return loadPage(c, "/thing/warm").ByLane }) }
+	c := e.DialFastPath("127.0.0.1")
+	warm := func() { n.Await(func() bool { return loadPage(c, "/thing/warm").ByFastPath }) }
 	for _, target := range []string{"/", "/network", "/thing/x", "/thing/y?a=1;b=2", "/a/b:c@1.5~x?q=%3b&r=1"} {
 		want := e.Get(target, "Host", "rest.test", "Accept", "text/html", "Sec-Fetch-Mode", "navigate")
 		warm()
-		all, byLane := edgetest.CountedRequests(e, "")
+		all, byFastPath := edgetest.CountedRequests(e, "")
 		got := loadPage(c, target)
-		if now, nowByLane := edgetest.CountedRequests(e, ""); now != all+1 || nowByLane != byLane+1 {
-			t.Errorf("%s counts as %d requests, and %d of the lane; want one", target, now-all, nowByLane-byLane)
+		if now, nowByFastPath := edgetest.CountedRequests(e, ""); now != all+1 || nowByFastPath != byFastPath+1 {
+			t.Errorf("%s counts as %d requests, and %d of the fast path; want one", target, now-all, nowByFastPath-byFastPath)
 		}
 		got.Header.Del("Date")
 		got.Header.Del("Content-Length")
-		if !got.ByLane || got.Status != 307 || got.Body != want.Body ||
+		if !got.ByFastPath || got.Status != 307 || got.Body != want.Body ||
 			!maps.EqualFunc(got.Header, want.Header, slices.Equal[[]string]) {
 			t.Errorf("%s: %+v, not %d %v %q", target, got, want.Status, want.Header, want.Body)
 		}
@@ -71,11 +71,11 @@ func TestLaneRedirects(t *testing.T) {
 		"/thing/json": {"Cdn-Loop: mirrornet"},
 		"//thing/x":   nil, "/thing/x?": nil, "/thing/x?a=1&": nil,
 	} {
-		if a := loadPage(c, name, fields...); a.ByLane {
-			t.Errorf("%s %v: the lane answers %v", name, fields, a.Header)
+		if a := loadPage(c, name, fields...); a.ByFastPath {
+			t.Errorf("%s %v: the fast path answers %v", name, fields, a.Header)
 		}
 	}
-	if a := loadPage(c, "/thing/x", "Cookie: a=b; c=d"); !a.ByLane || a.Status != 307 {
+	if a := loadPage(c, "/thing/x", "Cookie: a=b; c=d"); !a.ByFastPath || a.Status != 307 {
 		t.Errorf("with cookies of others: %+v", a)
 	}
 	if a := c.Do("HEAD", "/thing/x", "Host: rest.test", "Accept: text/html",
@@ -90,7 +90,7 @@ func TestLaneRedirects(t *testing.T) {
 	e.See("asia-1", health.Serving)
 	warm()
 	n.Skip(2 * time.Second)
-	if a := loadPage(c, "/thing/x"); a.Status != 307 || a.ByLane {
+	if a := loadPage(c, "/thing/x"); a.Status != 307 || a.ByFastPath {
 		t.Errorf("its Date is too old: %d %v", a.Status, a.Header)
 	}
 }
@@ -100,7 +100,7 @@ func TestSharesRedirect(t *testing.T) {
 	n := rig.New(t)
 	n.Peer("asia-1", nil)
 	homeInAsia(n)
-	e := n.Edge("europe-1", rig.Lane)
+	e := n.Edge("europe-1", rig.FastPath)
 	sharesRedirect := redirectAlias(e, "/thing/x").Alike
 	rapid.Check(t, func(t *rapid.T) {
 		pieces := rapid.SliceOfN(rapid.SampledFrom([]string{"a", "Z", "0", "/", "/", "-", ".", "..", "well-known", "~",
@@ -144,7 +144,7 @@ func lastLogLine(t *testing.T, log *logtest.Buffer) (line map[string]any) {
 	return line
 }
 
-// redirectAlias repeats a page load and returns the alias that the edge records for the lane.
+// redirectAlias repeats a page load and returns the alias that the edge records for the fast path.
 func redirectAlias(e *rig.Edge, target string) *fastpath.Alias {
 	r := e.NewRequest("GET", target, nil, "Host", "rest.test", "Accept", "text/html")
 	key, _ := fastpath.AppendForwardedAnyKey(nil, r, false)

@@ -8,8 +8,8 @@ import (
 )
 
 // appendAliasFields appends the lines of a response header as net/http writes them, except for the omitted fields. ok
-// is false if a field is not well formed. net/http would change or drop it, but the lane sends its bytes unchecked. So
-// such a response must not become an alias.
+// is false if a field is not well formed. net/http would change or drop it, but the fast path sends its bytes
+// unchecked. So such a response must not become an alias.
 func appendAliasFields(head []byte, h http.Header, omitted ...string) (_ []byte, ok bool) {
 	for _, name := range slices.Sorted(maps.Keys(h)) {
 		if slices.Contains(omitted, name) {

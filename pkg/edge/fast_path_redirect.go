@@ -11,8 +11,8 @@ import (
 )
 
 // This file lets the fast path replay a redirect, because net/http costs far more than the routing decision. The alias
-// is not tied to a target: the lane copies each request's target into the Location and the body. addRedirect records
-// the alias, and sharesRedirect tells the lane which targets and cookies it may serve.
+// is not tied to a target: the fast path copies each request's target into the Location and the body. addRedirect
+// records the alias, and sharesRedirect tells the fast path which targets and cookies it may serve.
 //
 // A redirect always leads to the nearest region, so it has no Link header, and no other field contains the target.
 
@@ -29,7 +29,7 @@ func (al *aliases) addRedirect(r *http.Request, ex *exchange, h http.Header, tex
 		return
 	}
 
-	// The lane leaves some requests to the handler, such as those with credentials, a range or two Cookie headers.
+	// The fast path leaves some requests to the handler, such as those with credentials, a range or two Cookie headers.
 	key, isEligible := fastpath.AppendForwardedAnyKey(make([]byte, 0, 256), r, ex.viaProxy)
 	if !isEligible {
 		return
@@ -50,7 +50,7 @@ func (al *aliases) addRedirect(r *http.Request, ex *exchange, h http.Header, tex
 		}
 	}
 
-	now := al.laneTime()
+	now := al.fastPathTime()
 	head, ok := redirectAliasHead(h, base, now)
 	if !ok {
 		return
@@ -68,7 +68,7 @@ func (al *aliases) addRedirect(r *http.Request, ex *exchange, h http.Header, tex
 
 // isOrdinaryRedirect reports whether the redirect of this request is also right for other targets and clients.
 func (al *aliases) isOrdinaryRedirect(r *http.Request, ex *exchange) bool {
-	// The lane always sends a redirect with its body, which the response to a HEAD must not have.
+	// The fast path always sends a redirect with its body, which the response to a HEAD must not have.
 	if r.Method != http.MethodGet {
 		return false
 	}
@@ -85,16 +85,16 @@ func (al *aliases) isOrdinaryRedirect(r *http.Request, ex *exchange) bool {
 	return ex.dataset == al.datasets.standard
 }
 
-// laneTime returns the time by the clock with which the lane checks an alias's expiry.
-func (al *aliases) laneTime() time.Time {
+// fastPathTime returns the time by the clock with which the fast path checks an alias's expiry.
+func (al *aliases) fastPathTime() time.Time {
 	if al.clock != nil {
 		return al.clock()
 	}
 	return al.now()
 }
 
-// redirectAliasHead returns a redirect's header as [lane.Alias.Head]. That has two gaps, which the lane fills with the
-// request's target and with the length of the body. ok is false if the header must not be replayed.
+// redirectAliasHead returns a redirect's header as [fastpath.Alias.Head]. That has two gaps, which the fast path fills
+// with the request's target and with the length of the body. ok is false if the header must not be replayed.
 func redirectAliasHead(h http.Header, base string, now time.Time) (head [3][]byte, ok bool) {
 	if !isWellFormedField("Location", base) {
 		return head, false

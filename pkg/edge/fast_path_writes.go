@@ -12,7 +12,7 @@ import (
 )
 
 // This file ends an alias when its stored response is replaced or deleted. The alias notes the write counter of its
-// cache key, and the lane compares that number before each use.
+// cache key, and the fast path compares that number before each use.
 
 // writeCounters counts puts and deletes per key. Keys share counters, so a collision ends an alias early but
 // never causes a wrong response.

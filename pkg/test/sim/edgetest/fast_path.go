@@ -42,7 +42,7 @@ func NewBothPaths(t testing.TB, n *rig.Network, options ...rig.Option) *BothPath
 		c.Aliases, c.AccessLog = fastpath.NewTable(16<<20), slog.New(slog.NewJSONHandler(b.LogLines, nil))
 	})...)
 
-	l, err := fastpath.Wrap(nil, new(http.Server), b.Lane())
+	l, err := fastpath.Wrap(nil, new(http.Server), b.FastPath())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +94,7 @@ func (b *BothPaths) Normal(t *testing.T, peer, head string) (Result, bool) {
 	return b.result(t, w.Status, w.Header), true
 }
 
-// Fast sends an HTTP/2 request to the lane. It returns false if there is no alias.
+// Fast sends an HTTP/2 request to the fast path. It returns false if there is no alias.
 func (b *BothPaths) Fast(t *testing.T, peer, head string) (Result, bool) {
 	match, ok := b.Connections[peer].Find([]byte(head), time.Now())
 	if !ok {
@@ -110,8 +110,8 @@ func (b *BothPaths) Fast(t *testing.T, peer, head string) (Result, bool) {
 	return b.result(t, resp.StatusCode, resp.Header), true
 }
 
-// CountedRequests reads the metrics: the number of requests with an action, and of those that the lane has served.
-func CountedRequests(e *rig.Edge, action string) (all, byLane int) {
+// CountedRequests reads the metrics: the number of requests with an action, and of those that the fast path has served.
+func CountedRequests(e *rig.Edge, action string) (all, byFastPath int) {
 	for line := range strings.Lines(e.MetricsPage()) {
 		if !strings.HasPrefix(line, `mirrornet_requests_total{action="`+action) {
 			continue
@@ -120,10 +120,10 @@ func CountedRequests(e *rig.Edge, action string) (all, byLane int) {
 		count, _ := strconv.Atoi(strings.Fields(line)[1])
 		all += count
 		if strings.Contains(line, `tier="lane"`) {
-			byLane += count
+			byFastPath += count
 		}
 	}
-	return all, byLane
+	return all, byFastPath
 }
 
 // AliasOf repeats a request, and returns the alias under key, or nil.
@@ -132,6 +132,6 @@ func AliasOf(e *rig.Edge, r *http.Request, key []byte) *fastpath.Alias {
 		e.Send(r)
 	}
 
-	class, generation, _ := e.Lane().Class(netip.MustParseAddrPort(r.RemoteAddr))
+	class, generation, _ := e.FastPath().Class(netip.MustParseAddrPort(r.RemoteAddr))
 	return e.Aliases.Get(key, class, generation, e.Now())
 }

@@ -24,8 +24,8 @@ import (
 //
 // A hit without an alias is still correct. It only costs more CPU time.
 
-// laneTiming is the fast path's Server-Timing. Its durations round to zero.
-const laneTiming = `route;dur=0.00, cache;desc="hit";dur=0.00, lane`
+// fastPathTiming is the fast path's Server-Timing. Its durations round to zero.
+const fastPathTiming = `route;dur=0.00, cache;desc="hit";dur=0.00, lane`
 
 // considerRecording returns the alias key under which a response is to be recorded, or nil if it is not to be. It notes
 // each suitable hit in the table, and returns a key only from the second one on.
@@ -58,12 +58,12 @@ func (al *aliases) canSendBody(r *http.Request, stored *store.Response) bool {
 	asksForRange := len(r.Header["Range"]) > 0
 
 	if al.bodiesInStore() {
-		// The lane would read the body from the store and send all of it. It never cuts out a range.
+		// The fast path would read the body from the store and send all of it. It never cuts out a range.
 		if asksForRange {
 			return false
 		}
 
-		// Over HTTP/2, the lane does not read the store at all. It can only replay a response without a body: one to a
+		// Over HTTP/2, the fast path does not read the store at all. It can only replay a response without a body: one to a
 		// HEAD, or the 304 that a conditional GET may get.
 		if r.ProtoMajor == 2 && isUnconditionalGet(r) {
 			return false
@@ -129,7 +129,7 @@ func isOrdinaryRequest(r *http.Request, ex *exchange) bool {
 func (al *aliases) keyIfRepeated(r *http.Request, ex *exchange, stored *store.Response) []byte {
 	var buffer [512]byte
 
-	// The lane leaves some requests to the handler, such as those with credentials or cache directives.
+	// The fast path leaves some requests to the handler, such as those with credentials or cache directives.
 	key, isEligible := fastpath.AppendForwardedKey(buffer[:0], ex.asSent(r), nil, ex.viaProxy)
 	if !isEligible {
 		return nil
@@ -142,7 +142,7 @@ func (al *aliases) keyIfRepeated(r *http.Request, ex *exchange, stored *store.Re
 		return nil
 	}
 
-	// The lane compares only some headers. If the response varies on another, a client could get the wrong variant.
+	// The fast path compares only some headers. If the response varies on another, a client could get the wrong variant.
 	// This call checks that, and returns the same key again. It comes late because only repeated requests are worth
 	// the parsing of Vary.
 	vary, variesOnAnything := rfc9111.VaryFields(stored.Header)
@@ -235,20 +235,20 @@ func (al *aliases) addHit(rec *recorder, ex *exchange, p *plan, resp *httpcache.
 	})
 }
 
-// aliasHead returns the recorded header as [lane.Alias.Head]. That has two gaps, which the lane fills with the current
-// Age and with the ttl of Cache-Status. ok is false if the header must not be replayed.
+// aliasHead returns the recorded header as [fastpath.Alias.Head]. That has two gaps, which the fast path fills with the
+// current Age and with the ttl of Cache-Status. ok is false if the header must not be replayed.
 func (rec *recorder) aliasHead() (head [3][]byte, ok bool) {
 	// A cookie is meant for one client.
 	if len(rec.header["Set-Cookie"]) > 0 {
 		return head, false
 	}
 
-	// An error such as 416 has no Age, but the lane would add one.
+	// An error such as 416 has no Age, but the fast path would add one.
 	if len(rec.header["Age"]) == 0 {
 		return head, false
 	}
 
-	// The lane writes exactly one Cache-Status, with a ttl.
+	// The fast path writes exactly one Cache-Status, with a ttl.
 	beforeTTL, fromTTL, hasTTL := strings.Cut(rec.header.Get("Cache-Status"), "; ttl=")
 	if !hasTTL || len(rec.header["Cache-Status"]) != 1 {
 		return head, false
@@ -262,7 +262,7 @@ func (rec *recorder) aliasHead() (head [3][]byte, ok bool) {
 		return head, false
 	}
 
-	// A body that was compressed on the fly has no Content-Length. The lane cannot send chunks, so it needs one.
+	// A body that was compressed on the fly has no Content-Length. The fast path cannot send chunks, so it needs one.
 	if len(rec.header["Content-Length"]) == 0 && len(rec.body) > 0 {
 		fixed = append(fixed, "Content-Length: "...)
 		fixed = strconv.AppendInt(fixed, int64(len(rec.body)), 10)
@@ -272,7 +272,7 @@ func (rec *recorder) aliasHead() (head [3][]byte, ok bool) {
 	return [3][]byte{
 		bytes.Clone(append(fixed, "Age: "...)), // the table counts capacity, so the spare room is cut off
 		[]byte("\r\nCache-Status: " + beforeTTL + "; ttl="),
-		[]byte(afterTTL + "\r\nServer-Timing: " + laneTiming + "\r\n\r\n"),
+		[]byte(afterTTL + "\r\nServer-Timing: " + fastPathTiming + "\r\n\r\n"),
 	}, true
 }
 
@@ -290,15 +290,15 @@ func (al *aliases) bodyOf(rec *recorder, p *plan, stored *store.Response) (body 
 	}
 
 	if al.bodiesInStore() {
-		// The lane would send the stored bytes, and they would not match the recorded header.
+		// The fast path would send the stored bytes, and they would not match the recorded header.
 		if !rec.hasUnchangedBody(p, stored) {
 			return aliasBody{}, false
 		}
 		return aliasBody{read: al.storedBody(stored)}, true
 	}
 
-	// The lane sends no body of this length over HTTP/2. Without an alias, each later hit would be copied in vain. So it
-	// gets a placeholder, which stops further recording and hands each request to the handler.
+	// The fast path sends no body of this length over HTTP/2. Without an alias, each later hit would be copied in vain. So
+	// it gets a placeholder, which stops further recording and hands each request to the handler.
 	if rec.http2 && len(rec.body) > fastpath.MaxHTTP2Body {
 		placeholder := aliasBody{read: func() ([]byte, bool) { return nil, false }}
 		return placeholder, true

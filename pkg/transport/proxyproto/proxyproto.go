@@ -8,7 +8,7 @@
 // The header is read on a connection's first use, so a slow sender never blocks Accept.
 //
 // go-proxyproto parses the header, but its listener is not used. That listener buffers the bytes after the header, and
-// package lane must read them from the socket. This package peeks at the socket and consumes only the header.
+// package fastpath must read them from the socket. This package peeks at the socket and consumes only the header.
 package proxyproto
 
 import (

@@ -1,4 +1,5 @@
-// Package linkedfile reads a bgzip file that a genome file refers to, and makes sure that it still has the loaded content.
+// Package linkedfile reads a bgzip file that a genome file refers to, and makes sure that it still has the loaded
+// content.
 //
 // A file is identified by its bytes. Its path and modification time only tell when to compare them again.
 package linkedfile
