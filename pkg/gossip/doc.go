@@ -2,6 +2,9 @@
 // It uses memberlist (SWIM with Lifeguard). Nodes can also publish statements to all nodes ([Gossip.Share]) and
 // request data from one node ([Gossip.Ask]).
 //
+// This folder holds membership: who belongs to the network, how a node joins, and the keys and region files that all
+// share. It may import transport, protocol and util. Only it imports memberlist and Serf.
+//
 // A node joins through its seeds, the entries of Config.Join (seed.go). It keeps trying them and the dead members
 // (join.go), and the nodes that it remembers (rejoin.go), so that a partition heals. An attempt to join is a push/pull:
 // two nodes send each other all members and statements that they know, over TCP. Members also use it to catch up.

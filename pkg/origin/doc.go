@@ -1,6 +1,10 @@
 // Package origin serves API modules over HTTP. Routes, input validation, content negotiation, caching headers, the
 // OpenAPI document and the catalogue all derive from the modules' endpoint declarations (package apispec).
 //
+// This folder holds all that only the program origin has: this server, the API's modules, the commands and the mirror.
+// It may import genome, cache, transport, protocol and util. No module in ensembl imports another, except that any may
+// import vep, and no stage of vep imports another.
+//
 // An API request passes through these files:
 //   - routes.go matches it to an endpoint.
 //   - limit.go and admission.go apply the rate limit and the concurrency limits.

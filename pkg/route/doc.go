@@ -1,6 +1,9 @@
 // Package route decides which region serves a client. Its inputs are the client's location, the region map,
 // health and load. It does no I/O and reads no clock. docs/network.md#routing has the main rules.
 //
+// This folder holds the choice of a region, its inputs (location, health, drains and round trips) and the name server
+// that publishes it. It may import transport, protocol and util.
+//
 // A [Router] is a compiled [World]. It makes a [Decision] in three steps:
 //   - order.go sorts the regions for the client's location, by rules and then by expected round trip.
 //   - exclude.go leaves out those that cannot take the client, and choose.go picks one of the rest. It considers the

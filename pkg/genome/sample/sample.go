@@ -216,6 +216,3 @@ func (r *rows) write(ctx context.Context, w *load.Writer, e genomedb.Entry) erro
 	}
 	return w.Catalogue(ctx, e)
 }
-
-// CoreSchema returns the SQL schema of the core tables that the API queries.
-func CoreSchema() string { return coreschema.SQL }

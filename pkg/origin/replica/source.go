@@ -121,7 +121,8 @@ func (s *webSource) open(ctx context.Context, m *meter, path string, offset, len
 	at := s.base.JoinPath((&url.URL{Path: path}).EscapedPath())
 
 	body, err := client.Open(ctx, sitefetch.Request{URL: at, Header: header, Offset: offset, Length: length})
-	if sitefetch.IsNotFound(err) || sitefetch.StatusOf(err) == http.StatusForbidden { // object stores answer 403 for a missing file
+	// Object stores answer 403 for a missing file.
+	if sitefetch.IsNotFound(err) || sitefetch.StatusOf(err) == http.StatusForbidden {
 		return nil, missingError{err}
 	}
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package rollout reports which nodes have applied a change that one node sends to all: a change, a revision of the
+// Package rollout reports which nodes have applied a change that one node sends to all: a purge, a revision of the
 // regions, or a key.
 package rollout
 

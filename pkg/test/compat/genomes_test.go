@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genome/genomedb"
-	"mirrornet/pkg/genome/sample"
+	"mirrornet/pkg/genome/genomedb/schema/coreschema"
 )
 
 // A genome is a way to load the sample's human genes, without its other databases.
@@ -53,9 +53,9 @@ var createTable = regexp.MustCompile(`CREATE TABLE (\w+)`)
 // putCoreDump writes the dump without the sample's mark, so that it counts as Ensembl's.
 func (m *machine) putCoreDump(db *sql.DB) {
 	const folder = "dumps/" + humanCore + "/"
-	m.put(folder+humanCore+".sql", sample.CoreSchema())
+	m.put(folder+humanCore+".sql", coreschema.SQL)
 
-	for _, table := range createTable.FindAllStringSubmatch(sample.CoreSchema(), -1) {
+	for _, table := range createTable.FindAllStringSubmatch(coreschema.SQL, -1) {
 		text := dumpRows(m.t, db, "SELECT * FROM {"+table[1]+"}")
 		m.put(folder+table[1]+".txt", strings.ReplaceAll(text, genomedb.DataKey, "comment"))
 	}

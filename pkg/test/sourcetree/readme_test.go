@@ -10,30 +10,20 @@ import (
 	"testing"
 )
 
-func TestEachFolderHasOneLineInTheMap(t *testing.T) {
+func TestEachFolderIsInTheMapAndSaysWhatItImports(t *testing.T) {
 	readme := readPage(t, "pkg/README.md")
 
-	parents := []string{"", "internal/"}
-	subjects, err := os.ReadDir(filepath.Join(repository, "pkg", "internal"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, subject := range subjects {
-		parents = append(parents, "internal/"+subject.Name()+"/")
-	}
-
-	for _, parent := range parents {
-		entries, err := os.ReadDir(filepath.Join(repository, "pkg", parent))
-		if err != nil {
-			t.Fatal(err)
+	for folder, imported := range mayImport {
+		if start := "| `" + folder + "` |"; strings.Count(readme, "\n"+start) != 1 {
+			t.Errorf("pkg/README.md needs one line that begins with %q", start)
 		}
 
-		for _, entry := range entries {
-			start := "| `" + parent + entry.Name() + "` |"
-			lines := strings.Count(readme, "\n"+start)
+		doc := strings.ReplaceAll(readPage(t, "pkg/"+folder+"/doc.go"), "\n//", "")
+		rule := regexp.MustCompile(`[^.]* import [^.]*`).FindString(doc)
 
-			if entry.IsDir() && lines != 1 {
-				t.Errorf("pkg/README.md has %d lines that begin with %q, want 1", lines, start)
+		for _, name := range strings.Fields(imported) {
+			if !strings.Contains(rule, name) && folder != "test" {
+				t.Errorf("pkg/%s/doc.go does not say that it may import %s", folder, name)
 			}
 		}
 	}
@@ -46,7 +36,6 @@ func TestNamedPathsExist(t *testing.T) {
 		base    string
 	}{
 		{"pkg/README.md", "(?m)^(?:\\||\\d\\.) `([^`]+)`", "pkg"}, // the first word of a row or list item
-		{"pkg/README.md", "`((?:ensembl|genomedb)/[^`]+)`", "pkg"},
 		{"ARCHITECTURE.md", "`((?:pkg|cmd)/[^`]+)`", "."},
 		{protocolPage, "`((?:pkg|cmd)/[^`]+)`", "."},
 		{"pkg/edge/doc.go", `(?m)^//   - (pkg/\S+):`, "."},

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/pkg/genome/genomedb/schema/coreschema"
 	"mirrornet/pkg/genome/load"
-	"mirrornet/pkg/genome/sample"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl/all"
 	"mirrornet/pkg/test/kit/fixture"
@@ -30,7 +30,7 @@ func birdFolder(t *testing.T, letters string) string {
 		}
 
 		for file, text := range map[string]string{
-			"table.sql":             sample.CoreSchema(),
+			"table.sql":             coreschema.SQL,
 			"meta.txt":              "1\t\\N\tschema_version\t115\n2\t1\tspecies.production_name\t" + name + "\n",
 			"coord_system.txt":      "1\t1\tchromosome\tAvis1\t1\tdefault_version,sequence_level\n",
 			"seq_region.txt":        fmt.Sprintf("1\tCM%06d.1\t1\t4\n", i),

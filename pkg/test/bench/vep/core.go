@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"mirrornet/pkg/genome/sample"
+	"mirrornet/pkg/genome/genomedb/schema/coreschema"
 	"mirrornet/pkg/test/bench/internal/genemodel"
 )
 
@@ -110,7 +110,7 @@ func (d dump) row(table string, values ...any) {
 }
 
 func (d dump) write(dir string) error {
-	err := file(dir, coreDatabase+".sql", func(w *bufio.Writer) { w.WriteString(sample.CoreSchema()) })
+	err := file(dir, coreDatabase+".sql", func(w *bufio.Writer) { w.WriteString(coreschema.SQL) })
 	for table, text := range d {
 		err = errors.Join(err, file(dir, table+".txt", func(w *bufio.Writer) { w.WriteString(text.String()) }))
 	}

@@ -16,6 +16,7 @@ import (
 
 	"mirrornet/pkg/genome/format/mysqldump"
 	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/genomedb/schema/coreschema"
 	"mirrornet/pkg/genome/sample"
 	"mirrornet/pkg/test/e2e"
 	"mirrornet/pkg/test/kit/editedsample"
@@ -102,7 +103,7 @@ func (p publisher) core(database string, release int, mark string) databaseDump 
 	_, err := p.sample.Exec("UPDATE "+sampleTable(database, "gene")+" SET description = ?", editedsample.Description(mark))
 	p.must(err)
 
-	return p.dump(database, release, sample.CoreSchema())
+	return p.dump(database, release, coreschema.SQL)
 }
 
 func (p publisher) dump(database string, release int, schema string) databaseDump {
