@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -67,6 +68,7 @@ func groupsComeOnNeed(d *downloadRig, whole map[string]string) {
 	wantParts(d.T, "data list", d.origin("data", "list"), "dna, domains", "origin load")
 
 	files, _ := filepath.Glob(d.cache + "/115/*/*")
+	files = slices.DeleteFunc(files, func(path string) bool { return strings.Contains(path, "/.reserve/") })
 	if len(files) != 1 {
 		d.Errorf("the folder keeps %q, want only the database", files)
 	}

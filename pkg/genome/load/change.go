@@ -25,6 +25,8 @@ import (
 //	fetch/DATABASE/  its downloaded dump files
 //	kept/DATABASE/   the download of object_xref, while only the links of genes are loaded
 //	scratch/RANDOM/  work that no later run needs
+//
+// A directory DATABASE has another name while a load uses it; see [ownWork].
 const (
 	partialDir = ".partial"
 	loadDir    = "load"
@@ -49,6 +51,7 @@ type change struct {
 	// ownScratch is its directory below scratchDir. A load on another machine does not use it, even if no lock reaches
 	// that machine.
 	ownScratch string
+	work       ownWork
 
 	discards      bool // the change drops all earlier databases
 	dropsVariants bool // see [Config.DropsVariants]
@@ -81,7 +84,8 @@ func beginChange(ctx context.Context, dir string, replace bool, note func(string
 	}
 
 	c := &change{dir: dir, writer: writer, note: note, discards: replace}
-	c.ownScratch = filepath.Join(scratchDir, rand.Text())
+	c.work.owner = rand.Text()
+	c.ownScratch = filepath.Join(scratchDir, c.work.owner)
 
 	// An earlier change may have left files that take the room for this one.
 	_, err = writer.Clean(ctx, 0)
@@ -115,6 +119,7 @@ func (c *change) scratch(name string) (string, error) {
 
 // close releases the folder. It keeps only the work that a later run can resume.
 func (c *change) close() error {
+	c.work.release()
 	err := os.RemoveAll(c.path(c.ownScratch))
 	removeEmptyDirs(c.path())
 	c.writer.KeepReserve()
@@ -306,7 +311,7 @@ func (c *change) addIndex(ctx context.Context) error {
 // cleanUp removes the work of a committed change, and the files that it replaced.
 func (c *change) cleanUp(ctx context.Context, before *manifest.Manifest) error {
 	for _, s := range c.staged {
-		err := errors.Join(os.RemoveAll(filepath.Dir(s.path)), os.RemoveAll(c.path(fetchDir, s.name)))
+		err := errors.Join(os.RemoveAll(filepath.Dir(s.path)), removeWork(c.path(fetchDir, s.name)))
 		if err != nil {
 			return err
 		}
@@ -344,7 +349,7 @@ func Unfinished(dir string) []string {
 	for _, kind := range []string{loadDir, fetchDir} {
 		files, _ := fs.Glob(os.DirFS(filepath.Join(dir, partialDir, kind)), "*/*")
 		for _, f := range files {
-			names = append(names, filepath.Dir(f))
+			names = append(names, databaseOf(filepath.Dir(f)))
 		}
 	}
 

@@ -49,8 +49,11 @@ func (d *Disk) addTarget(target string, replace bool, databases []string) {
 	var unfinished int64
 	if folder.Is(target) {
 		for _, name := range databases {
-			unfinished += bytesBelow(filepath.Join(target, partialDir, loadDir, name))
-			unfinished += bytesBelow(filepath.Join(target, partialDir, fetchDir, name))
+			for _, kind := range []string{loadDir, fetchDir} {
+				for _, dir := range workOn(filepath.Join(target, partialDir, kind, name)) {
+					unfinished += bytesBelow(dir)
+				}
+			}
 		}
 	} else {
 		unfinished = bytesBelow(target + ".partial")

@@ -103,7 +103,7 @@ func (l *loader) estimate(c Config) (disk Disk) {
 
 func (l *loader) estimateDatabase(disk *Disk, planned plannedDump) {
 	isFetched := func(t plannedTable) bool {
-		isKept := t.file.isKept && bytesBelow(l.downloadPath(planned.entry.Name, t.file)) > 0
+		isKept := t.file.isKept && l.hasKept(planned.entry.Name, t.file)
 		return t.file.from != nil && !isKept && !planned.earlier.has(t.Name)
 	}
 

@@ -27,19 +27,43 @@ type fetchJob struct {
 	file     file
 }
 
-// downloadPath returns the place for a file in the work directory. Its name includes the version, so a file from an
-// earlier run can be reused.
-func (l *loader) downloadPath(database string, f file) string {
-	dir := fetchDir
+// downloadName includes the version, so a file from an earlier run can be reused.
+func (f file) downloadName() string { return f.name + "." + versionName(f.stamp) }
+
+// hasKept reports whether an earlier load has kept the download of a file.
+func (l *loader) hasKept(database string, f file) bool {
+	return slices.ContainsFunc(workOn(filepath.Join(l.work, keptDir, database)), func(dir string) bool {
+		return bytesBelow(filepath.Join(dir, f.downloadName())) > 0
+	})
+}
+
+// downloadPath returns the place for a file in the work directory.
+func (l *loader) downloadPath(ctx context.Context, database string, f file) (string, error) {
+	kind := fetchDir
 	if f.isKept {
-		dir = keptDir
+		kind = keptDir
 	}
-	return filepath.Join(l.work, dir, database, f.name+"."+versionName(f.stamp))
+
+	dir, err := l.downloadDir(ctx, kind, database)
+	return filepath.Join(dir, f.downloadName()), err
+}
+
+// downloadDir returns the directory for a database's downloads. kind is fetchDir or keptDir.
+func (l *loader) downloadDir(ctx context.Context, kind, database string) (string, error) {
+	dir := filepath.Join(l.work, kind, database)
+	if l.change == nil {
+		return dir, nil
+	}
+	return l.change.work.take(ctx, dir, salvageDownloads)
 }
 
 // download fetches and verifies a small file, which the progress does not count.
 func (l *loader) download(ctx context.Context, database string, f file) (path string, err error) {
-	f.path = l.downloadPath(database, f)
+	f.path, err = l.downloadPath(ctx, database, f)
+	if err != nil {
+		return "", err
+	}
+
 	f, err = l.fetch(ctx, f, func(string, int64) {})
 	l.noteStale(f)
 	return f.path, err
@@ -52,7 +76,7 @@ func (l *loader) fetch(ctx context.Context, f file, report func(doing string, on
 	}
 
 	f.isStale, err = l.site.FetchVerified(ctx, f.from, f.path, f.sum, report)
-	return f, placeMismatch(f, err)
+	return f, explainLoss(filepath.Dir(f.path), placeMismatch(f, err))
 }
 
 // placeMismatch adds the file's URL to the error of a wrong checksum. A stale list is no fault of the dump.
@@ -262,7 +286,10 @@ func (l *loader) startFetcher(ctx context.Context, jobs []fetchJob) *fetcher {
 func (l *loader) runTransfer(ctx context.Context, job fetchJob, t *transfer) error {
 	defer close(t.done)
 
-	job.file.path = l.downloadPath(job.database, job.file)
+	job.file.path, t.err = l.downloadPath(ctx, job.database, job.file)
+	if t.err != nil {
+		return t.err
+	}
 	count := l.downloads.track(job.file)
 
 	t.file, t.err = l.fetch(ctx, job.file, func(doing string, onDisk int64) {

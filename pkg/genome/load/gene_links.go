@@ -89,7 +89,7 @@ func (c *change) dropKeptFiles() (err error) {
 	kept, _ := os.ReadDir(c.path(keptDir)) // most folders have none
 	for _, dir := range kept {
 		waits := func(d manifest.Database) bool {
-			return d.Name == dir.Name() && slices.Contains(d.Deferred, "object_xref")
+			return d.Name == databaseOf(dir.Name()) && slices.Contains(d.Deferred, "object_xref")
 		}
 		if !slices.ContainsFunc(c.next.Databases, waits) {
 			err = errors.Join(err, os.RemoveAll(c.path(keptDir, dir.Name())))

@@ -107,7 +107,7 @@ func (l *loader) forgetEarlier(p *plannedDump, dir string) error {
 		p.tables = slices.DeleteFunc(p.tables, func(t plannedTable) bool { return t.links != nil })
 	}
 
-	remove := func(in string) error { return os.RemoveAll(l.change.path(in, p.entry.Name)) }
+	remove := func(in string) error { return removeWork(l.change.path(in, p.entry.Name)) }
 	return errors.Join(remove(dir), remove(keptDir), remove(fetchDir))
 }
 

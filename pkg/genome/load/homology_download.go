@@ -274,9 +274,13 @@ func (l *loader) fetchHomologies(ctx context.Context, h homologySource) (Homolog
 		return HomologyFile{Path: h.file.path, Species: h.species}, h.file.verify()
 	}
 
+	dir, err := l.downloadDir(ctx, fetchDir, homologyschema.Name)
+	if err != nil {
+		return HomologyFile{}, err
+	}
+
 	// The file keeps its name, which tells its release and its collection.
-	dir := filepath.Join(l.work, fetchDir, homologyschema.Name, h.species+"."+versionName(h.file.stamp))
-	h.file.path = filepath.Join(dir, h.file.name)
+	h.file.path = filepath.Join(dir, h.species+"."+versionName(h.file.stamp), h.file.name)
 
 	count := l.downloads.track(h.file)
 	fetched, err := l.fetch(ctx, h.file, func(doing string, onDisk int64) {

@@ -128,6 +128,30 @@ func checkNothingIsLost(t *testing.T, dir string, want []string, loads ...*stepp
 	}
 }
 
+// The first load waits with its file open, while a second one of the same database runs from start to end.
+func TestLoadCannotChangeWhatAnotherHasCommitted(t *testing.T) {
+	const database = "cat_core_115_1"
+
+	for _, step := range loadSteps {
+		t.Run(step, func(t *testing.T) {
+			dir := newFolder(t)
+			first := startLoad(t, dir, database, step)
+			hideLocks(t, dir)
+
+			mustLoad(t, load.Config{DB: dir, From: first.from})
+			first.finish()
+
+			if step == "the schema" {
+				wantError(t, first.err, "another loader")
+			}
+			intactManifest(t, dir)
+
+			mustLoad(t, load.Config{DB: dir, From: first.from})
+			tidyManifest(t, dir)
+		})
+	}
+}
+
 func TestLoadRemovesTheScratchOfKilledLoads(t *testing.T) {
 	dir := tree(t, map[string]string{".partial/scratch/KILLED/ids.index": "x", ".partial/scratch/empty.sqlite": "x"})
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 
 	"mirrornet/pkg/genome/genomedb"
@@ -132,7 +131,7 @@ func (c *change) checkNoOrphans(removed map[string]bool) error {
 
 func (c *change) remove(ctx context.Context, selected RemoveReport) error {
 	for _, name := range selected.Unfinished {
-		if err := errors.Join(os.RemoveAll(c.path(loadDir, name)), os.RemoveAll(c.path(fetchDir, name))); err != nil {
+		if err := errors.Join(removeWork(c.path(loadDir, name)), removeWork(c.path(fetchDir, name))); err != nil {
 			return err
 		}
 	}

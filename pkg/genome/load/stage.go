@@ -35,19 +35,23 @@ func (l *loader) intoFolder(ctx context.Context, dir string, want selection) ([]
 				continue
 			}
 
-			var err error
-			all[i], err = l.stage(ctx, l.change.path(dir, d.entry.Name), d, want, owners)
+			own, err := l.change.work.take(ctx, l.change.path(dir, d.entry.Name), salvageTables)
+			if err != nil {
+				return nil, err
+			}
+
+			all[i], err = l.stage(ctx, own, d, want, owners)
 			if errors.Is(err, errOtherDump) {
 				if err = l.forgetEarlier(&d, dir); err == nil {
-					all[i], err = l.stage(ctx, l.change.path(dir, d.entry.Name), d, want, owners)
+					all[i], err = l.stage(ctx, own, d, want, owners)
 				}
 			}
 
-			// Where no lock reaches other nodes, two loads may have written one file. Resuming that would fail for good.
+			// Resuming a damaged file would fail for good.
 			if isCorrupt(err) {
 				l.note("%s is loaded anew, because its unfinished file is damaged", d.entry.Name)
-				if err = os.RemoveAll(l.change.path(dir, d.entry.Name)); err == nil {
-					all[i], err = l.stage(ctx, l.change.path(dir, d.entry.Name), d, want, owners)
+				if err = os.RemoveAll(own); err == nil {
+					all[i], err = l.stage(ctx, own, d, want, owners)
 				}
 			}
 			if err != nil {
@@ -108,6 +112,7 @@ func (l *loader) stage(ctx context.Context, dir string, planned plannedDump, wan
 		return d, err
 	}
 	l.noteResumed(why)
+	defer func() { err = explainLoss(dir, err) }()
 
 	if err := l.tables(ctx, one); err != nil {
 		return d, errors.Join(err, l.partial.saveIfOpen())

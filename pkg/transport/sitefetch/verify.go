@@ -104,7 +104,8 @@ type received struct {
 
 // get fetches the file unless it is on disk, and compares it with its checksum.
 func (d *download) get(ctx context.Context, doing string) (received, error) {
-	if _, err := os.Stat(d.local); err != nil {
+	// A power cut can leave a finished download empty, and a site without checksums would not reveal that.
+	if info, err := os.Stat(d.local); err != nil || info.Size() == 0 {
 		if err := d.fetch(ctx, doing); err != nil {
 			return received{}, err
 		}

@@ -14,6 +14,9 @@ import (
 
 // A removal needs a new manifest, a link to the old one and a directory for that link, before it may delete any file.
 // The reserve holds their space, and its directory and two files hold their inodes.
+//
+// Deleting the database first is no way out. Its readers would fail, an open or published file frees no space, and if
+// another program took the space, the folder would be left with a manifest that names a missing file.
 const (
 	reserveDir    = ".reserve"
 	reserveSpace  = reserveDir + "/space"
