@@ -65,7 +65,7 @@ and a disconnected node applies it when it reconnects.`,
 func applyFolder(r *reviser, base *revision.Base, dir string, files revision.Files, force bool) error {
 	warnings := r.command.ErrOrStderr()
 
-	notes, hasNotes, err := readNotes(dir, r.overview)
+	notes, hasNotes, err := readNotes(r.client, dir, r.overview)
 	if err != nil && !force {
 		return err
 	}

@@ -20,7 +20,8 @@ func exportCommand() *cobra.Command {
 		Long: `Write the current region files to a folder, including those of joined and announced
 regions. The command notes each file's hash in ` + notesFile + `. A further export
 replaces the files that you have not edited, and with --force the others too.
-It never deletes a file.`,
+Before the first revision, every file that differs counts as edited. An export
+never deletes a file.`,
 		Example: `  edge regions export network
   edge regions export earlier --revision 3`,
 		Args: cli.Args(cobra.ExactArgs(1))}
@@ -53,7 +54,7 @@ It never deletes a file.`,
 			return err
 		}
 
-		earlier, _, err := readNotes(dir, o)
+		earlier, _, err := readNotes(cl, dir, o)
 		if err != nil && !*force {
 			return err
 		}

@@ -9,6 +9,8 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 
 	"mirrornet/pkg/gossip/revision"
 	"mirrornet/pkg/util/textfile"
@@ -47,7 +49,7 @@ func newNotes(o revision.Overview, id revision.ID, files revision.Files) exportN
 
 // readNotes returns a folder's notes, and whether it has any. Those of another or a lost network count for nothing,
 // because the folder may then be the only copy of that network's files.
-func readNotes(dir string, o revision.Overview) (notes exportNotes, found bool, err error) {
+func readNotes(cl *client, dir string, o revision.Overview) (notes exportNotes, found bool, err error) {
 	path := filepath.Join(dir, notesFile)
 	data, err := textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -62,10 +64,8 @@ func readNotes(dir string, o revision.Overview) (notes exportNotes, found bool, 
 			"check the folder with edge regions apply --dry-run", path, err)
 	}
 
-	if !notes.areOf(o) {
-		return exportNotes{}, true, nil
-	}
-	return notes, true, nil
+	notes, err = notes.sharedWith(cl, o)
+	return notes, true, err
 }
 
 func parseNotes(data []byte) (notes exportNotes, err error) {
@@ -78,16 +78,68 @@ func parseNotes(data []byte) (notes exportNotes, err error) {
 	return notes, nil
 }
 
-// areOf reports whether the network's files descend from the noted ones.
-func (n exportNotes) areOf(o revision.Overview) bool {
-	isListed := slices.ContainsFunc(o.History, func(e revision.Entry) bool { return e.ID == n.Revision })
-	if isListed {
-		return true
+// sharedWith returns the notes of the latest files from which both the folder and the network descend. So a file counts
+// as edited if the network's history lacks its text, because the folder may have the only copy.
+func (n exportNotes) sharedWith(cl *client, o revision.Overview) (exportNotes, error) {
+	id, isShared := n.sharedRevision(o)
+	if !isShared {
+		return exportNotes{}, nil
+	}
+	if id == n.Revision {
+		return n, nil
 	}
 
-	// The history cannot list the time before the first revision, and it drops its oldest entries.
-	isBeforeHistory := n.Revision == "" || len(o.History) == revision.MaxRevisions
-	return isBeforeHistory && slices.ContainsFunc(n.Keys, o.AllKeys().Has)
+	record, err := fetchRevision(cl, o, o.Verifier(), string(id))
+	if err != nil {
+		return exportNotes{}, err
+	}
+	return newNotes(o, id, record.Revision.Files), nil
+}
+
+// sharedRevision returns the latest revision from which both the folder and the network descend.
+func (n exportNotes) sharedRevision(o revision.Overview) (id revision.ID, found bool) {
+	// Without a revision, nothing tells a changed network from one that was restored from a backup.
+	if len(o.History) == 0 {
+		return "", false
+	}
+
+	listed := map[revision.ID]revision.Entry{}
+	for _, e := range o.History {
+		listed[e.ID] = e
+	}
+
+	// The changes of a lost revision are not part of the network.
+	id = n.Revision
+	for listed[id].Fate == revision.Lost {
+		id = listed[id].Parent
+	}
+	if _, isListed := listed[id]; isListed {
+		return id, true
+	}
+
+	if !slices.ContainsFunc(n.Keys, o.AllKeys().Has) {
+		return "", false
+	}
+
+	oldest := o.History[0]
+	for listed[oldest.Parent].ID != "" {
+		oldest = listed[oldest.Parent]
+	}
+
+	// The first revision has the files that the network had before it.
+	if oldest.Parent == "" {
+		return oldest.ID, n.Revision == ""
+	}
+
+	// The history has dropped its oldest entries.
+	return n.Revision, numberOf(n.Revision) < numberOf(oldest.ID)
+}
+
+// numberOf returns 0 for the time before the first revision.
+func numberOf(id revision.ID) int {
+	digits, _, _ := strings.Cut(string(id), "-")
+	number, _ := strconv.Atoi(digits)
+	return number
 }
 
 func (n exportNotes) write(dir string) error {
@@ -116,8 +168,9 @@ func (n exportNotes) checkNothingUndone(files revision.Files, base *revision.Bas
 
 		switch {
 		case text == current || n.have(name, current):
-		case !inFolder && !noted:
-			problems = append(problems, fmt.Errorf("%s has been added to the network since the export", name))
+		case !inFolder && !noted: // it may have come through git, and been deleted on purpose
+			fmt.Fprintf(warnings, "warning: %s has been added to the network since the export; the folder lacks it, so "+
+				"the region is removed\n", name)
 		case inFolder && n.have(name, text):
 			problems = append(problems, fmt.Errorf("%s has changed in the network since the export", name))
 		default:

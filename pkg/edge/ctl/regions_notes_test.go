@@ -2,6 +2,7 @@ package ctl
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,15 +14,19 @@ import (
 type desk struct {
 	*testing.T
 	admin string
+	state string // the node's state folder, if it has one
 }
 
 // startNetwork replaces the network by a new one, with the keys in the working directory.
 func (d *desk) startNetwork() {
 	putFiles(d.T, "live", map[string]string{"network.yaml": "canonical: [https://rest.test]\nhome: asia\n",
 		"asia.yaml": regionText("asia", ""), "europe.yaml": regionText("europe", ""), "useast.yaml": regionText("useast", "")})
+	d.serveLiveFolder()
+}
 
+func (d *desk) serveLiveFolder() {
 	public, _ := os.ReadFile("operator.pub")
-	d.admin = serveRevisions(d.T, "live", "", public).URL
+	d.admin = serveRevisions(d.T, "live", d.state, public).URL
 }
 
 func (d *desk) newKeys() {
@@ -107,12 +112,9 @@ func TestNoCommandUndoesAChange(t *testing.T) {
 			d.run("export mine", "kept mine/asia.yaml")
 			d.run("apply mine --yes", "warning: asia.yaml has changed both")
 		},
-		"an added region stays": func(d *desk) {
+		"an added region can be deleted, with a warning": func(d *desk) {
 			d.colleagueSets("africa", "Theirs")
-			d.run("apply mine --yes", "error: africa.yaml has been added")
-			d.run("export mine")
-			os.Remove("mine/africa.yaml")
-			d.run("apply mine --yes", "-title: Theirs")
+			d.run("apply mine --yes", "warning: africa.yaml has been added", "-title: Theirs")
 		},
 		"a removed region stays away": func(d *desk) {
 			d.run("remove useast --yes")
@@ -177,14 +179,94 @@ func TestNoCommandUndoesAChange(t *testing.T) {
 	}
 }
 
+func TestFolderOfANetworkThatWasLostWithoutARevision(t *testing.T) {
+	for _, isRevisedSince := range []bool{false, true} {
+		for _, exportsAgain := range []bool{false, true} {
+			t.Chdir(t.TempDir())
+			d := &desk{T: t}
+			d.newKeys()
+			d.startNetwork()
+
+			d.setTitle("live", "asia", "Mine")
+			d.serveLiveFolder()
+			d.run("export mine")
+
+			d.startNetwork()
+			if isRevisedSince {
+				d.colleagueSets("asia", "Theirs")
+			}
+			if exportsAgain {
+				d.run("export mine", "kept mine/asia.yaml")
+			}
+
+			d.run("apply mine --yes")
+			d.wantTitle("asia", "Mine")
+		}
+	}
+}
+
+// copyRevisions gives one node's state folder the revisions of another, as gossip does when a partition ends.
+func copyRevisions(t *testing.T, to, from string) {
+	paths, _ := filepath.Glob(from + "/revisions/*")
+	for _, path := range paths {
+		record, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		putFiles(t, to+"/revisions", map[string]string{filepath.Base(path): string(record)})
+	}
+}
+
+func TestLostChangeCanBeRepeated(t *testing.T) {
+	t.Chdir(t.TempDir())
+	d := &desk{T: t}
+	d.newKeys()
+
+	// The colleague's side of the partition gets further, so it wins.
+	theirState := t.TempDir()
+	d.state = theirState
+	d.startNetwork()
+	d.colleagueSets("europe", "Early")
+	d.colleagueSets("europe", "Theirs")
+
+	d.state = t.TempDir()
+	d.startNetwork()
+	d.run("export mine")
+	d.setTitle("mine", "asia", "Mine")
+	d.run("apply mine --yes")
+
+	copyRevisions(t, d.state, theirState)
+	d.serveLiveFolder()
+	d.run("history", "lost")
+
+	d.run("apply mine --yes", "error: europe.yaml has changed")
+	d.run("export mine", "kept mine/asia.yaml", "wrote mine/europe.yaml")
+	d.run("apply mine --yes")
+	d.wantTitle("asia", "Mine")
+	d.wantTitle("europe", "Theirs")
+}
+
+func TestNotesOutlastTheHistory(t *testing.T) {
+	keys := revision.Keys{make([]byte, 32)}
+	o := revision.Overview{Trust: revision.Trust{Keys: keys},
+		History: []revision.Entry{{ID: "120-b", Parent: "119-a"}, {ID: "119-a", Parent: "118-f"}}}
+
+	for id, want := range map[revision.ID]bool{"": true, "9-c": true, "119-a": true, "120-d": false, "130-e": false} {
+		if _, got := (exportNotes{Revision: id, Keys: keys}).sharedRevision(o); got != want {
+			t.Errorf("the notes of revision %q count: %v, want %v", id, got, want)
+		}
+	}
+}
+
 func FuzzExportNotes(f *testing.F) {
 	f.Add([]byte(`{"version": 1, "revision": "1-a", "operator_keys": ["AA=="], "files": {"asia.yaml": "00"}}`))
 	f.Add([]byte(`{"version": 2}`))
 
 	f.Fuzz(func(t *testing.T, data []byte) {
 		notes, err := parseNotes(data)
-		if err == nil && notes.areOf(revision.Overview{}) {
-			t.Errorf("%+v belong to a network without keys and revisions", notes)
+		_, isShared := notes.sharedRevision(revision.Overview{History: []revision.Entry{{ID: "1-b"}}})
+		if err == nil && isShared && notes.Revision != "1-b" {
+			t.Errorf("%+v belong to a network that has neither their key nor their revision", notes)
 		}
 	})
 }

@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/protocol/region"
 )
 
-// MaxRevisions is the number of revisions that a History keeps.
-const MaxRevisions = 100
+// maxRevisions is the number of revisions that a History keeps.
+const maxRevisions = 100
 
 // A History is an immutable set of records. It does not depend on the order in which they were added.
 type History struct {
@@ -40,7 +40,7 @@ func (h History) With(records ...Record) History {
 	})
 	joins = slices.CompactFunc(joins, func(a, b Record) bool { return a.join.grant == b.join.grant })
 
-	return History{revisions[:min(len(revisions), MaxRevisions)], joins}
+	return History{revisions[:min(len(revisions), maxRevisions)], joins}
 }
 
 // Current returns the winning revision. Its ID is empty if there is none.

@@ -304,13 +304,13 @@ func TestEditedFolderIsReported(t *testing.T) {
 func TestDamagedRecordsAreFetchedAgain(t *testing.T) {
 	inNetwork(t, 2, func(t *testing.T, w *network) {
 		a, b := w.nodes[0], w.nodes[1]
-		for i := range MaxRevisions + 5 {
+		for i := range maxRevisions + 5 {
 			a.apply(titled(firstFiles(), fmt.Sprint("title ", i)))
 		}
 
 		b.kill()
 		saved := must(filepath.Glob(filepath.Join(b.config.State, "revisions", "*.json")))
-		want(t, "saved revisions", len(saved), MaxRevisions)
+		want(t, "saved revisions", len(saved), maxRevisions)
 		for _, file := range saved {
 			os.Truncate(file, 100)
 		}
