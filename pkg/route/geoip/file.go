@@ -55,16 +55,21 @@ func (f *file) open() error {
 		f.failed.Store(new(err.Error()))
 	}
 
-	if err != nil && f.initial != "" {
+	if f.initial != "" {
 		f.openInitial()
 	}
 	return nil
 }
 
-// openInitial uses the initial file if it is valid. Otherwise the download is awaited as it is without one.
+// openInitial uses the initial file if it is valid, unless the download is at least as new.
 func (f *file) openInitial() {
 	db, _, err := f.load(f.initial)
 	if err != nil {
+		return
+	}
+
+	downloaded := f.current.Load()
+	if downloaded != nil && !downloaded.info.olderThan(db.info, time.Now()) {
 		return
 	}
 

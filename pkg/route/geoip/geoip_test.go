@@ -27,8 +27,13 @@ type records map[string]mmdbtype.Map
 // makeDB builds a database. Like real databases, it may contain reserved networks.
 func makeDB(t testing.TB, dbType string, rs records) []byte {
 	t.Helper()
+	return makeDBBuiltAt(t, 1_700_000_000, dbType, rs)
+}
+
+func makeDBBuiltAt(t testing.TB, epoch int64, dbType string, rs records) []byte {
+	t.Helper()
 	tree, err := mmdbwriter.New(mmdbwriter.Options{DatabaseType: dbType, IncludeReservedNetworks: true,
-		DisableIPv4Aliasing: true, RecordSize: 24, BuildEpoch: 1_700_000_000})
+		DisableIPv4Aliasing: true, RecordSize: 24, BuildEpoch: epoch})
 	if err != nil {
 		t.Fatal(err)
 	}

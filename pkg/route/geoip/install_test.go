@@ -52,7 +52,7 @@ func TestInstallReadsEveryRecord(t *testing.T) {
 	}
 }
 
-func TestInitialFileServesUntilTheFirstDownload(t *testing.T) {
+func TestInitialFileServesUntilTheNextDownload(t *testing.T) {
 	dir := t.TempDir()
 	config := Config{Database: filepath.Join(dir, "downloaded"), Initial: filepath.Join(dir, "own"), Optional: true}
 	own := makeDB(t, "Test", records{"133.0.0.0/8": mmdbtype.Map{"country": code("iso_code", "JP")}})
@@ -71,6 +71,11 @@ func TestInitialFileServesUntilTheFirstDownload(t *testing.T) {
 		}
 		return l
 	}
+
+	openWanting("JP")
+
+	leftover := records{"133.0.0.0/8": mmdbtype.Map{"country": code("iso_code", "US")}}
+	write(t, config.Database, makeDBBuiltAt(t, 1_600_000_000, "Test", leftover))
 
 	path := filepath.Join(dir, "new")
 	write(t, path, makeDB(t, "Test", records{"133.0.0.0/8": mmdbtype.Map{"country": code("iso_code", "FR")}}))

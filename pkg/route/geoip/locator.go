@@ -17,7 +17,8 @@ type Config struct {
 	Database string
 	// Optional lets Open succeed although Database is missing or invalid, because a download will supply it.
 	Optional bool
-	// Initial is the path of a file that is used until an Optional Database is there. It is never written.
+	// Initial is the path of a file that is used until the next download, if an Optional Database is missing or older.
+	// It is never written.
 	Initial string
 	// ASN is the path of an ASN .mmdb file. If it is empty, all ASNs are unknown.
 	ASN string
