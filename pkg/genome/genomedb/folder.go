@@ -22,6 +22,7 @@ import (
 type dataFolder struct {
 	snapshot *folder.Snapshot
 	pool     *sqlitepool.Pool
+	part     part
 }
 
 // folderFile is the file of one database in a folder.
@@ -39,7 +40,7 @@ type folderFile struct {
 
 func (f *dataFolder) list(_ context.Context, logger *slog.Logger) ([]*Database, error) {
 	m := f.snapshot.Manifest
-	if m.Index != nil {
+	if m.Index != nil && f.part == nil {
 		if _, err := f.snapshot.Stat(*m.Index); err != nil {
 			return nil, fmt.Errorf("%w: restore the file", err)
 		}
@@ -47,6 +48,10 @@ func (f *dataFolder) list(_ context.Context, logger *slog.Logger) ([]*Database, 
 
 	list := make([]*Database, 0, len(m.Databases))
 	for _, summary := range m.Databases {
+		if !f.part.has(summary.Owner, summary.Kind) {
+			continue
+		}
+
 		d, err := f.database(summary, logger)
 		if err != nil {
 			return nil, err

@@ -25,7 +25,7 @@ func (r *Registry) openIDSearch() (err error) {
 	s := &r.ids
 	s.unindexed = map[string][]ranked{}
 
-	if r.snapshot != nil && r.snapshot.Manifest.Index != nil {
+	if r.snapshot != nil && r.snapshot.Manifest.Index != nil && r.part == nil {
 		s.index, err = idindex.Open(r.snapshot.Path(*r.snapshot.Manifest.Index))
 		if err != nil {
 			return err

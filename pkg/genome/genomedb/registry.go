@@ -42,6 +42,7 @@ type Registry struct {
 	keyID    string           // of the manifest's signature when it was opened, or ""
 	pool     *sqlitepool.Pool // nil if a Follower owns it
 	closing  sync.Once
+	part     part
 
 	species   []*Species
 	byName    map[string]*Species
@@ -81,6 +82,25 @@ func Open(ctx context.Context, c Config) (*Registry, error) {
 	}
 
 	r.pool = pool
+	return r, nil
+}
+
+// part selects some databases of a folder or single file. If it is nil, it has them all.
+type part func(owner, kind string) bool
+
+func (p part) has(owner, kind string) bool { return p == nil || p(owner, kind) }
+
+// OpenPart is like [Open] for some databases of a folder or single file. It succeeds even if the files of the others,
+// or the index of stable IDs, are missing.
+func OpenPart(ctx context.Context, path string, isWanted func(owner, kind string) bool) (*Registry, error) {
+	r := &Registry{pool: newPool(), part: isWanted}
+	if err := r.openStorage(Config{SQLite: path}, r.pool); err != nil {
+		return nil, errors.Join(err, r.pool.Close())
+	}
+
+	if err := r.read(ctx, nil, slog.New(slog.DiscardHandler)); err != nil {
+		return nil, errors.Join(err, r.Close())
+	}
 	return r, nil
 }
 
@@ -125,12 +145,17 @@ func (r *Registry) openStorage(c Config, pool *sqlitepool.Pool) (err error) {
 			return fmt.Errorf("genomedb: %w", err)
 		}
 		r.keyID = r.snapshot.KeyID()
-		r.storage = &dataFolder{snapshot: r.snapshot, pool: pool}
+		r.storage = &dataFolder{snapshot: r.snapshot, pool: pool, part: r.part}
 		return nil
 	}
 
-	r.storage, err = openFile(pool, c.SQLite, reservedConnections())
-	return err
+	single, err := openFile(pool, c.SQLite, reservedConnections())
+	if err != nil {
+		return err
+	}
+
+	single.part, r.storage = r.part, single
+	return nil
 }
 
 // Close refuses further queries and closes the files or the connections.

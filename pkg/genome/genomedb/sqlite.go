@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genome/genomedb/sqlitepool"
@@ -93,6 +94,7 @@ type singleFile struct {
 	file
 	path string
 	info os.FileInfo
+	part part
 }
 
 // reservedConnections returns how many connections a single file keeps. A replaced file cannot be opened again, and a
@@ -143,6 +145,8 @@ func (f *singleFile) readDatabases(ctx context.Context, logger *slog.Logger) ([]
 	if err != nil {
 		return nil, err
 	}
+	entries = slices.DeleteFunc(entries, func(e Entry) bool { return !f.part.has(e.Owner, e.Kind) })
+
 	names, err := f.tableNames(ctx)
 	if err != nil {
 		return nil, err

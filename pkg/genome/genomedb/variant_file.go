@@ -30,7 +30,7 @@ func (d *Database) AdviceForLostVariantFile() string {
 	const restore = "The operator of this server can restore the file"
 
 	if d.inFolder == nil {
-		return restore + " or load the species again"
+		return restore + " or load the species again with --variants"
 	}
 	return restore + ". Or, before loading the wanted files again, the operator can " + advice.RemoveVariants(d.Owner, "")
 }
@@ -90,7 +90,7 @@ func (d *Database) openVariantFiles(ctx context.Context, genomeFile string) erro
 		}
 		if err != nil {
 			return fmt.Errorf("the variants of %s are read from %s, and %w: put the loaded file there or beside the "+
-				"genome file, or load the species again", d.Owner, link.Absolute, err)
+				"genome file, or load the species again with --variants", d.Owner, link.Absolute, err)
 		}
 		d.vcfs = append(d.vcfs, source)
 	}

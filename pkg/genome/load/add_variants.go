@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/genome/load/geneset"
 	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/genome/reader/assembly"
+	"mirrornet/pkg/protocol/advice"
 )
 
 // addVariants writes the variation database of a loaded species with further VCF files, if there are any. The core
@@ -65,7 +66,7 @@ func (a *addition) scanVariants(ctx context.Context) (*vcfscan.Index, error) {
 
 	replaced := func(name, path string) { a.note("%s replaces the earlier variants of %s", path, name) }
 	return vcfscan.Extend(ctx, config, vcfscan.Loaded{DB: variation, Sources: sources, Replaced: replaced,
-		HowToDrop: howToDropVariants(a.target, a.species.Name)})
+		HowToDrop: advice.RemoveVariants(a.species.Name, a.target)})
 }
 
 // tempDir returns a directory that the end of the load removes.

@@ -64,10 +64,18 @@ func indexOwned(databases []manifest.Database, owner, kind string) int {
 }
 
 func (c *change) keepVariantsOf(ctx context.Context, old, core manifest.Database, coreFile string) error {
-	// The same genome again may be the repair of a file that cannot be read.
-	earlier := indexOwned(c.next.Databases, old.Owner, "core")
-	if earlier >= 0 && c.next.Databases[earlier].Fingerprint == core.Fingerprint {
-		return nil
+	if err := c.checkFileOf(old); err != nil {
+		return err
+	}
+
+	if earlier := indexOwned(c.next.Databases, old.Owner, "core"); earlier >= 0 {
+		// The same genome again may be the repair of a file that cannot be read.
+		if c.next.Databases[earlier].Fingerprint == core.Fingerprint {
+			return nil
+		}
+		if err := c.checkFileOf(c.next.Databases[earlier]); err != nil {
+			return err
+		}
 	}
 
 	fit, err := fitVariants(ctx, variantMove{target: c.dir, species: old.Owner, variationFile: c.writer.Path(old.File),
@@ -96,6 +104,15 @@ func (c *change) keepVariantsOf(ctx context.Context, old, core manifest.Database
 		return err
 	}
 	c.next.Put(kept)
+	return nil
+}
+
+// checkFileOf fails if a file that the variants need is missing or cut short. The reader's error would recommend the
+// very load that is running.
+func (c *change) checkFileOf(d manifest.Database) error {
+	if _, err := c.writer.Stat(d.File); err != nil {
+		return lostVariantsError(c.dir, d.Owner, fmt.Errorf("%s is damaged (%w)", d.Name, err))
+	}
 	return nil
 }
 

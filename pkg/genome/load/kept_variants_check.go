@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/genome/load/organism"
 	"mirrornet/pkg/genome/reader/assembly"
+	"mirrornet/pkg/protocol/advice"
 )
 
 // This file decides whether new genes can keep the variants from VCF files. A load compares the sequences that have
@@ -31,19 +32,24 @@ type variantMove struct {
 
 // lostVariantsError refuses new genes for the reason that they cannot keep the variants.
 func lostVariantsError(target, species string, reason error) error {
-	return fmt.Errorf("the new genome of %s cannot keep the variants from its VCF files, because %w. Give this load new "+
-		"ones with --variants, or first %s", species, reason, howToDropVariants(target, species))
+	return fmt.Errorf("the new genome of %s cannot keep the variants from its VCF files, because %w. Give this load VCF "+
+		"files with --variants, or first %s", species, reason, advice.RemoveVariants(species, target))
+}
+
+// coreAndVariants selects the databases that decide. Damage to any other must not stop the load.
+func coreAndVariants(species string) func(owner, kind string) bool {
+	return func(owner, kind string) bool { return owner == species && (kind == "core" || kind == "variation") }
 }
 
 // fitVariants fails unless each sequence with variants has the same name and bases in the new genome.
 func fitVariants(ctx context.Context, m variantMove) (variantFit, error) {
-	before, err := genomedb.Open(ctx, genomedb.Config{SQLite: m.target})
+	before, err := genomedb.OpenPart(ctx, m.target, coreAndVariants(m.species))
 	if err != nil {
 		return variantFit{}, lostVariantsError(m.target, m.species, fmt.Errorf("the earlier one cannot be read: %w", err))
 	}
 	defer before.Close()
 
-	after, err := genomedb.Open(ctx, genomedb.Config{SQLite: m.newCoreFile})
+	after, err := genomedb.OpenPart(ctx, m.newCoreFile, coreAndVariants(m.species))
 	if err != nil {
 		return variantFit{}, err
 	}

@@ -207,3 +207,111 @@ func TestDryRunJudgesByTheAssemblysName(t *testing.T) {
 		}
 	}
 }
+
+func removeVariants(t *testing.T, db string) {
+	t.Helper()
+	_, err := load.Remove(t.Context(), load.RemoveConfig{DB: db, Names: []string{"my_species"}, Kinds: []string{"variation"}})
+	must(t, err)
+}
+
+// damage cuts a file of a folder short.
+func damage(t *testing.T, dir, database string) {
+	t.Helper()
+	for _, d := range tidyManifest(t, dir).Databases {
+		if d.Name == database {
+			must(t, os.Truncate(dir+d.File.Path, 100))
+			return
+		}
+	}
+	t.Fatalf("%s lacks %s", dir, database)
+}
+
+func TestBothRemediesRepairADamagedSpecies(t *testing.T) {
+	skipWithDetector(t)
+
+	for _, database := range []string{"my_species_core", "my_species_variation"} {
+		for _, want := range []string{"115 a.vcf 1 2", "none"} {
+			whole := genomeOf(t, threeSequences, load.GenomeConfig{DB: newFolder(t), Release: 115})
+			genes := whole
+			whole.Variants = variantsOnTwoSequences(t)
+			mustLoadGenome(t, whole)
+			damage(t, whole.DB, database)
+
+			_, err := load.Genome(t.Context(), genes)
+			wantError(t, err, database+" is damaged")
+			wantError(t, err, "--variants")
+			wantError(t, err, "origin data remove my_species --kinds variation")
+
+			if want == "none" {
+				removeVariants(t, whole.DB)
+				mustLoadGenome(t, genes)
+			} else {
+				mustLoadGenome(t, whole)
+				want = "115 1 2" // the core database lists the file
+			}
+			if got := describeVariants(t, whole.DB); got != want {
+				t.Errorf("after the repair of %s, the variants are %q, want %q", database, got, want)
+			}
+		}
+	}
+}
+
+func TestSameGenesDoNotHideDamagedVariants(t *testing.T) {
+	c := genomeOf(t, threeSequences, load.GenomeConfig{DB: newFolder(t)})
+	mustLoadGenome(t, c)
+	mustAdd(t, load.AddConfig{DB: c.DB, Variants: []string{variantsOnTwoSequences(t)}})
+	damage(t, c.DB, "my_species_variation")
+
+	_, err := load.Genome(t.Context(), c)
+	wantError(t, err, "my_species_variation is damaged")
+}
+
+func TestDamageElsewhereDoesNotStopNewGenes(t *testing.T) {
+	skipWithDetector(t)
+
+	for _, db := range []string{newFolder(t), ""} {
+		other := genomeWithVariants(t, db)
+		other.Species = "other_species"
+		mustLoadGenome(t, other)
+
+		first := genomeOf(t, threeSequences, load.GenomeConfig{DB: other.DB, Release: 115})
+		first.Variants = variantsOnTwoSequences(t)
+		mustLoadGenome(t, first)
+
+		must(t, os.Rename(other.Variants, other.Variants+".away"))
+		if db != "" {
+			damage(t, db, "other_species_core")
+		}
+		mustLoadGenome(t, genomeOf(t, threeSequences, load.GenomeConfig{DB: other.DB, Release: 116}))
+
+		must(t, os.Rename(other.Variants+".away", other.Variants))
+		mustLoadGenome(t, other)
+		if got, want := describeVariants(t, other.DB), "116 a.vcf 1 2"; got != want {
+			t.Errorf("%s has the variants %q, want %q", other.DB, got, want)
+		}
+	}
+}
+
+// The refused load leaves its work behind, which must not stand in the way of the remedy.
+func TestRemovalLetsASingleFileTakeOtherSequences(t *testing.T) {
+	skipWithDetector(t)
+
+	genome := genomeOf(t, threeSequences, load.GenomeConfig{})
+	genome.Variants = variantsOnTwoSequences(t)
+	mustLoadGenome(t, genome)
+
+	dump := load.Config{DB: genome.DB, From: dumpOfSequences(t, "my_species_core_115_2", "CCCT")}
+	_, err := load.Run(t.Context(), dump)
+	wantError(t, err, "origin data remove my_species --kinds variation")
+
+	_, err = load.Remove(t.Context(), load.RemoveConfig{DB: genome.DB, Names: []string{"yeti"}})
+	wantError(t, err, "my_species_variation")
+	_, err = os.Stat(genome.DB + ".partial")
+	must(t, err)
+
+	removeVariants(t, genome.DB)
+	mustLoad(t, dump)
+	if got := describeVariants(t, genome.DB); got != "none" {
+		t.Errorf("the variants are %q", got)
+	}
+}

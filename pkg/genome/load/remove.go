@@ -14,7 +14,7 @@ import (
 
 // RemoveConfig configures [Remove].
 type RemoveConfig struct {
-	// DB is a data folder.
+	// DB is a data folder or a single file.
 	DB string
 	// Names are names of databases, or of species as in [Config].
 	Names []string
@@ -29,8 +29,8 @@ type RemoveReport struct {
 	Notes      []string `json:"notes"`
 }
 
-// Remove removes databases from a data folder in one commit, and deletes their unfinished loads. If a name matches
-// nothing, it changes nothing.
+// Remove removes databases from a data folder or a single file in one step, and deletes their unfinished loads. If a
+// name matches nothing, it changes nothing.
 func Remove(ctx context.Context, c RemoveConfig) (report RemoveReport, err error) {
 	if len(c.Names) == 0 {
 		return report, errors.New("name at least one species or database to remove")
@@ -38,6 +38,9 @@ func Remove(ctx context.Context, c RemoveConfig) (report RemoveReport, err error
 	want, err := newSelection(Config{Species: c.Names, Kinds: c.Kinds})
 	if err != nil {
 		return report, err
+	}
+	if !folder.Is(c.DB) {
+		return removeFromFile(ctx, c, want)
 	}
 	if err := checkIsDataFolder(c.DB); err != nil {
 		return report, err
@@ -49,7 +52,12 @@ func Remove(ctx context.Context, c RemoveConfig) (report RemoveReport, err error
 	}
 	defer func() { err = errors.Join(err, l.unlockTarget()) }()
 
-	report, err = l.change.selectRemoved(c.Names, want)
+	var entries []genomedb.Entry
+	for _, d := range l.change.next.Databases {
+		entries = append(entries, entryOf(d))
+	}
+
+	report, err = selectRemoved(c, entries, want, advice.List(c.DB))
 	if err != nil {
 		return RemoveReport{}, err
 	}
@@ -74,13 +82,14 @@ func checkIsDataFolder(dir string) error {
 	return snapshot.Close()
 }
 
-// selectRemoved finds the databases and unfinished loads of some names. want holds the names as production names.
-func (c *change) selectRemoved(names []string, want selection) (RemoveReport, error) {
+// selectRemoved finds the databases and unfinished loads of c.Names. want holds them as production names. hint tells
+// where to find the right names.
+func selectRemoved(c RemoveConfig, entries []genomedb.Entry, want selection, hint string) (RemoveReport, error) {
 	var loaded, unfinished []dumpFolder
-	for _, d := range c.next.Databases {
-		loaded = append(loaded, dumpFolder{entry: entryOf(d)})
+	for _, e := range entries {
+		loaded = append(loaded, dumpFolder{entry: e})
 	}
-	for _, name := range Unfinished(c.dir) {
+	for _, name := range Unfinished(c.DB) {
 		entry, _, _ := genomedb.ParseName(name)
 		entry.Name = name
 		unfinished = append(unfinished, dumpFolder{entry: entry})
@@ -89,10 +98,10 @@ func (c *change) selectRemoved(names []string, want selection) (RemoveReport, er
 	want = want.among(all)
 
 	selected := map[string]bool{}
-	for i, name := range names {
+	for i, name := range c.Names {
 		one := selection{species: []string{preferExact(all, name, want.species[i])}, kinds: want.kinds}
 		if !slices.ContainsFunc(all, one.matches) {
-			return RemoveReport{}, fmt.Errorf("no database in %s matches %s; %s", c.dir, one, advice.List(c.dir))
+			return RemoveReport{}, fmt.Errorf("no database in %s matches %s; %s", c.DB, one, hint)
 		}
 		for _, s := range all {
 			selected[s.entry.Name] = selected[s.entry.Name] || one.matches(s)
@@ -109,19 +118,19 @@ func (c *change) selectRemoved(names []string, want selection) (RemoveReport, er
 		return found
 	}
 	report := RemoveReport{Databases: namesOf(loaded), Unfinished: namesOf(unfinished)}
-	return report, c.checkNoOrphans(selected)
+	return report, checkNoOrphans(entries, selected)
 }
 
 // checkNoOrphans refuses to remove a core database without the other databases of its species, which need it.
-func (c *change) checkNoOrphans(removed map[string]bool) error {
+func checkNoOrphans(entries []genomedb.Entry, removed map[string]bool) error {
 	lostCore := map[string]string{}
-	for _, d := range c.next.Databases {
+	for _, d := range entries {
 		if d.Kind == "core" && removed[d.Name] {
 			lostCore[d.Owner] = d.Name
 		}
 	}
 
-	for _, d := range c.next.Databases {
+	for _, d := range entries {
 		if d.Kind != "core" && !removed[d.Name] && lostCore[d.Owner] != "" {
 			return fmt.Errorf("%s needs %s: remove both, or the species %s", d.Name, lostCore[d.Owner], d.Owner)
 		}

@@ -7,25 +7,16 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genome/genomedb"
-	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/protocol/advice"
 )
 
 const dumpOrFiles = "a species has its variants either from a dump or from VCF files"
 
-// howToDropVariants ends a message. Only a folder can lose one database.
-func howToDropVariants(target, species string) string {
-	if !folder.Is(target) {
-		return "load the species' genes with --replace, which also removes the file's other species"
-	}
-	return advice.RemoveVariants(species, target)
-}
-
 // dumpOverFilesError refuses a variation dump for a species that has its variants from VCF files.
 func dumpOverFilesError(target, species, dump string, files []string) error {
 	return fmt.Errorf("%s has variants from %s, and %s. To load %s, first %s", species, firstOf(files), dumpOrFiles,
-		dump, howToDropVariants(target, species))
+		dump, advice.RemoveVariants(species, target))
 }
 
 // checkNoVariationDump refuses VCF files for a species that has its variants from a dump.
@@ -35,11 +26,8 @@ func (a *addition) checkNoVariationDump() error {
 		return nil
 	}
 
-	remedy := "load the core dump alone, with --replace or into another --db"
-	if a.compact {
-		remedy = advice.RemoveVariants(a.species.Name, a.target)
-	}
-	return fmt.Errorf("the dump %s is loaded, and %s. To use --variants, first %s", variation.Name, dumpOrFiles, remedy)
+	return fmt.Errorf("the dump %s is loaded, and %s. To use --variants, first %s", variation.Name, dumpOrFiles,
+		advice.RemoveVariants(a.species.Name, a.target))
 }
 
 func (l *loader) plannedEntries() (entries []genomedb.Entry) {
@@ -133,13 +121,13 @@ func (g *genomeLoader) warnOfVersions(species string, files []vcfscan.File) {
 	for _, f := range files {
 		if f.Kept == nil && keptNames[f.Name()] {
 			g.note("warning: %s is served beside a loaded %s from another folder. %s", f.Path, filepath.Base(f.Path),
-				remedy+howToDropVariants(g.target, species))
+				remedy+advice.RemoveVariants(species, g.target))
 		}
 	}
 
 	// Only the dates tell which file counts for a shared variant.
 	if len(clinVar) > 1 && lacksDate {
 		g.note("warning: not all files of ClinVar (%s) have a known ##fileDate, so a reclassified variant may also keep "+
-			"its old significance. %s", strings.Join(clinVar, ", "), remedy+howToDropVariants(g.target, species))
+			"its old significance. %s", strings.Join(clinVar, ", "), remedy+advice.RemoveVariants(species, g.target))
 	}
 }

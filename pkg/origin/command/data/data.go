@@ -84,7 +84,9 @@ func removeCommand() *cobra.Command {
 
 NAME is a species or a database, as "origin data list" shows them. The work of
 its unfinished load is deleted too. If a name matches nothing, nothing changes.
-VCF files and downloads are never deleted.`,
+VCF files and downloads are never deleted.
+
+--db may also be a single genome file. It keeps its size.`,
 		Example: `  origin data remove mus_musculus --db data/
   origin data remove human --kinds variation,funcgen --db data/
   origin data remove ensembl_compara_115 --db data/`,
@@ -94,8 +96,8 @@ VCF files and downloads are never deleted.`,
 
 	c.PostRun = func(c *cobra.Command, _ []string) { loadcmd.NoteUnpublished(c.ErrOrStderr(), flags.dir) }
 	c.RunE = func(c *cobra.Command, names []string) error {
-		if err := flags.checkExists(); err != nil {
-			return err
+		if _, err := os.Stat(flags.dir); err != nil {
+			return flags.checkExists() // which explains it
 		}
 
 		report, err := load.Remove(c.Context(), load.RemoveConfig{DB: flags.dir, Names: names, Kinds: kinds})
