@@ -82,7 +82,7 @@ func stringsOfServingCode(t *testing.T) map[string][]string {
 		t.Skip("reads source code on one goroutine")
 	}
 
-	writers := []string{"load", "format", "sample", "testdata"}
+	writers := []string{"load", "format", "coregroup", "sample", "testdata"}
 	texts := map[string][]string{}
 
 	visit := func(path string, entry fs.DirEntry, err error) error {

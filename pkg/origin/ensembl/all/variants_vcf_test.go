@@ -271,7 +271,14 @@ func TestReloadWithoutVCF(t *testing.T) {
 	g := newVCFGenome(t, vcfRecords())
 	g.must(os.Remove(g.Variants))
 	g.Variants = ""
-	g.load()
 
+	// The file may only be out of reach for now, so its variants go only on request.
+	_, err := load.Genome(t.Context(), g.GenomeConfig)
+	if err == nil || !strings.Contains(err.Error(), "--kinds variation") {
+		t.Errorf("got %v, want the advice to remove the variants", err)
+	}
+
+	g.Replace = true
+	g.load()
 	expectParts(t, g.serve(), "/variation/homo_sapiens/rs1", 400, "variation database")
 }
