@@ -11,6 +11,7 @@
 //
 // The dashboard's scripts tables-*.js have the same rules under the same names, so that a table's other columns can
 // stay in the browser. Both pass testdata/cases.json, and both take their titles from package idtitles.
+// Only the page holds back a cell that may be the text of a comment.
 package idlist
 
 import (

@@ -50,6 +50,10 @@ var separatorNote = regexp.MustCompile(`^"?sep=([\t;,| ]?)"?[\t;,]*(?:\n|$)`)
 func rowsOf(text string, separator byte, comments *int) iter.Seq[Row] {
 	return func(yield func(Row) bool) {
 		lengths := map[int]bool{} // of the rows that have several cells
+		standsByItself := func(line string) bool {
+			r, _ := CutRow(line, separator)
+			return isComment(line) || lengths[r.Len()]
+		}
 
 		for line, rest := 1, text; rest != ""; line++ {
 			firstLine, afterLine, _ := strings.Cut(rest, "\n")
@@ -60,6 +64,13 @@ func rowsOf(text string, separator byte, comments *int) iter.Seq[Row] {
 			}
 
 			r, afterRow := CutRow(rest, separator)
+
+			// A quotation may run from one comment to another, with rows between them.
+			if isComment(firstLine) && slices.ContainsFunc(strings.Split(r.Text, "\n")[1:], standsByItself) {
+				r, _ = CutRow(firstLine, separator)
+				afterRow = afterLine
+			}
+
 			if isComment(firstLine) && !lengths[r.Len()] {
 				*comments++
 				rest = afterLine

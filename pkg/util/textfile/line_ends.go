@@ -19,6 +19,11 @@ const lookAhead = 32 << 10
 //	a CR TAB b LF    paste has added a column to such a file
 //
 // In a CR TAB b CR, no LF follows, so the second line begins with an empty cell.
+//
+// A CR within a cell is dropped too. It shows by its row, which has as many tabs up to its LF as the LF line above:
+//
+//	a TAB b TAB c LF
+//	d TAB e CR f TAB g LF
 func UnixLines(r io.Reader) io.Reader { return &lineEnds{in: bufio.NewReaderSize(r, lookAhead)} }
 
 // WithUnixLines is [UnixLines] for a text in memory.
@@ -39,6 +44,9 @@ type lineEnds struct {
 
 	judged     int  // the bytes ahead for which areRemnant holds
 	areRemnant bool // the CRs among them are dropped
+
+	tabs      int // of the current line so far
+	tabsAbove int // of the line above, if that ended with LF
 }
 
 // Read waits for input only while it has nothing to return, because the sender may be waiting for a line's result.
@@ -55,6 +63,7 @@ func (l *lineEnds) Read(p []byte) (n int, err error) {
 		}
 		if len(plain) > 0 {
 			n += copy(p[n:], plain)
+			l.countTabs(plain)
 			l.skip(len(plain))
 			continue
 		}
@@ -69,6 +78,7 @@ func (l *lineEnds) Read(p []byte) (n int, err error) {
 		if !l.areRemnant {
 			p[n] = '\n'
 			n++
+			l.tabs, l.tabsAbove = 0, 0
 		}
 		l.skip(1)
 	}
@@ -96,10 +106,51 @@ func (l *lineEnds) judge(mayWait bool) {
 
 		beginsLine := !hasEnded && ahead[i-1] == '\r' && strings.IndexByte("\r\t,;", ahead[i]) < 0
 		if hasEnded || beginsLine {
-			l.judged, l.areRemnant = i, false
+			l.judgeByTabs(i, mayWait)
 			return
 		}
 	}
+}
+
+// judgeByTabs is like judge, for the CRs among the next n bytes, which end lines unless they are within a cell.
+func (l *lineEnds) judgeByTabs(n int, mayWait bool) {
+	for i, tabs := 1, l.tabs; tabs > 0 && tabs <= l.tabsAbove; i++ {
+		ahead := l.peek(i+1, mayWait)
+		if len(ahead) <= i && !mayWait {
+			return
+		}
+
+		if i < len(ahead) && ahead[i] != '\n' {
+			if ahead[i] == '\t' {
+				tabs++
+			}
+			continue
+		}
+
+		// The end of a record with many samples is out of sight.
+		isLong := i == lookAhead && l.tabs < l.tabsAbove
+		if isLong || (i < lookAhead && tabs == l.tabsAbove) {
+			l.judged, l.areRemnant = i, true
+			return
+		}
+		break
+	}
+	l.judged, l.areRemnant = n, false
+}
+
+// countTabs notes some text without CR that is passed on. Only its last two lines matter.
+func (l *lineEnds) countTabs(text []byte) {
+	tab := []byte{'\t'}
+
+	if end := bytes.LastIndexByte(text, '\n'); end >= 0 {
+		start := bytes.LastIndexByte(text[:end], '\n') + 1
+		if start > 0 {
+			l.tabs = 0
+		}
+		l.tabs, l.tabsAbove = 0, l.tabs+bytes.Count(text[start:end], tab)
+		text = text[end:]
+	}
+	l.tabs += bytes.Count(text, tab)
 }
 
 // peek returns all buffered bytes. If it may, it waits until they are as many as wanted.

@@ -20,6 +20,13 @@ var lineEndCases = map[string]string{
 	"a,b\r,c\r,d":          "a,b\n,c\n,d",
 	"a,b\r,c\rd,e\n":       "a,b\n,c\nd,e\n",
 	"\xe9\r\xe8":           "\xe9\n\xe8",
+
+	// Below a line with tabs, a CR may be within a cell.
+	"a\tb\tc\nd\te\r|f\tg\n":      "a\tb\tc\nd\te|f\tg\n",
+	"a\tb\r\nc\td\re\rf":          "a\tb\nc\tdef",
+	"a\tb\nc\td\re\tf\n":          "a\tb\nc\td\ne\tf\n",
+	"a\tb\tc\nd\te\rf\tg\rh\ti\r": "a\tb\tc\nd\te\nf\tg\nh\ti\n",
+	"a\tb\n# c\rd\te\n":           "a\tb\n# c\nd\te\n",
 }
 
 func TestUnixLines(t *testing.T) {
@@ -32,6 +39,13 @@ func TestUnixLines(t *testing.T) {
 	// A table that begins in its second column has no line that settles the question.
 	if got := WithUnixLines(strings.Repeat(",a\r", lookAhead)); got != strings.Repeat(",a\n", lookAhead) {
 		t.Errorf("%d of %d rows remain", strings.Count(got, "\n"), lookAhead)
+	}
+}
+
+func TestWideRecordStaysWhole(t *testing.T) {
+	samples := strings.Repeat("\t0/1", lookAhead) + "\n"
+	if got := WithUnixLines("a\tb" + samples + "c\td\r|e" + samples); got != "a\tb"+samples+"c\td|e"+samples {
+		t.Errorf("two lines became %d", strings.Count(got, "\n"))
 	}
 }
 

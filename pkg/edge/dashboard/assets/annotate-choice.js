@@ -1,6 +1,6 @@
 // Reads the variant of a table's row from the chosen columns. The roles are those of origin annotate --input-columns.
 import {isComment} from './list.js';
-import {clean, cutRow, SEPARATORS} from './tables-rows.js';
+import {clean, cutRow, prose, SEPARATORS} from './tables-rows.js';
 
 export const wholeVariant =
   /^(?:rs|CA|COS[MV]|[en]sv)\d+$|:[cgmnpr]\.|[-_: ]\d+[-_: ]?[ACGTN]*[-_:>/][ACGTN]+$|:\d+:[\w-]+:\S*$/i;
@@ -66,6 +66,7 @@ export class Choice {
     this.table = table;
     this.roles = roles;
     this.width = table.titles.length;
+    this.separator = table.separator;
 
     roles.forEach((role, column) => {
       if (role) this.at[role] ??= column;
@@ -88,14 +89,17 @@ export class Choice {
 
   /** cut splits a row. A footnote stays one cell, or one of its words would be sent in place of a variant. */
   cut(text, line) {
-    const {separator} = this.table;
+    const {separator} = this;
     const typed = cutTyped(text, separator, line);
     return text.includes(separator) || this.fits(typed) ? typed : cutRow(text, separator, line);
   }
 
   /** isCommentedOut reports whether a row has a # before a part of its variant, or before a mere remark. */
   isCommentedOut(row) {
-    return isComment(row.cell(0)) && (row.width === 1 || !['', 'id'].includes(this.roles[0]));
+    if (!isComment(row.cell(0))) return false;
+
+    const isRemark = row.width === 1 || (prose.test(row.cell(0)) && !this.fits(row));
+    return isRemark || !['', 'id'].includes(this.roles[0]);
   }
 
   /** fits reports whether a row seems to have a variant in the chosen columns. */

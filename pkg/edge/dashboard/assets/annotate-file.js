@@ -148,16 +148,44 @@ async function* texts({bytes, encoding = 'utf-8', isCut}) {
   if (decoder && !isCut) yield decode();
 }
 
-/**
- * cutLines splits a text at LF, CRLF or CR. In a text that has LF, a CR before a separator or CRLF is dropped,
- * because the command paste and Python's csv module leave it there.
- */
-export const cutLines = (text, hasFeeds = text.includes('\n')) =>
-  (hasFeeds ? text.replace(/\r(?=[\t,;]|\r\n)/g, '') : text).split(/\r\n?|\n/);
+// cutParts splits a text at LF, CRLF or CR, and leaves a lone CR at the end of its part. In a text that has LF, a CR
+// before a separator or CRLF is dropped, because the command paste and Python's csv module leave it there.
+const cutParts = (text, hasFeeds) =>
+  text
+    .replace(hasFeeds ? /\r(?=[\t,;]|\r?\n)/g : /\r(?=\n)/g, '')
+    .replaceAll('\r', '\r\n')
+    .split('\n');
+
+const tabsIn = (text) => text.split('\t').length - 1;
+
+// lineMaker returns a function that turns a text's next parts into lines. A CR is within a cell, and is dropped, if its
+// row has as many tabs up to its LF as the LF line above.
+function lineMaker() {
+  let [above, held, lacking] = ['', [], 0];
+
+  function add(part) {
+    const hasReturn = part.endsWith('\r');
+    if (!hasReturn && held.length === 0) return (above = part);
+
+    if (held.length === 0) lacking = part.includes('\t') ? tabsIn(above) : -1;
+    lacking -= tabsIn(part);
+    held.push(part.replace('\r', ''));
+    if (hasReturn && lacking >= 0) return [];
+
+    const lines = lacking === 0 ? [held.join('')] : held;
+    [above, held] = [hasReturn ? '' : lines.at(-1), []];
+    return lines;
+  }
+  return (parts) => parts.flatMap(add);
+}
+
+/** cutLines returns the lines of a text, as pkg/util/textfile cuts them. */
+export const cutLines = (text, hasFeeds = text.includes('\n')) => lineMaker()(cutParts(text, hasFeeds));
 
 /** lineGroups yields the lines of a result of readFile, some at a time. */
 export async function* lineGroups(file, signal) {
   const pace = pacer(signal);
+  const linesOf = lineMaker();
   let rest = '';
   let lastReturn = ''; // the next character tells what it means
   let hasFeeds = false;
@@ -167,14 +195,15 @@ export async function* lineGroups(file, signal) {
     lastReturn = text.endsWith('\r') ? '\r' : '';
     hasFeeds ||= text.includes('\n');
 
-    const lines = cutLines(lastReturn ? text.slice(0, -1) : text, hasFeeds);
-    lines[0] = rest + lines[0];
-    rest = lines.pop();
-    yield lines;
+    const parts = cutParts(lastReturn ? text.slice(0, -1) : text, hasFeeds);
+    parts[0] = rest + parts[0];
+    rest = parts.pop();
+    yield linesOf(parts);
     await pace();
   }
 
-  if (rest) yield [rest];
+  const last = linesOf([rest]);
+  yield last.at(-1) ? last : last.slice(0, -1);
 }
 
 /** bytesOf resolves to the content of a Blob. */

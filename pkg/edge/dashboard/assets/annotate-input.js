@@ -6,6 +6,7 @@ import {isBlank, isRemark, listLines, rowGroups} from './annotate-rows.js';
 import {alleleColumnsOf} from './annotate-titles.js';
 import {assemblyError} from './annotate-verdict.js';
 import {headingLines} from './heading.js';
+import {isComment} from './list.js';
 import {dateCause, looksLikeDate} from './spreadsheet.js';
 
 /** mostVariants limits an input. All results are held in memory. */
@@ -33,9 +34,13 @@ function fromChosenCells(row, choice) {
   const {isUnordered, at} = choice;
   const text = choice.rewrite(row);
 
+  // A row that begins with # may be a comment, of which nothing but a variant is sent.
+  const isMarked = isComment(row.cell(0));
+  if (isMarked && !(choice.fits(row) && resemblesVariant(text))) return {sent: text, isWithheld: true};
+
   // Most rows are a place with two plain alleles, which need no further check.
   const [, place, alleles] = /^(\S+\t\d+)\t([ACGTN]+\t[ACGTN,]+)$/.exec(text) ?? [];
-  const variant = isUnordered || place ? {sent: text, isUnordered} : fromLine(text, {}, true);
+  const variant = isUnordered || place ? {sent: text, isUnordered} : fromLine(text, {}, !isMarked);
   if (!variant) return null;
 
   const isID = 'variant' in at && rankOf(text) <= ranks.id && !/[: ]/.test(text);

@@ -29,7 +29,7 @@ function findKnownTable(lines, list) {
     const [text, line] = [lines[at], at + 1];
     if (hasVCFHeader(list) && /^"?#CHROM/i.test(text)) break;
     if (isBlank(text) || (!table && /^"?##/.test(text))) continue;
-    if (isRemark(text, table ?? commented, table?.width)) {
+    if (isRemark(table ? rowAt(lines, at, table).text : text, table ?? commented, table?.width)) {
       commented = findTitles(withoutCommentMark(text), line) ?? commented;
       continue;
     }
@@ -37,7 +37,7 @@ function findKnownTable(lines, list) {
     const isFirst = !table && line <= list.variants[0]?.line;
     const found = (isFirst && titlesAbove(text, line, lines[at + 1] ?? '')) || findTitles(text, line);
 
-    if (found && (!table || found.replace(table))) {
+    if (found && (!table || found.replace(table, lines.slice(line, line + sampleRows)))) {
       table = (found.titles.open && findTitles(rowAt(lines, at, found).text, line)) || found;
       at += table.titles.text.split('\n').length - 1;
       continue;

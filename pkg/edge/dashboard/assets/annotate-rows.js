@@ -2,6 +2,7 @@
 import {lineGroups} from './annotate-file.js';
 import {findTitles, fallbackRoleOf, numberSign} from './annotate-titles.js';
 import {isComment} from './list.js';
+import {cutRow} from './tables-rows.js';
 
 const mostLinesOfRow = 100;
 
@@ -26,14 +27,19 @@ export const withoutCommentMark = (text) => (numberSign.test(text) ? text : text
 /** rowAt returns the row that begins in lines[at]. A quote that is still open at the next row is text. */
 export function rowAt(lines, at, table, line) {
   const first = table.cut(lines[at], line);
+  const mayBeComment = first.open && isRemark(lines[at]);
+  const standsByItself = (text) => isRemark(text) || cutRow(text, table.separator).cells.length >= table.width;
   let text = lines[at];
 
   for (const next of first.open ? lines.slice(at + 1, at + 1 + mostLinesOfRow) : []) {
-    if (table.fits(first) && table.fits(table.cut(next))) break;
+    if ((mayBeComment || table.fits(first)) && table.fits(table.cut(next))) break;
+
+    // A quotation may run from one comment to another, with rows between them.
+    if (mayBeComment && standsByItself(next)) break;
 
     text += `\n${next}`;
     const row = table.cut(text, line);
-    if (!row.open) return row.text === text ? row : first;
+    if (!row.open) return row.text === text && !isRemark(text, table, table.width) ? row : first;
   }
   return first;
 }

@@ -135,13 +135,19 @@ class Table {
   }
 
   /** replace reports whether these titles are the true ones, and the earlier ones a caption or an upper row. */
-  replace(earlier) {
+  replace(earlier, linesBelow) {
     // A stray word must not replace the titles that name a variant's parts.
     if (this.siteRoles < earlier.siteRoles) return false;
     if (this.siteRoles > 1 || earlier.mayBeSingle()) return true;
+    if (this.separator !== earlier.separator || this.titles.width > earlier.titles.width) return true;
 
     // A row without a variant may have one word that is also a title: Control,none,SNP
-    return this.separator !== earlier.separator || this.titles.width > earlier.titles.width;
+    const rows = linesBelow.map((text) => cutRow(text, this.separator));
+    return this.variantsIn(rows) >= Math.max(earlier.variantsIn(rows), 1);
+  }
+
+  variantsIn(rows) {
+    return (this.roles.get('variant') ?? []).flatMap((column) => rows.filter((row) => rankOf(row.cell(column)))).length;
   }
 
   areTitles() {

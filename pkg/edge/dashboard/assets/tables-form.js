@@ -306,7 +306,8 @@ function showList(reading) {
   setText($('comments'), commentsNote(list));
   showTable(list);
 
-  const rows = list.isPartial || list.problem ? '' : `, ${count(list.ids.length + list.empty - titleLines, 'row')}`;
+  const rowCount = list.ids.length + list.empty + list.withheld - titleLines;
+  const rows = list.isPartial || list.problem ? '' : `, ${count(rowCount, 'row')}`;
   $('file-name').replaceChildren(el('strong', {}, held?.name), rows);
 
   const isEmpty = !held && list.text === '';
@@ -317,11 +318,12 @@ function showList(reading) {
 }
 
 // A list's line, or a row with too few cells, may begin with a clone's number, such as #2.
-function commentsNote({comments, isPartial, problem}) {
-  if (comments === 0 || isPartial || problem) return '';
+function commentsNote({comments, withheld, isPartial, problem}) {
+  const lines = comments + withheld;
+  if (!lines || isPartial || problem) return '';
 
-  const cause = comments === 1 ? 'a comment, because it begins' : 'comments, because they begin';
-  return `Left out ${count(comments, 'line')} as ${cause} with #. To convert such a line, remove its #.`;
+  const cause = lines === 1 ? 'a comment, because it begins' : 'comments, because they begin';
+  return `Left out ${count(lines, 'line')} as ${cause} with #. To convert such a line, remove its #.`;
 }
 
 function sendingNote({column, empty, captions}) {

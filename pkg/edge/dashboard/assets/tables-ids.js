@@ -4,7 +4,7 @@ import {headingLines} from './heading.js';
 import {looksLikeDate} from './spreadsheet.js';
 import {guess, mayBeID, Unreadable} from './tables-column.js';
 import {findTable, numberedName} from './tables-layout.js';
-import {clean, cutRow, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
+import {clean, cutRow, isCommentedOut, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
 
 const rowsPerStep = 2000;
 
@@ -21,6 +21,7 @@ const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Pyth
  *   headings  the titles above that column
  *   column    its number from 1, or 0 for a list; title is its title
  *   empty     the number of its empty cells
+ *   withheld  the number of its cells that may be the text of a comment
  *   captions  the number of lines above the header that were left out
  *   comments  the number of lines that were left out because they begin with #
  *   table     the layout of a table, or null; text has its lines, and width the cells of its widest row
@@ -31,7 +32,7 @@ export const readIDs = (pasted, wanted) => [...readInSteps(pasted, wanted)].at(-
 /** readInSteps yields the result of readIDs. Within a long table, it also yields what it has so far, with isPartial. */
 export function* readInSteps(pasted, wanted = '') {
   const text = cutLines(pasted.replace(/^\uFEFF|\x1a/g, '')).join('\n');
-  const leftOut = {empty: 0, captions: 0, comments: 0};
+  const leftOut = {empty: 0, withheld: 0, captions: 0, comments: 0};
   const reading = {ids: [], headings: [], column: 0, title: '', ...leftOut, text, width: 0, problem: ''};
 
   const inBrackets = programList.exec(text);
@@ -98,7 +99,8 @@ function* readColumn(reading, text, table, column) {
 
     reading.width = Math.max(reading.width, row.width);
     if (row.cell(column) === '') reading.empty++;
-    add(reading, row.cell(column), row.line, [table.separator]);
+    else if (isCommentedOut(row, column)) reading.withheld++;
+    else add(reading, row.cell(column), row.line, [table.separator]);
   }
 }
 

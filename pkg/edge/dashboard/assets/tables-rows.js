@@ -42,6 +42,13 @@ export class Row {
 /** separatorNote matches the line in which Excel names the separator. */
 export const separatorNote = /^"?sep=([\t;,| ]?)"?[\t;,]*(?:\n|$)/;
 
+/** prose matches "# withdrawn", but no name such as "# 3a" or "#control". */
+export const prose = /\s\p{L}[\p{Ll}\p{Lo}]/u;
+
+/** isCommentedOut reports whether a row's cell may be the text of a comment, which must not be sent. */
+export const isCommentedOut = (row, column) =>
+  isComment(row.cell(0)) && (column === 0 || prose.test(row.cell(0)) || prose.test(row.untrimmed[column] ?? ''));
+
 function isRemark(line) {
   if (!isComment(line)) return false;
 
@@ -59,12 +66,18 @@ function isRemark(line) {
  */
 export function* textRows(text, separator, counts = {comments: 0}, mostColumns = MOST_COLUMNS) {
   const lengths = new Set(); // of the rows that have several cells
+  const standsByItself = (line) => isRemark(line) || lengths.has(cutRow(line, separator).cells.length);
 
   for (let line = 1, rest = text; rest !== ''; line++) {
     const end = rest.indexOf('\n');
     const firstLine = end < 0 ? rest : rest.slice(0, end);
     const isBlank = /^[\s\p{Cc}\p{Cf},;"]*$/u.test(firstLine) || separatorNote.test(firstLine);
-    const row = !isBlank && cutRow(rest, separator, line, mostColumns);
+    let row = !isBlank && cutRow(rest, separator, line, mostColumns);
+
+    // A quotation may run from one comment to another, with rows between them.
+    if (isRemark(firstLine) && row.text.split('\n').slice(1).some(standsByItself)) {
+      row = cutRow(firstLine, separator, line, mostColumns);
+    }
 
     const isSkipped = isRemark(firstLine) && !lengths.has(row.cells.length);
     if (isSkipped) counts.comments++;

@@ -2,7 +2,7 @@
 import {addedTitles, fileOf, ownFileOf, titleRowsAbove} from './saved-table.js';
 import {mayBeID} from './tables-column.js';
 import {commentedTitles, joinDate, linesOf, oneLine, splitItem} from './tables-ids.js';
-import {cutRow, textRows} from './tables-rows.js';
+import {cutRow, isCommentedOut, textRows} from './tables-rows.js';
 
 const withoutValues = ['not_found', 'heading', 'no_rows', 'too_many'];
 
@@ -87,7 +87,7 @@ export async function appendedFile({text, table, column, width}, response, optio
     for (const row of textRows(text, table.separator, undefined, Infinity)) {
       if (row.line < firstLine) continue;
 
-      const result = resultOf(joinDate(oneLine(row.cell(column - 1))));
+      const result = isCommentedOut(row, column - 1) ? {} : resultOf(joinDate(oneLine(row.cell(column - 1))));
       yield {line: row.line, own: row.untrimmed, added: names.map((name) => cellText(result[name]))};
     }
   }

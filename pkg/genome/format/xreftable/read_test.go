@@ -18,7 +18,7 @@ func TestRowsThatAreReadOrSkipped(t *testing.T) {
 		{"tab in a description", ensembl + "g|2|two|cells|MIM|DIRECT|\n", "[g:1] 0 1"},
 		{"tab before a short row's end", "gene_stable_id|xref_id|description|db_name|info_type|source|x\n" +
 			"g|1||MIM|||\ng|2|two|cells|MIM|DIRECT||\n", "[g:1] 0 1"},
-		{"carriage return in a description", ensembl + "g|2|two\rlines|MIM|DIRECT|\n", "[g:1] 0 2"},
+		{"carriage return in a description", ensembl + "g|2|two\rlines|MIM|DIRECT|\n", "[g:1 g:2] 0 0"},
 		{"carriage returns", strings.ReplaceAll(own+"g,2,MIM\n", "\n", "\r"), "[g:1 g:2] 0 0"},
 		{"identity over 100", ensembl + "g|2||MIM|DIRECT|101\ng|3||MIM|DIRECT|NA", "[g:1 g:3] 0 1"},
 		{"long line", ensembl + strings.Repeat("x", 2*maxLine+5) + "\ng|3||MIM||\n", "[g:1 g:3] 0 1"},

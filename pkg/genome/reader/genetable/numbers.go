@@ -75,9 +75,11 @@ func (r *resolver) knownNumbers(ctx context.Context, numbers []string) (map[stri
 		return err
 	}
 
-	for _, query := range xrefQueries(r.DB, "{xref} x", "x.dbprimary_acc", "x.external_db_id", "") {
-		if err := genomedb.EachOf(ctx, r.DB, query, nil, numbers, add); err != nil {
-			return nil, err
+	for _, column := range externalIDColumns {
+		for _, query := range xrefQueries(r.DB, "{xref} x", column, "x.external_db_id", "") {
+			if err := genomedb.EachOf(ctx, r.DB, query, nil, numbers, add); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return known, nil

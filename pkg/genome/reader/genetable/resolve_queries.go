@@ -65,8 +65,11 @@ func (r *resolver) synonyms(ctx context.Context, names []string) (map[string][]h
 	return r.collect(ctx, queries, nil, names)
 }
 
+// externalIDColumns hold the names by which an external database knows a feature.
+var externalIDColumns = []string{"x.dbprimary_acc", "x.display_label"}
+
 func (r *resolver) externalIDs(ctx context.Context, names []string) (map[string][]hit, error) {
-	return r.searchXrefs(ctx, names, "x.dbprimary_acc", "x.display_label")
+	return r.searchXrefs(ctx, names, externalIDColumns...)
 }
 
 func (r *resolver) accessions(ctx context.Context, names []string) (map[string][]hit, error) {

@@ -99,16 +99,18 @@ func TestResponses(t *testing.T) {
 	})
 }
 
-// NCBI Gene has 100 and 101 for G3, and OMIM has 100 for G2.
+// NCBI Gene has 100 and 101 for G3, and OMIM has 100 for G2. A third database has labels that are numbers.
 func TestNumbersAreReadInOneDatabase(t *testing.T) {
 	const header, ofOMIM = "10|5|100|SEPTIN|0|\\N\n", "10|2|Gene|10\n"
-	core := strings.NewReplacer(header, header+"11|5|600|SEPTIN|0|\\N\n12|5|601|SEPTIN|0|\\N\n",
-		ofOMIM, ofOMIM+"11|2|Gene|11\n12|2|Gene|12\n").Replace(readFile(t, "testdata/core.txt"))
+	core := strings.NewReplacer(header, header+"11|5|600|SEPTIN|0|\\N\n12|5|601|SEPTIN|0|\\N\n"+
+		"13|6|L1|7001|0|\\N\n14|6|L2|7002|0|\\N\n",
+		ofOMIM, ofOMIM+"11|2|Gene|11\n12|2|Gene|12\n13|2|Gene|13\n14|3|Gene|14\n").Replace(readFile(t, "testdata/core.txt"))
 
 	goldentest.OnTables(t, Module(), map[string]string{"homo_sapiens_core_115_1": core}, func(t *testing.T, h http.Handler) {
 		for ids, want := range map[string]string{
 			"100 101 600":     "G3 G3 not_found(600)",
 			"100 600 601 101": "G2 G2 G2 not_found(101)",
+			"7001 7002 101":   "G2 G3 not_found(101)",
 			"100":             "G3",
 			"600 HGNC:2 999":  "G2 G2 not_found(999)",
 		} {

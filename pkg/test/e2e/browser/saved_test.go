@@ -189,6 +189,8 @@ func testRowsAndTitles(p saver) {
 	}{
 		{"csv", numbered + "# a comment\n", []string{"Case-" + p.gene, "#1-BRAF", "#2-", "# 3a-BRAF"}},
 		{"xlsx", string(workbookOf(withTabs(numbered))), []string{"Case-" + p.gene, "#1-BRAF", "#2-", "# 3a-BRAF"}},
+		{"csv", numbered + "# Ann Lee, was seen, again, in, May, 2020\n",
+			[]string{"Case-" + p.gene, "#1-BRAF", "#2-", "# 3a-BRAF", "# Ann Lee-"}},
 		{"tsv", withTabs("#" + siteTitles + strings.Repeat("\n"+siteCells, 2)),
 			[]string{"#Gene-" + p.gene, "BRAF-BRAF", "BRAF-BRAF"}},
 		{"txt", "Table S1\nGene,Variant,,,,Tumour\n" + siteTitles + ",DP\n" + siteCells + ",9\n",

@@ -143,7 +143,7 @@ func (r *tableReader) readOutsideTable(line ensembl.Line) (ensembl.Line, error) 
 		line.Text = strings.ReplaceAll(line.Text, `"`, "")
 	}
 
-	if textfile.IsComment(line.Text) && !r.isFirstMarkedRow(line.Text) {
+	if textfile.IsComment(line.Text) && !r.isFirstMarkedRow(&line) {
 		return r.readComment(line), nil
 	}
 
@@ -278,13 +278,15 @@ func (r *tableReader) cut(t *titles, line *ensembl.Line) idlist.Row {
 		r.table, _ = newTable(t, row) // it tells where the next row begins; beginTable reports the error
 		defer func() { r.table = nil }()
 	}
-	line.Text = r.complete(line.Text, t.separator)
+	line.Text = r.complete(line.Text, t.separator, t)
 	r.row = line.Text
 	return t.cut(line.Text)
 }
 
 // complete adds the lines up to the end of a quoted cell. A quote that is still open at the next row is text.
-func (r *tableReader) complete(first string, separator byte) string {
+// above is nil if the line has titles itself.
+func (r *tableReader) complete(first string, separator byte, above *titles) string {
+	mayBeComment := above != nil && isMarked(first)
 	hasVariant := func(row string) bool { return r.table != nil && r.table.fits(r.table.cut(row), r.table.shift) }
 
 	text := []byte(first)
@@ -296,6 +298,11 @@ func (r *tableReader) complete(first string, separator byte) string {
 
 		// Both lines are rows, so a stray quote would swallow a variant.
 		if hasVariant(more) && hasVariant(first) {
+			break
+		}
+
+		// A quotation may run from one comment to another, with rows between them.
+		if mayBeComment && (hasVariant(more) || above.standsByItself(more)) {
 			break
 		}
 
@@ -314,6 +321,11 @@ func (r *tableReader) complete(first string, separator byte) string {
 			break
 		}
 
+		// A comment has one line.
+		if mayBeComment && !above.holdMarkedRow(string(text)) {
+			break
+		}
+
 		r.ahead = slices.Delete(r.ahead, 0, i+1)
 		return string(text)
 	}
@@ -324,14 +336,9 @@ func (r *tableReader) complete(first string, separator byte) string {
 func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
 	t := r.table
 
-	// A spreadsheet puts quotes around a comment that has a separator.
-	isMarked := textfile.IsComment(strings.TrimPrefix(line.Text, `"`))
-	if isMarked && !t.holdMarkedRow(line.Text) {
-		return asComment(line)
-	}
-
 	row := r.cut(t.titles, &line)
-	if isMarked && t.isCommentedOut(row) {
+	hasMark := isMarked(line.Text)
+	if hasMark && (!t.holdMarkedRow(line.Text) || t.isCommentedOut(row)) {
 		return asComment(line)
 	}
 
@@ -339,7 +346,7 @@ func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
 
 	// A line without a variant may begin another table.
 	if err != nil || !t.fits(row, t.shift) {
-		hasTitles := !isMarked && r.readTitles(line)
+		hasTitles := !hasMark && r.readTitles(line)
 		if hasTitles {
 			return ensembl.Line{}
 		}

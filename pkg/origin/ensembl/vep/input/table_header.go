@@ -75,7 +75,7 @@ func (r *tableReader) readTitles(line ensembl.Line) bool {
 
 	// A quoted title has a line break.
 	if t.IsOpen {
-		t = titlesAt(r.complete(line.Text, t.separator), t.separator)
+		t = titlesAt(r.complete(line.Text, t.separator, nil), t.separator)
 	}
 
 	t.line = line.Number
@@ -140,14 +140,40 @@ func (r *tableReader) mayReplaceTitles(t *titles) bool {
 		return true
 	}
 
-	// A first row without a variant may have one such word, as "Mother,,Reference" has.
+	// A first row without a variant may have one such word, as "Control,none,SNP" has.
 	mayBeRow := t.siteRoles() < 2 && len(t.Cells()) <= len(r.titles.Cells())
 	if mayBeRow && !r.titles.mayBeSingle() && t.separator == r.titles.separator {
-		return slices.Equal(t.Cells(), r.titles.Cells())
+		isRepeated := slices.Equal(t.Cells(), r.titles.Cells())
+		if isRepeated || !r.areProvedBelow(t) {
+			return isRepeated
+		}
 	}
 
 	// Of two rows of titles, the one that names more parts counts.
 	return t.siteRoles() >= r.titles.siteRoles()
+}
+
+// areProvedBelow reports whether new titles stand above variants, and above no fewer than the earlier titles do.
+func (r *tableReader) areProvedBelow(t *titles) bool {
+	if !t.has(wholeRole) {
+		return false
+	}
+
+	r.peek(judgedRows)
+	rows := r.firstRows(t, idlist.Row{})
+	return t.variantsIn(rows) >= max(r.titles.variantsIn(rows), 1)
+}
+
+// variantsIn counts the variants in the columns whose titles promise whole ones.
+func (t *titles) variantsIn(rows []idlist.Row) (n int) {
+	for _, row := range rows {
+		for _, column := range t.columns[wholeRole] {
+			if isRanked(row.Cell(column)) {
+				n++
+			}
+		}
+	}
+	return n
 }
 
 // longestCaption limits the bytes of a line that is examined as a caption.

@@ -2,11 +2,13 @@ package input
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/idlist"
+	"mirrornet/pkg/util/textfile"
 )
 
 // This file reads the lines below the titles that begin with #. Below "Sample,Chr,Pos,Ref,Alt" or "Chr,Pos,Ref,Alt":
@@ -14,6 +16,15 @@ import (
 //	#3a,7,100,T,C    is a row like any other
 //	#7,100,T,C       is commented out; it keeps its place in the user's table, without a result
 //	# checked twice  is a comment, because it lacks the table's number of cells
+
+// isMarked reports whether a line begins with #. A spreadsheet puts quotes around a comment that has a separator.
+func isMarked(text string) bool { return textfile.IsComment(strings.TrimPrefix(text, `"`)) }
+
+// standsByItself reports whether a line is a comment, or has the cells of a whole row.
+func (t *titles) standsByItself(text string) bool {
+	row, _ := idlist.CutRow(text, t.separator)
+	return isMarked(text) || row.Len() >= t.Len()
+}
 
 // holdMarkedRow reports whether a line that begins with # has the number of cells of these titles. t may be nil.
 func (t *titles) holdMarkedRow(text string) bool {
@@ -31,21 +42,28 @@ func (t *titles) holdMarkedRow(text string) bool {
 		return false
 	}
 
-	// A quoted cell may continue on the next line, and a row may begin with a name that has no title.
+	// A row may begin with a name that has no title.
 	row, _ := idlist.CutRow(text, t.separator)
-	hasAll := row.Len() >= cmp.Or(len(t.Cells()), t.Len()) || (row.IsOpen && row.Len() > 1)
+	hasAll := row.Len() >= cmp.Or(len(t.Cells()), t.Len())
 	return hasAll && len(row.Cells()) <= t.Len()+1
 }
 
-// isFirstMarkedRow reports whether a line that begins with # is the first row of a table.
-func (r *tableReader) isFirstMarkedRow(text string) bool {
-	if !r.titles.holdMarkedRow(text) {
+// isFirstMarkedRow reports whether a line that begins with # is the first row of a table. It extends the line to
+// that row.
+func (r *tableReader) isFirstMarkedRow(line *ensembl.Line) bool {
+	if r.hasCertainTitles() {
+		r.cut(r.titles, line)
+	}
+	if !r.titles.holdMarkedRow(line.Text) {
 		return false
 	}
 
 	// Of several comments above the rows, the last may have the titles.
-	return !r.inComment || findTitles(withoutCommentMark(text)) == nil
+	return !r.inComment || findTitles(withoutCommentMark(line.Text)) == nil
 }
+
+// prose matches "# withdrawn", but no name such as "# 3a" or "#control".
+var prose = regexp.MustCompile(`\s\pL[\p{Ll}\p{Lo}]`)
 
 // isCommentedOut reports whether the # of a row stands before a part of its variant, or before a mere remark.
 func (t *table) isCommentedOut(row idlist.Row) bool {
@@ -54,12 +72,16 @@ func (t *table) isCommentedOut(row idlist.Row) bool {
 	}
 
 	t.align(row)
+	if prose.MatchString(row.Cell(0)) && !t.fits(row, t.shift) {
+		return true
+	}
+
 	read := []int{t.whole, t.chrom, t.pos, t.end, t.ref, t.alt, t.firstAlt, t.alleles, t.strand}
 	return t.shift == 0 && slices.Contains(slices.Concat(read, t.variants, t.genes, t.transcripts), 0)
 }
 
-// asComment removes the quote that would hide a line's #.
+// asComment removes the quote that would hide a line's #, and the line breaks that would end the comment.
 func asComment(line ensembl.Line) ensembl.Line {
-	line.Text = strings.TrimPrefix(line.Text, `"`)
+	line.Text = strings.ReplaceAll(strings.TrimPrefix(line.Text, `"`), "\n", " ")
 	return line
 }

@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/idlist"
+	"mirrornet/pkg/util/textfile"
 )
 
 // This file compares the readers of tables with those of the dashboard's pages.
@@ -59,6 +60,45 @@ func TestPageReadsPinnedTables(t *testing.T) {
 		asks := c.Refused != "" && strings.HasPrefix(got, "asks for")
 		if got != c.Want && !asks {
 			t.Errorf("%s: got %q, want %q", c.Name, got, c.Want+c.Refused)
+		}
+	}
+}
+
+func TestPageSendsNoComment(t *testing.T) {
+	const read = `async (text) => { const r = readIDs(text, '2'); return [await sentOf(text), ...r.ids].join('|'); }`
+
+	var texts []string
+	for _, comment := range []string{"# withdrawn, patient Smith", "# withdrawn,Smith", "#withdrawn, Smith_Ann",
+		"#see, patient Smith 7-100-A-C"} {
+		texts = append(texts, "sample,variant\ns1,rs1\n"+comment+"\n#1,rs2\n")
+	}
+
+	const inFirstColumn = "gene,lfc\nACR,1\n# patient Smith, relapse\n#Smith,3\nSBF1,2\n"
+	if got := readByPage(t, `(text) => readIDs(text).ids.join()`, []string{inFirstColumn}); got[0] != "ACR,SBF1" {
+		t.Errorf("the page Tables sends %q", got)
+	}
+
+	for i, got := range readByPage(t, read, texts) {
+		if strings.Contains(got, "Smith") || strings.Count(got, "rs2") != 2 {
+			t.Errorf("%q: the pages send %q", texts[i], got)
+		}
+	}
+}
+
+func TestPageCutsLinesAsTheServerDoes(t *testing.T) {
+	const read = `async (text) => {
+		const {cutLines, firstLines} = await import('./assets/annotate-file.js');
+		const {lines} = await firstLines(new Blob([text]), null, Infinity, Infinity);
+		return [...lines, '', ...cutLines(text)].join('\n');
+	}`
+
+	const titles = "a\tb\tc\n"
+	texts := []string{titles + "d\te\r|f\tg\n", titles + "d\te\rf\rg\th\ri\r\n", titles + "d\te\tf\rg\th\ti\rj\tk\tl\n",
+		titles + "d\te\rf\tg\rh\ti\n", titles + "# d\re\tf\tg\n", titles + strings.Repeat("d\te\r|f\tg\n", 20_000)}
+
+	for i, got := range readByPage(t, read, texts) {
+		if want := textfile.WithUnixLines(texts[i]); got != want+"\n"+want {
+			t.Errorf("%.60q: the page reads %.60q, and the server %.60q", texts[i], got, want)
 		}
 	}
 }
