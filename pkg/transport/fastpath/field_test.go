@@ -66,6 +66,9 @@ var reviewedUses = map[string][]string{
 	// For traces and requests to sources.
 	"Traceparent": {"pkg/edge", "pkg/util/observe/tracing"}, "Tracestate": {"pkg/edge", "pkg/util/observe/tracing"},
 
+	// The type of a GeoIP database, which only looks like a header.
+	"Demo-City-With-Visitors": {"pkg/protocol/status"},
+
 	// Removed from forwarded requests.
 	"X-Http-Method-Override": {"pkg/edge"}, "X-Original-Url": {"pkg/edge"}, "X-Rewrite-Url": {"pkg/edge"},
 }
