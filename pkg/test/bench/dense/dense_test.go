@@ -32,3 +32,24 @@ func TestSmallRun(t *testing.T) {
 		t.Errorf("%v\n%s", err, out.String())
 	}
 }
+
+func TestChoosingTheBaselinesJobs(t *testing.T) {
+	for list, want := range map[string]int{"": 8, "CADD": 2, "rsIDs": 2, "CADD/unsorted": 1, "dbSNP,unsorted": 5,
+		"CADD/rsIDs": 0, "sorted": 0} {
+		o := options{baseline: "old", baselineFor: list}
+
+		got := 0
+		for _, dense := range denseFiles {
+			r := &rig{options: o, dense: dense}
+			for _, j := range r.jobs() {
+				if r.runsBaseline(j) {
+					got++
+				}
+			}
+		}
+
+		if err := o.checkBaselineFor(); got != want || (err != nil) != (want == 0) {
+			t.Errorf("%q chooses %d jobs (%v), want %d", list, got, err, want)
+		}
+	}
+}

@@ -15,10 +15,12 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/test/bench/internal/harness"
 	"mirrornet/pkg/test/kit/testproc"
+	"mirrornet/pkg/util/lists"
 )
 
 // job is one row of the report.
@@ -49,6 +51,45 @@ func (r *rig) jobs() []*job {
 	return list
 }
 
+// namesOf returns the names by which -baseline-for may choose a job.
+func (r *rig) namesOf(j *job) []string {
+	if !j.withBaseline {
+		return nil
+	}
+	return []string{r.dense.name, j.name, r.dense.name + "/" + j.name}
+}
+
+func (r *rig) runsBaseline(j *job) bool {
+	chosen := strings.Split(r.baselineFor, ",")
+	isChosen := func(name string) bool { return r.baselineFor == "" || slices.Contains(chosen, name) }
+	return r.baseline != "" && slices.ContainsFunc(r.namesOf(j), isChosen)
+}
+
+// checkBaselineFor refuses a name that chooses nothing, which would show only after minutes.
+func (o options) checkBaselineFor() error {
+	if o.baselineFor == "" {
+		return nil
+	}
+	if o.baseline == "" {
+		return errors.New("-baseline-for needs -baseline")
+	}
+
+	var names []string
+	for _, dense := range denseFiles {
+		r := &rig{dense: dense}
+		for _, j := range r.jobs() {
+			names = append(names, r.namesOf(j)...)
+		}
+	}
+
+	for name := range strings.SplitSeq(o.baselineFor, ",") {
+		if !slices.Contains(names, name) {
+			return fmt.Errorf("-baseline-for has %q: write some of %s", name, strings.Join(lists.SortedSet(names), ", "))
+		}
+	}
+	return nil
+}
+
 // measure runs the jobs and prints their rows.
 func (r *rig) measure(ctx context.Context, out io.Writer) error {
 	jobs := r.jobs()
@@ -72,7 +113,7 @@ func (r *rig) measure(ctx context.Context, out io.Writer) error {
 			toPeer = fmt.Sprintf("%.2f", cpu/harness.Median(jobs[0].cpu).Seconds())
 		}
 
-		if j.withBaseline && r.baseline != "" {
+		if r.runsBaseline(j) {
 			usage, digest, err := r.check(ctx, j, r.baseline)
 			if err != nil {
 				return err

@@ -35,15 +35,19 @@ in JSON batches of 200.
 
 The programs take turns on one core. Figures are medians of CPU time, user and system, and of peak
 memory with mapped files. The peer needs sorted input, so the other jobs are compared with a single
-run of -baseline.
+run of -baseline. An old program may take minutes for those, so -baseline-for chooses among them.
 
-The benchmark needs bcftools, tabix and 1 GB of disk. Half of its time goes into making the files.`
+The benchmark needs bcftools, tabix and 1 GB of disk. Half of its time goes into making the files.
+To repeat the larger size in about two minutes, keep them:
+
+  -dir FOLDER -copies 10 -baseline ORIGIN -baseline-for CADD/unsorted`
 
 // options are the flags.
 type options struct {
 	origin, baseline string // paths of the programs; baseline may be ""
 	real, dir        string
 	files, copies    string // lists
+	baselineFor      string // a list; "" means all
 	bases, rounds    int
 	core             int
 }
@@ -54,6 +58,8 @@ func main() {
 	harness.Describe(f, description)
 	f.StringVar(&o.origin, "origin", "bin/origin", "path of the origin binary")
 	f.StringVar(&o.baseline, "baseline", "", "also measure this older origin binary, which then loads the data")
+	f.StringVar(&o.baselineFor, "baseline-for", "",
+		"measure -baseline only for these files or jobs, such as dbSNP,rsIDs,CADD/unsorted (default: all)")
 	f.StringVar(&o.real, "real", "../shared/genomes/human-chr22",
 		"folder with genome.fa.gz, ensembl111.gtf.gz and hg002.vcf.gz")
 	f.StringVar(&o.dir, "dir", "", "keep the generated files in this folder, and use them again")
@@ -69,6 +75,10 @@ func main() {
 
 func bench(ctx context.Context, o options, out io.Writer) (err error) {
 	if err := errors.Join(harness.Need("bcftools", "bcftools"), harness.Need("bgzip", "tabix")); err != nil {
+		return err
+	}
+
+	if err := o.checkBaselineFor(); err != nil {
 		return err
 	}
 
