@@ -24,12 +24,6 @@ const maxSkip = 4096
 // keptLists limits the lists that a file keeps. For a table like CADD's, they take 4 MB and cover 60 Mb.
 const keptLists = 4096
 
-// blockList has the blocks of a chunk after its first. It is kept, because variants are often close together.
-type blockList struct {
-	chunk  chunk
-	blocks []blockStart
-}
-
 // blockStart tells where the first complete line of a block lies. It is read when a search needs it.
 type blockStart struct {
 	block int64
@@ -39,29 +33,36 @@ type blockStart struct {
 	position int
 }
 
-// blocksOf lists the blocks of a chunk. It ignores read errors, which the following scan reports.
+// blocksOf lists the blocks of a chunk after its first. It keeps the list, because variants are often close together.
+// It ignores read errors, which the following scan reports.
 func (f *File) blocksOf(k chunk) []blockStart {
 	first, last := int64(k.from>>16), int64((k.to-1)>>16)
 	if first == last {
 		return nil
 	}
 
-	slot := &f.recent[uint64(first+last)%uint64(len(f.recent))]
-	kept := slot.Load()
-	if kept != nil && kept.chunk == k {
-		return kept.blocks
+	f.mu.Lock()
+	blocks, isKept := f.lists[k]
+	f.mu.Unlock()
+	if isKept {
+		return blocks
 	}
 
-	list := &blockList{chunk: k}
-	for at := first; at < last && len(list.blocks) < maxSkip; {
+	for at := first; at < last && len(blocks) < maxSkip; {
 		next, err := f.table.Next(at)
 		if err != nil || next > last {
 			break
 		}
-		list.blocks, at = append(list.blocks, blockStart{block: next}), next
+		blocks, at = append(blocks, blockStart{block: next}), next
 	}
-	slot.Store(list)
-	return list.blocks
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if len(f.lists) == keptLists {
+		clear(f.lists)
+	}
+	f.lists[k] = blocks
+	return blocks
 }
 
 // skip returns the offset of the first complete line in the last block of k where that line starts before start.

@@ -13,7 +13,7 @@ import (
 	"math"
 	"os"
 	"strconv"
-	"sync/atomic"
+	"sync"
 
 	"mirrornet/pkg/genome/format/bgzip"
 )
@@ -23,7 +23,8 @@ type File struct {
 	table *bgzip.File
 	index *index
 
-	recent [keptLists]atomic.Pointer[blockList] // by a hash of the chunk
+	mu    sync.Mutex
+	lists map[chunk][]blockStart // see blocksOf
 }
 
 // maxIndex limits a decompressed index; the index of all human variants takes 3 MB. maxLine limits a line.
@@ -46,7 +47,7 @@ func Open(name string) (*File, error) {
 		table.Close()
 		return nil, err
 	}
-	f := &File{table: table, index: x}
+	f := &File{table: table, index: x, lists: map[chunk][]blockStart{}}
 	if err := f.check(); err != nil {
 		table.Close()
 		return nil, fmt.Errorf("%s has an outdated or mismatched index (%w): make %s again with tabix, or copy both "+

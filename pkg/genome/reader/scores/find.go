@@ -141,9 +141,10 @@ func (c *change) is(place int, ref, alt string) bool {
 func (t *table) withAllele(ctx context.Context, sequence string, c *change) (rows []Row, err error) {
 	first := min(c.left.Start, c.given[1].start)
 	last := min(max(c.right.Start, c.given[0].start), first+maxRepeat)
+	column := cmp.Or(t.cells["ref"].at, t.cells["alt"].at)
 
 	err = t.EachFrom(ctx, sequence, first-before, last, func(line []byte) error {
-		if t.endsBefore(line, first-1) {
+		if t.endsBefore(line, column, first-1) {
 			return nil
 		}
 
@@ -157,10 +158,9 @@ func (t *table) withAllele(ctx context.Context, sequence string, c *change) (row
 	return rows, err
 }
 
-// endsBefore reports whether a line's alleles end before a position. It is far cheaper than splitting the line.
-func (t *table) endsBefore(line []byte, position int) bool {
+// endsBefore reports whether the bases in a column end before a position. It is far cheaper than splitting the line.
+func (t *table) endsBefore(line []byte, column, position int) bool {
 	start, _, err := t.Interval(line)
-	column := cmp.Or(t.cells["ref"].at, t.cells["alt"].at)
 
 	for range column - 1 {
 		_, line, _ = bytes.Cut(line, []byte("\t"))
