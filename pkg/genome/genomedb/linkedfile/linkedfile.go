@@ -51,10 +51,10 @@ func Identify(ctx context.Context, path string) (Identity, error) {
 		return Identity{}, err
 	}
 
-	sum := sha256.New()
+	sum, buffer := sha256.New(), make([]byte, sampleSize)
 	step := max(sampleSize, info.Size()/samples)
 	for at := int64(0); at < info.Size() && ctx.Err() == nil; at += step {
-		if _, err := io.Copy(sum, io.NewSectionReader(f, at, sampleSize)); err != nil {
+		if _, err := io.CopyBuffer(sum, io.NewSectionReader(f, at, sampleSize), buffer); err != nil {
 			return Identity{}, err
 		}
 	}
@@ -250,13 +250,14 @@ type Part struct {
 }
 
 // Read returns the text of a part. Its checksum reveals a change that lies between the samples of the digest.
-func (f *File) Read(p Part) ([]byte, error) {
+// It uses buffer if that has room.
+func (f *File) Read(p Part, buffer []byte) ([]byte, error) {
 	if err := f.lockOpen(); err != nil {
 		return nil, err
 	}
 	defer f.mu.RUnlock()
 
-	text := make([]byte, 0, p.Length)
+	text := slices.Grow(buffer[:0], p.Length)
 	from := bgzip.Offset{File: p.Offset >> 16, Block: uint16(p.Offset)}
 	err := f.data.Read(from, nil, func(_ bgzip.Offset, data []byte) (bool, error) {
 		text = append(text, data[:min(len(data), p.Length-len(text))]...)

@@ -34,7 +34,7 @@ func TestReadFindsHiddenChange(t *testing.T) {
 	defer f.Close()
 
 	part := Part{Length: len(loaded), CRC: crc32.ChecksumIEEE(loaded)}
-	if _, err := f.Read(part); err != nil {
+	if _, err := f.Read(part, nil); err != nil {
 		t.Fatal(err)
 	}
 
@@ -42,14 +42,14 @@ func TestReadFindsHiddenChange(t *testing.T) {
 	if f.Path() != "" {
 		t.Error("Release left the file open")
 	}
-	if _, err := f.Read(part); err != nil {
+	if _, err := f.Read(part, nil); err != nil {
 		t.Fatalf("after Release: %v", err)
 	}
 
 	// Release discards the old block. The size and the time are the same, so the digest is not compared again.
 	write([]byte("1\t5\tC\n"))
 	f.Release()
-	text, err := f.Read(part)
+	text, err := f.Read(part, nil)
 	if !errors.Is(err, ErrChanged) {
 		t.Errorf("got %q, %v", text, err)
 	}

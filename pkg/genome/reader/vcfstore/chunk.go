@@ -5,15 +5,18 @@ package vcfstore
 import (
 	"bytes"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
+	"unsafe"
 
 	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/genome/reader/vcf"
 	"mirrornet/pkg/util/lists"
 )
 
-// chunk is the text of a chunk, with an entry for each of its variants. It does not change after newChunk.
+// chunk is the text of a chunk, with an entry for each of its variants. What a search returns has copies
+// of the text, so a chunk may be overwritten afterwards.
 type chunk struct {
 	id      int64
 	file    *File
@@ -31,9 +34,14 @@ type entry struct {
 	structural  bool
 }
 
-func newChunk(id int64, file *File, on *assembly.Sequence, text []byte) (*chunk, error) {
-	c := &chunk{id: id, file: file, on: on, text: text}
-	c.entries = make([]entry, 0, bytes.Count(text, []byte("\n"))+1)
+// size returns the bytes that the chunk holds.
+func (c *chunk) size() int64 {
+	return int64(unsafe.Sizeof(*c)) + int64(cap(c.text)) + int64(cap(c.entries))*int64(unsafe.Sizeof(entry{}))
+}
+
+// set gives the chunk a text, and lists its variants.
+func (c *chunk) set(id int64, file *File, on *assembly.Sequence, text []byte) error {
+	*c = chunk{id: id, file: file, on: on, text: text, entries: slices.Grow(c.entries[:0], ChunkLines)}
 
 	end := int32(0)
 	for line := range bytes.Lines(text) {
@@ -48,7 +56,7 @@ func newChunk(id int64, file *File, on *assembly.Sequence, text []byte) (*chunk,
 
 		variants, position, err := c.parse(&e)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for i, v := range variants {
 			e.position = position
@@ -57,7 +65,7 @@ func newChunk(id int64, file *File, on *assembly.Sequence, text []byte) (*chunk,
 			c.entries = append(c.entries, e)
 		}
 	}
-	return c, nil
+	return nil
 }
 
 // plainEntry returns the place of a record that plainly is one short variant: its alleles are bases in upper case, and

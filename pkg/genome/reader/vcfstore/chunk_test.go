@@ -19,7 +19,8 @@ func FuzzChunk(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string, at int64, name string) {
 		on := &assembly.Sequence{Name: "1", Length: 1000}
 		file := &File{project: Cohort, traits: Traits{EarlyInsertions: true}}
-		c, chunkErr := newChunk(0, file, on, []byte(text))
+		c := new(chunk)
+		chunkErr := c.set(0, file, on, []byte(text))
 
 		var all []Variant
 		for line := range strings.Lines(text) {

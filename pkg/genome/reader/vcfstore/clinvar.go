@@ -44,10 +44,6 @@ func (s *Store) current(ctx context.Context, c *chunk, f filter) ([]*Variant, er
 	if err != nil {
 		return nil, err
 	}
-
-	if len(wanted) == 0 || len(c.file.successors) == 0 {
-		return wanted, nil
-	}
 	return s.dropSuperseded(ctx, wanted)
 }
 
@@ -70,6 +66,10 @@ func (v *Variant) changes() (list []change) {
 
 // dropSuperseded removes those variants of one chunk whose alleles are all in later files.
 func (s *Store) dropSuperseded(ctx context.Context, variants []*Variant) ([]*Variant, error) {
+	if len(variants) == 0 || len(variants[0].File.successors) == 0 {
+		return variants, nil
+	}
+
 	files, err := genomedb.Derived(ctx, s.db, readFiles)
 	if err != nil {
 		return nil, err
@@ -98,11 +98,7 @@ func (s *Store) dropSuperseded(ctx context.Context, variants []*Variant) ([]*Var
 				continue
 			}
 
-			c, err := s.cached(ctx, chunk.ID)
-			if err != nil {
-				return nil, err
-			}
-			later, err := c.variants(touching(first, last))
+			later, err := s.search(ctx, chunk.ID, touching(first, last))
 			if err != nil {
 				return nil, err
 			}

@@ -1,6 +1,7 @@
 package vcfstore
 
 import (
+	"bytes"
 	"cmp"
 	"math"
 	"slices"
@@ -47,6 +48,40 @@ func (d *Details) addFrequencies(v *Variant, key, value string) {
 			d.addValues(v, p, value, false)
 		}
 	}
+}
+
+// namesPopulation reports whether a record has a field from which [Variant.Details] may read a frequency in a wanted
+// population. MAF counts as a field of the population that decides on minor alleles.
+func namesPopulation(record []byte, project Project, isWanted func(*Population) bool) bool {
+	const infoColumn = 7
+	for range infoColumn {
+		record = record[min(columnEnd(record, 0)+1, len(record)):]
+	}
+	info, _, _ := bytes.Cut(record, []byte("\t"))
+
+	byKey := fields[project]
+	for field := range bytes.SplitSeq(info, []byte(";")) {
+		key, value, _ := bytes.Cut(field, []byte("="))
+
+		switch string(key) {
+		case "CAF", "MAF":
+			if isWanted(allOfThousandGenomes) {
+				return true
+			}
+		case "FREQ":
+			for entry := range bytes.SplitSeq(value, []byte("|")) {
+				study, _, _ := bytes.Cut(entry, []byte(":"))
+				if p := studies[string(study)]; p != nil && isWanted(p) {
+					return true
+				}
+			}
+		default:
+			if p := byKey[string(key)]; p != nil && isWanted(p) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // addValues reads a list with a value for each ALT, which may follow one for REF. A list of another length is ignored,

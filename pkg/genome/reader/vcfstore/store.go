@@ -192,14 +192,14 @@ func (s *Store) Each(ctx context.Context, on *assembly.Sequence, start, end int6
 // Short returns the short variants of a chunk that touch an interval. It suits many calls with short intervals,
 // because it keeps the chunk for the next one.
 func (s *Store) Short(ctx context.Context, chunk Place, start, end int64) ([]*Variant, error) {
-	c, err := s.cached(ctx, chunk.ID)
+	wanted := touching(start, end)
+	wanted.onlyShort = true
+
+	found, err := s.search(ctx, chunk.ID, wanted)
 	if err != nil {
 		return nil, err
 	}
-
-	wanted := touching(start, end)
-	wanted.onlyShort = true
-	return s.current(ctx, c, wanted)
+	return s.dropSuperseded(ctx, found)
 }
 
 // maxPlaces limits the records that share an ID. Some files have a constant in that column.
@@ -214,11 +214,11 @@ func (s *Store) Named(ctx context.Context, name string) (found []Variant, err er
 	}
 
 	for _, chunk := range chunks {
-		c, err := s.cached(ctx, chunk)
+		named, err := s.search(ctx, chunk, withName(name))
 		if err != nil {
 			return nil, err
 		}
-		named, err := s.current(ctx, c, withName(name))
+		named, err = s.dropSuperseded(ctx, named)
 		if err != nil {
 			return nil, err
 		}

@@ -24,7 +24,7 @@ func (s *Store) CountWithin(ctx context.Context, on *assembly.Sequence, start, e
 
 		allCount := chunk.First > start && chunk.Last < end && len(file.successors) == 0
 		if allCount { // no record needs parsing
-			text, _, _, err := s.lines(ctx, chunk.ID)
+			text, _, _, err := s.lines(ctx, chunk.ID, nil)
 			if err != nil {
 				return 0, err
 			}
@@ -75,10 +75,21 @@ func countPassedShort(text []byte) (count int) {
 }
 
 // Sample calls each for the variants in about count chunks, which are evenly spread. They include each file's first.
-func (s *Store) Sample(ctx context.Context, count int64, each func(*Variant)) error {
+// If isWanted is not nil, it passes over the records that name no wanted population, which is far quicker.
+func (s *Store) Sample(ctx context.Context, count int64, isWanted func(*Population) bool, each func(*Variant)) error {
 	files, err := genomedb.Derived(ctx, s.db, readFiles)
 	if err != nil {
 		return err
+	}
+
+	var c chunk
+	visit := everything
+	visit.mayKeep = func(record []byte, _ int64) bool {
+		return isWanted == nil || namesPopulation(record, c.file.project, isWanted)
+	}
+	visit.keep = func(v *Variant) bool {
+		each(v) // at once, because it may change what is wanted
+		return false
 	}
 
 	before := int64(0)
@@ -92,12 +103,11 @@ func (s *Store) Sample(ctx context.Context, count int64, each func(*Variant)) er
 				return err
 			}
 
-			all, err := s.read(ctx, next[0])
-			if err != nil {
+			if err := s.loadInto(ctx, &c, next[0]); err != nil {
 				return err
 			}
-			for _, v := range all {
-				each(v)
+			if _, err := c.variants(visit); err != nil {
+				return err
 			}
 		}
 		before = f.lastChunk

@@ -72,7 +72,7 @@ type fileEvidence struct{ frequencies, clinical bool }
 func (s *shared) readFileEvidence(ctx context.Context, db *genomedb.Database) (e fileEvidence, err error) {
 	e.frequencies = db.MetaFirst(vcffreq.CohortKey) != ""
 
-	err = vcfstore.Of(db, s.assembly).Sample(ctx, 1, func(v *vcfstore.Variant) {
+	err = vcfstore.Of(db, s.assembly).Sample(ctx, 1, nil, func(v *vcfstore.Variant) {
 		details := v.Details()
 		isReported := func(f vcfstore.Frequency) bool { return f.Population.InVEP != "" }
 

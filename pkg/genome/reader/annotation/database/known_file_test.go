@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/biogo/hts/bgzf"
@@ -279,18 +280,90 @@ func TestADamagedCopyGivesAnError(t *testing.T) {
 	}
 }
 
+// listChunks returns the chunks of genome.sqlite.
+func listChunks(t *testing.T) []vcfstore.Place {
+	human, _ := open(t, "genome.sqlite").Resolve("homo_sapiens")
+	core, _ := human.Database("core")
+	known, _ := human.Database("variation")
+
+	a, err := assembly.Of(t.Context(), core)
+	if err != nil {
+		t.Fatal(err)
+	}
+	on, err := a.Find(t.Context(), "1", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	chunks, err := vcfstore.Of(known, a).ChunksOn(t.Context(), on, 1, denseLength)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return chunks
+}
+
 // Annotation costs what the wanted records do, however many lie between them.
 func TestALookupParsesFewRecords(t *testing.T) {
 	loadDense(t, 6, "known.vcf.gz")
-	defer memory.SetBudget(memory.SetBudget(0)) // each lookup reads its chunk
-	s := source(t, open(t, "genome.sqlite"), "homo_sapiens")
+	store, _ := openStore(t)
+	chunks := listChunks(t)
 
 	allocations := testing.AllocsPerRun(10, func() {
-		if _, err := s.Known(t.Context(), "1", 10, 10); err != nil {
+		chunk := chunks[0]
+		chunks = chunks[1:] // no lookup finds its chunk in memory
+		if _, err := store.Short(t.Context(), chunk, chunk.First+10, chunk.First+10); err != nil {
 			t.Fatal(err)
 		}
 	})
 	if allocations > 4*vcfstore.ChunkLines {
 		t.Errorf("a lookup makes %.0f allocations", allocations)
+	}
+}
+
+// The passes read several times more text than is kept, so later chunks overwrite earlier ones.
+func TestSortedPassesKeepNothingAndSpoilNoResult(t *testing.T) {
+	loadDense(t, 7, "known.vcf.gz")
+	chunks := listChunks(t)
+
+	passes := make([][]*vcfstore.Variant, 24)
+	stores := make([]*vcfstore.Store, len(passes))
+	for i := range stores {
+		stores[i], _ = openStore(t)
+	}
+	before, _ := memory.Usage()
+
+	var running sync.WaitGroup
+	for i, store := range stores {
+		running.Go(func() {
+			for _, chunk := range chunks {
+				found, err := store.Short(t.Context(), chunk, chunk.First, chunk.First+20)
+				if err != nil {
+					t.Error(err)
+				}
+				passes[i] = append(passes[i], found...)
+			}
+		})
+	}
+	running.Wait()
+
+	if after, _ := memory.Usage(); after-before > int64(len(passes))*10<<10 {
+		t.Errorf("the caches have grown by %d bytes", after-before)
+	}
+
+	var ids []int64
+	for _, v := range passes[0] {
+		ids = append(ids, v.ID)
+	}
+	want, err := stores[0].WithIDs(t.Context(), ids)
+	if err != nil || len(want) < len(chunks) {
+		t.Fatalf("%d chunks gave %d variants (%v)", len(chunks), len(want), err)
+	}
+
+	isSame := func(a *vcfstore.Variant, b vcfstore.Variant) bool {
+		return a.ID == b.ID && slices.Equal(a.Names, b.Names) && slices.Equal(a.Alleles, b.Alleles) && a.Failed == b.Failed
+	}
+	for i, got := range passes {
+		if !slices.EqualFunc(got, want, isSame) {
+			t.Errorf("pass %d has other variants than the file", i)
+		}
 	}
 }

@@ -3,6 +3,7 @@ package database
 import (
 	"context"
 	"database/sql"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genome/genomedb"
@@ -29,7 +30,12 @@ func (s *Source) Populations(ctx context.Context) ([]string, error) {
 type populations []string
 
 func (s *shared) filePopulations(ctx context.Context, db *genomedb.Database) (list populations, err error) {
-	err = vcfstore.Of(db, s.assembly).Sample(ctx, sampledChunks, func(v *vcfstore.Variant) {
+	mayAdd := func(p *vcfstore.Population) bool {
+		isSettled := slices.Contains(list, p.InVEP) && slices.Contains(list, vcffreq.Overall)
+		return p.InVEP != "" && !isSettled
+	}
+
+	err = vcfstore.Of(db, s.assembly).Sample(ctx, sampledChunks, mayAdd, func(v *vcfstore.Variant) {
 		details := v.Details()
 		for _, f := range frequenciesForVEP(v, strings.Join(v.Alleles, "/"), details.Frequencies) {
 			list = lists.AppendNew(list, f.Population)

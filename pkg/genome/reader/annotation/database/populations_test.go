@@ -51,14 +51,31 @@ func TestAPopulationOfADumpCountsOnlyWithFrequencies(t *testing.T) {
 }
 
 func TestPopulationsAreFoundBeyondTheStartOfAFile(t *testing.T) {
-	vcf := "##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n"
-	for i := range 999 {
-		vcf += fmt.Sprintf("1\t%d\t.\tA\tC\t.\t.\t.\n", i+1)
-	}
+	for _, c := range []struct{ usual, last, want string }{
+		{".", "FREQ=GnomAD_exomes:0.9,0.1", "gnomADe overall"},
+		{".", "MA=C;MAF=0.1", "overall"},
+		{"FREQ=GnomAD:0.9,0.1", "FREQ=GnomAD:0.9,0.1|TOMMO:1,0|GnomAD_exomes:0.9,0.1", "gnomADg overall gnomADe"},
+		{"FREQ=GnomAD:0.9,0.1", "RS=1;CAF=0.9,0.1", "gnomADg overall AF"},
+		{"FREQ=GnomAD:0.9,0.1;AF_TGP=.", "AF_TGP=0.1\r", "gnomADg overall AF"},
+		{"AN=2;FREQ=GnomAD:0.9,0.1", "AN=200;FREQ=GnomAD:0.9,0.1", "gnomADg overall"},
+	} {
+		t.Run(c.last, func(t *testing.T) {
+			vcf := "##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n"
+			for i := range 999 {
+				vcf += fmt.Sprintf("1\t%d\t.\tA\tC\t.\t.\t%s\n", i+1, c.usual)
+			}
 
+			loadKnown(t, vcf+"1\t1000\t.\tA\tC\t.\t.\t"+c.last+"\n")
+			checkPopulations(t, "data/", strings.Fields(c.want)...)
+		})
+	}
+}
+
+// loadKnown loads a VCF file into data/ in a new working directory.
+func loadKnown(t *testing.T, vcf string) {
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{
-		"known.vcf": vcf + "1\t1000\t.\tA\tC\t.\t.\tFREQ=GnomAD_exomes:0.9,0.1\n",
+		"known.vcf": vcf,
 		"genome.fa": ">1\n" + strings.Repeat("A", 1000) + "\n",
 		"genes.gtf": "1\tx\texon\t1\t9\t.\t+\t.\tgene_id \"g\"; transcript_id \"t\";\n",
 	} {
@@ -72,5 +89,4 @@ func TestPopulationsAreFoundBeyondTheStartOfAFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	checkPopulations(t, "data/", "gnomADe", "overall")
 }
