@@ -54,16 +54,21 @@ function matchOnStrand(known, stated, isOrdered) {
 
 function match(known, row) {
   let stated = row.split(/[/>]/);
-  const isSNV = known.every((allele) => /^[^-]$/.test(allele));
-  if (isSNV && row.length === 2) stated = [...row];
-
   const isOrdered = row.includes('>');
+  const indels = known.filter((allele) => basesOf(allele).length !== basesOf(known[0]).length);
+  if (indels.length > 0 && /[ID]/.test(row)) return {alts: indels};
+
+  const statesIndel = isOrdered && stated[0] !== stated.at(-1);
+  if (indels.length === 0 && !statesIndel) stated = stated.filter((allele) => allele !== '-');
+  if (stated.length === 0) return {alts: known.slice(1)};
+
+  const isSNV = known.every((allele) => /^[^-]$/.test(allele));
+  if (isSNV && stated.length === 1 && stated[0].length === 2) stated = [...stated[0]];
+
   const found = matchOnStrand(known, stated, isOrdered) ?? matchOnStrand(known, stated.map(turned), isOrdered);
   if (found) return found;
 
-  const hasOneIndel = known.length === 2 && basesOf(known[0]).length !== basesOf(known[1]).length;
-  const isComparable = stated.length > 1 && /^[ACGT-]+$/.test(stated.join(''));
-  if (hasOneIndel && !isComparable) return {alts: known.slice(1)};
+  if (stated.length === 1 && known.length === 2 && indels.length === 1) return {alts: indels};
   return {fault: `its row has the alleles ${row}, but the ID has ${known.join('/')}. Choose the position's columns`};
 }
 

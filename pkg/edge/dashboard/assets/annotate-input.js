@@ -57,14 +57,14 @@ function fromChosenCells(row, choice) {
   return {...variant, id};
 }
 
-// allelesBesideID returns a row's alleles as REF>ALT/ALT or A1/A2, or ''. PLINK writes 0 for a missing one.
+// allelesBesideID returns a row's alleles as REF>ALT/ALT or A1/A2, or ''. Cells such as NR or 1 state none.
 function allelesBesideID(row, choice) {
   choice.alleleColumns ??= alleleColumnsOf(choice.table.titles);
   const allelesIn = (column) =>
     allele(valueOf(row, column))
       .toUpperCase()
       .split(/[/>,;|[\] ]/)
-      .filter((text) => !/^[.0?]?$/.test(text));
+      .flatMap((text) => /^(?:RS\d+-)?([ACGT]+|[-*ID]|INS|DEL)$/.exec(text)?.[1] ?? []);
 
   const ref = allelesIn(choice.alleleColumns.ref);
   const others = choice.alleleColumns.others.flatMap(allelesIn).join('/');

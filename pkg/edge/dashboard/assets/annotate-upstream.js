@@ -47,8 +47,9 @@ async function withoutColons(species, variants, {counting}, signal) {
 }
 
 // These match a sequence, a position, REF and ALT: in VCF, in a g. name, and between any other separators.
+// They skip structural variants, whose anchor base may be wrong on any assembly.
 const sitePatterns = [
-  /^(\S+)\t(\d+)\t[^\t]*\t([ACGT])\w*\t(\S+)/i,
+  /^(\S+)\t(\d+)\t[^\t]*\t([ACGT])\w*\t([\w*-]+(?:,\S+)?)(?:\s|$)/i,
   /^([\w.]+):g\.(\d+)([ACGT])>([ACGT])$/,
   /^([\w.]+)[-_:\s](\d+)[-_:\s]([ACGT])[ACGT]*[-_:\s>/]([ACGT,]+)$/i,
 ];

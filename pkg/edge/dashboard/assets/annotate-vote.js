@@ -77,8 +77,11 @@ export function questionAbout(names, fits, {isSplit, from}, isShort) {
     return `Your variants fit the genome if they count from ${from}, but so few can fit by chance. ${meanings}`;
   }
 
-  const fitsBoth = (name, i) => name.alt && conventionOf(name) === undefined && fits[i].length === 2;
-  return from === undefined && names.some(fitsBoth)
-    ? `The genome does not tell how your variants count. ${meanings}`
-    : '';
+  // In a short list, names with chr do not place the others.
+  const isBare = (name) => conventionOf(name) === undefined;
+  const hasOwnVote = names.every(isBare) || names.some((name, i) => isBare(name) && fits[i].length === 1);
+  const isOpen = from === undefined || (isShort && !hasOwnVote);
+
+  const fitsBoth = (name, i) => name.alt && isBare(name) && fits[i].length === 2;
+  return isOpen && names.some(fitsBoth) ? `The genome does not tell how your variants count. ${meanings}` : '';
 }

@@ -14,7 +14,7 @@ import (
 //	input             its verdict
 //	a JSON batch      is that on all its elements
 //	a file            is that on all its lines, which are read once more if a sample raises a doubt
-//	a pipe            is that on its first lines together, and then follows the recent samples
+//	a pipe            is that on its first alleles together, and then follows the recent samples
 //	any other stream  follows the recent samples, because its client may wait for each result
 
 // judgedStream is a request whose lines get a verdict on their assembly.
@@ -39,9 +39,9 @@ func (s *judgedStream) followAssembly(l *ensembl.Lines, list string) {
 
 	vote, recount := l.Survey, l.Inspect
 	l.Survey = func(ctx context.Context, lines []ensembl.Line) (ensembl.SurveyState, error) {
-		own := s.checker.Survey(lines)
-		if vote == nil {
-			return own, nil
+		own, err := s.checker.Survey(ctx, lines)
+		if vote == nil || err != nil {
+			return own, err
 		}
 
 		state, err := vote(ctx, lines)

@@ -11,11 +11,23 @@ import (
 	"testing/synctest"
 
 	"mirrornet/pkg/cache/batch/elements"
+	"mirrornet/pkg/origin"
+	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/vep"
+	"mirrornet/pkg/origin/ensembl/vep/input"
 	"mirrornet/pkg/protocol/apispec"
 )
 
 // The sample genome has CAG at 7:43810.
 const fits, swapped, foreign = "7-43810-C-A", "7-43810-A-C", "7-43810-T-A"
+
+// These have no reference allele of a small variant.
+const (
+	block       = "7 43810 . C <NON_REF> . . END=43820"
+	rightAnchor = "7 43810 . C <DEL> . . END=43900"
+	wrongAnchor = "7 43810 . A <DEL> . . END=43900"
+	pastTheEnd  = "7 430000 . A <DEL> . . END=430900"
+)
 
 func ask(h http.Handler, target string, list string, items []string, header ...string) *httptest.ResponseRecorder {
 	r := httptest.NewRequest(http.MethodGet, target, nil)
@@ -68,6 +80,7 @@ func TestMisfitsInABatch(t *testing.T) {
 		{"input_assembly=GRCh37", mostlyForeign, "400"},
 		{"either_order=1", []string{fits, swapped, "7 43810 43810 T/G -", "7-43810-CT-C", "7-43810-CAG-C", foreign},
 			"C/A C/A C/A -/T not_annotated " + mismatch},
+		{"", []string{fits, wrongAnchor, wrongAnchor, wrongAnchor}, "C/A" + strings.Repeat(" <DEL>ref_mismatch", 3)},
 		{"either_order=1", []string{"7:43810:T:C", "7:43810:G:C"}, "C/T C/G"},
 	} {
 		if got := outcomes(ask(h, "/vep/human/region?"+c.query, "variants", c.items)); got != c.want {
@@ -87,6 +100,26 @@ func TestMisfitAloneGets400(t *testing.T) {
 	} {
 		if got := outcomes(ask(h, target, "", nil)); got != want {
 			t.Errorf("%s gives %s, want %s", target, got, want)
+		}
+	}
+}
+
+// Each name fits only if it counts otherwise than its spelling says, and looks swapped as it is read.
+func TestAdviceNamesTheCountingFirst(t *testing.T) {
+	h := sampleOrigin(t)
+
+	for name, mended := range map[string]string{
+		"NC_000007.14:43810:C:A": "NC_000007.14-43810-C-A",
+		"chr7:43810:A:C":         "chr7-43811-A-C",
+	} {
+		refusal := ask(h, "/vep/human/region/"+name, "", nil)
+		advice, _, _ := strings.Cut(refusal.Body.String(), "swapped")
+		if refusal.Code != http.StatusBadRequest || !strings.Contains(advice, "from 1") || !strings.Contains(advice, mended) {
+			t.Errorf("%s gives %d %s, want 400 with the counting and %s", name, refusal.Code, refusal.Body, mended)
+		}
+
+		if got := ask(h, "/vep/human/region/"+mended, "", nil); got.Code != http.StatusOK {
+			t.Errorf("the advised %s gives %s", mended, got.Body)
 		}
 	}
 }
@@ -123,6 +156,15 @@ func TestVerdictOfAStream(t *testing.T) {
 			"from the verdict on":  {"", lines(fits, 1) + lines(foreign, 3) + lines(fits, 2), 1},
 			"as a whole":           {"", "##assembly-verdict=whole\n" + lines(fits, 60) + lines(foreign, 70), 0},
 			"typing errors first":  {"", "##assembly-verdict=whole\n" + lines(foreign, 3) + lines(fits, 5), 5},
+
+			"an overturned verdict":     {"", lines(block, 47) + lines(foreign, 3) + lines(fits, 300), 296},
+			"overturned much later":     {"", lines(block, 2000) + lines(foreign, 300) + lines(fits, 300), 296},
+			"a verdict after blocks":    {"", lines(block, 60) + lines(foreign+"\n"+foreign+"\n"+fits, 50), 1},
+			"a header and blocks":       {"", oldHeader + lines(block, 47) + lines(foreign, 3) + lines(fits, 300), 300},
+			"wrong anchors":             {"", lines(wrongAnchor, 40) + lines(fits, 2), 42},
+			"a header and some anchors": {"", oldHeader + lines(wrongAnchor+"\n"+rightAnchor, 40), 0},
+			"anchors overrule a header": {"", oldHeader + lines(rightAnchor, 20), 20},
+			"anchors and a position":    {"", "##assembly-verdict=whole\n" + lines(wrongAnchor, 9) + pastTheEnd, 0},
 		} {
 			got := postFile(t, server, "/vep/human/region"+c.query, apispec.NDJSON, c.body)
 			if n := strings.Count(got, `"most_severe_consequence"`); n != c.results {
@@ -130,4 +172,33 @@ func TestVerdictOfAStream(t *testing.T) {
 			}
 		}
 	})
+}
+
+// A pipe cannot be read again, so its first verdict waits for enough alleles.
+func TestVerdictOfAPipe(t *testing.T) {
+	config := origin.Config{Modules: []ensembl.Module{vep.Module()}, Genome: smallChained.load(t)}
+	const right, wrong = "7 14 . G C\n", "7 14 . A T\n"
+
+	for _, silent := range []string{"7 14 . G <NON_REF>\n", "unplaced 14 . G C\n", "7 14 . N C\n"} {
+		for after, want := range map[string]int{right: 300, wrong: 0} {
+			local := vep.FileOptions{Assembly: new(input.Census)}
+			batch := origin.Batch{Target: "/vep/homo_sapiens/region", Format: apispec.NDJSON, Local: local}
+			pipe := strings.Repeat(silent, 47) + strings.Repeat(wrong, 3) + right + strings.Repeat(after, 299)
+
+			var out strings.Builder
+			if err := batch.Run(t.Context(), config, strings.NewReader(pipe), &out); err != nil {
+				t.Fatal(err)
+			}
+
+			got := 0
+			for line := range strings.Lines(out.String()) {
+				if strings.Contains(line, `"7 14 . G C"`) && strings.Contains(line, "most_severe_consequence") {
+					got++
+				}
+			}
+			if got != want {
+				t.Errorf("%q, three misfits and %q: %d results, want %d", silent, after, got, want)
+			}
+		}
+	}
 }

@@ -87,6 +87,12 @@ func (r countingRig) testShortMisfits(t *testing.T) {
 		})
 	}
 
+	t.Run("names with chr do not place one without", func(t *testing.T) {
+		p := openAnnotate(t, r.chromium, "", "human")
+		p.drop("two.txt", "22:46504041:A:G\nchr22:50267037:A:G\nchr22:45273169:T:C\n")
+		p.shows("h1", "How do your positions count?")
+	})
+
 	t.Run("the answer leaves SPDI alone", func(t *testing.T) {
 		p := openAnnotate(t, r.chromium, "", "human")
 		p.drop("mixed.txt", fitsTwice+"NC_000022.11:50625988:T:C\n")
@@ -127,9 +133,10 @@ func (r countingRig) testAllelesBesideIDs(t *testing.T) {
 		"SNP,A1,A2": {
 			{"rs1,A,G", "A"}, {"rs1,g,t", "T"}, {"rs1,T,C", "A"}, {"rs1,G,0", "A T"}, {"rs1,NA,NA", "A T"},
 			{"rs1,G,C", ""}, {"rs1,G,G", ""}, {"rs2,CA,CAA", ""}, {"rs3,TTGTGTGTGTG,T", "-"}, {"rs4,I,D", "T"},
-			{"rs4,-,T", "T"}, {"rs4,A,C", ""},
+			{"rs4,-,T", "T"}, {"rs4,A,C", ""}, {"rs1,1,2", "A T"}, {"rs1,T,NR", "T"}, {"rs1,A,N", "A"}, {"rs1,T,-", "T"},
+			{"rs1,D,I", ""}, {"rs3,D,I", "- TG"},
 		},
-		"rsid,ref,alt": {{"rs2,C,CA", "A"}, {"rs2,CA,C", "-"}, {"rs1,G,T", "T"}},
+		"rsid,ref,alt": {{"rs2,C,CA", "A"}, {"rs2,CA,C", "-"}, {"rs1,G,T", "T"}, {"rs1,12,30", "A T"}},
 		"rsid,alleles": {{"rs1,[A/G]", "A"}, {"rs1,GT", "T"}},
 	} {
 		table, want := titles+"\n", []string{}

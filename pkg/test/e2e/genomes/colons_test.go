@@ -57,24 +57,27 @@ func TestColonsFollowTheirList(t *testing.T) {
 		"split":               {fitsFromZero, "Chr1:50:C:T", fitsFromOne, refused},
 		"beside a split":      {fitsFromZero, "1:101:A:T", "", "101 []"},
 		"against two":         {fitsFromOne, "1:100:A:T", fitsFromOne, refused},
-		"SPDI with chr":       {fitsFromZero, "chr1:50:C:T", fitsFromZero, "51 []"},
-		"one vote with chr":   {"", "chr1:50:C:T", fitsFromZero, "50 []"},
+		"SPDI with chr":       {"chr" + fitsFromZero, "chr1:50:C:T", "chr" + fitsFromZero, "51 [ambiguous_input]"},
+		"chr among SPDI":      {fitsFromZero, "chr1:50:C:T", fitsFromZero, "50 [ambiguous_input]"},
+		"bare among chr":      {"chr" + fitsFromOne, "1:50:C:T", "chr" + fitsFromOne, refused},
+		"among many with chr": {"", "1:50:C:T", strings.Repeat("chr"+fitsFromOne, 20), "50 [ambiguous_input]"},
+		"one vote with chr":   {"", "chr1:50:C:T", fitsFromZero, "50 [ambiguous_input]"},
 		"first of many":       {"", "1:100:A:C", strings.Repeat(fitsFromOne, 20), refused},
 		"beside a swap":       {"1:100:A:C\n", "1:50:C:T", strings.Repeat(fitsFromOne, 20), "50 []"},
 		"swapped from 0":      {"##counts-from=0\n", "1:101:A:T", "", refused},
-		"swapped lines vote":  {"", "1:50:C:T", strings.Repeat("1:101:G:A\n", 3), "50 []"},
+		"swapped lines vote":  {"", "1:50:C:T", strings.Repeat("1:101:G:A\n", 3), "50 [ambiguous_input]"},
 		"two misfits abstain": {"", "chr1:50:C:T", strings.Repeat("1:100:G:A\n", 2), "50 [ambiguous_input]"},
-		"deletions in a run":  {"1:50:C:\n1:50:C:\n", "1:50:C:T", fitsFromOne, "50 []"},
+		"deletions in a run":  {"1:50:C:\n1:50:C:\n", "1:50:C:T", fitsFromOne, "50 [ambiguous_input]"},
 		"accession":           {fitsFromOne, "NC_000099.1:50:C:T", "", "51 []"},
-		"accessions vote":     {strings.Repeat("NC_000099.1:101:A:G\n", 2), "NC_000099.1:50:C:T", "", "50 []"},
+		"accessions vote":     {strings.Repeat("NC_000099.1:101:A:G\n", 2), "NC_000099.1:50:C:T", "", "50 [ambiguous_input]"},
 		"beside accessions":   {"NC_000099.1:100:A:G\n", "chr1:50:C:T", "", "50 [ambiguous_input]"},
-		"beside faults":       {"9:1:A:G\n1:50:G:T\n", "1:50:C:T", fitsFromOne, "50 []"},
-		"last vote":           {"", "1:50:C:T", others(998) + "# note\n\n" + fitsFromOne, "50 []"},
+		"beside faults":       {"9:1:A:G\n1:50:G:T\n", "1:50:C:T", fitsFromOne, "50 [ambiguous_input]"},
+		"last vote":           {"", "1:50:C:T", others(998) + "# note\n\n" + fitsFromOne, "50 [ambiguous_input]"},
 		"vote comes late":     {"", "1:50:C:T", others(999) + fitsFromOne, refused},
-		"after the vote":      {fitsFromOne + others(999) + fitsFromZero, "1:50:C:T", fitsFromZero, "50 []"},
+		"after the vote":      {fitsFromOne + others(999) + fitsFromZero, "1:50:C:T", fitsFromZero, "50 [ambiguous_input]"},
 		"stated":              {"##counts-from=1\n", "1:50:C:T", fitsFromZero, "50 []"},
 		"stated as unknown":   {"##counts-from=unknown\n", "1:50:C:T", fitsFromOne, refused},
-		"JSON batch":          {`{"variants": ["1:101:A:G", "`, "1:50:C:T", `"]}`, "50 []"},
+		"JSON batch":          {`{"variants": ["1:101:A:G", "`, "1:50:C:T", `"]}`, "50 [ambiguous_input]"},
 	} {
 		end := "\n"
 		if strings.HasPrefix(c.before, "{") {
@@ -110,8 +113,8 @@ func TestColonsVoteInJSON(t *testing.T) {
 
 	for route, list := range map[string]string{"/region": "variants", "/hgvs": "hgvs_notations"} {
 		for names, want := range map[string]string{
-			"1:101:A:G 1:50:C:T chr1:50:C:T": "[101 [] 50 [] 50 []]",
-			"1:100:A:G 1:50:C:T":             "[101 [] 51 []]",
+			"1:101:A:G 1:50:C:T chr1:50:C:T": "[101 [] 50 [ambiguous_input] 50 []]",
+			"1:100:A:G 1:50:C:T":             "[101 [] 51 [ambiguous_input]]",
 			"1:100:A:G 1:50:C:T 1:101:A:G":   "[101 [] 0 [not_annotated] 101 []]",
 		} {
 			if got := fmt.Sprint(post[[]placed](t, s, vep+route, list, strings.Fields(names))); got != want {

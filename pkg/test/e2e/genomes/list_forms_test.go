@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl"
 	vepmodule "mirrornet/pkg/origin/ensembl/vep"
+	"mirrornet/pkg/origin/ensembl/vep/input"
 	"mirrornet/pkg/protocol/apispec"
 )
 
@@ -50,15 +51,17 @@ func (f listForm) write(sequence string, sites []site) string {
 	return string(text)
 }
 
-// annotateList returns the rows of VEP's table for a file, and the remarks of the summary. No line may be in doubt.
+// annotateList returns the rows of VEP's table for a file, and the remarks of the summary. Only a short
+// list with colons may have lines in doubt.
 func annotateList(t rapid.TB, s server, file string) (rows, remarks []string) {
-	options := vepmodule.FileOptions{Table: vepmodule.TabTable,
+	options := vepmodule.FileOptions{Table: vepmodule.TabTable, Assembly: new(input.Census),
 		Fields: []string{"Location", "Allele", "Feature", "Consequence", "HGVSc", "HGVSp"},
 		Remark: func(sentence string) { remarks = append(remarks, sentence) }}
 
 	batch := origin.Batch{Target: vep + "/region?hgvs=1", Format: apispec.TSV, Local: options}
+	isShortVote := strings.Contains(file, ":") && strings.Count(file, "\n") < 20
 	batch.Notify = func(n ensembl.Notice) {
-		if n.Code == "" || n.Code == "ambiguous_input" || n.Code == "ref_mismatch" {
+		if n.Code == "" || (n.Code == "ambiguous_input" && !isShortVote) || n.Code == "ref_mismatch" {
 			t.Errorf("%.60q: %+v", file, n)
 		}
 	}

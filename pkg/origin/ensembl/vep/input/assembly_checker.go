@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// A stream's first FirstLines lines are sampled, and then one in sampleEvery and all of the mitochondrion.
+	// A stream's lines are sampled until FirstLines of them have shown an allele, and then one in sampleEvery. So are
+	// all lines of the mitochondrion, and all that a verdict rejects, so that it ends as soon as it is wrong.
 	FirstLines  = 50
 	sampleEvery = 100
 
@@ -23,6 +24,8 @@ const (
 	WholeList = 2000
 
 	recentSamples = 64
+	// endingRun is the number of samples in a row that must have an allele of the genome to end a verdict.
+	endingRun = 5
 )
 
 // The page Annotate sends a long list in parts. With these header lines, it asks for one verdict on all lines of a
@@ -39,6 +42,8 @@ type AssemblyChecker struct {
 	list    string // the endpoint's list field
 
 	together  int // see JudgeTogether
+	alleles   int // the samples of small variants on chromosomes
+	watchedTo int // the last line that is sampled because of a verdict
 	surveyed  int // lines
 	kept      int // their bytes
 	inspected int // lines
@@ -81,16 +86,32 @@ func (checker *AssemblyChecker) ReadHeader(comments []string) (isJudged bool) {
 }
 
 // Survey holds back the lines that are judged together, so that Inspect gets them as one group.
-func (checker *AssemblyChecker) Survey(lines []ensembl.Line) ensembl.SurveyState {
+func (checker *AssemblyChecker) Survey(ctx context.Context, lines []ensembl.Line) (ensembl.SurveyState, error) {
 	for _, line := range lines {
 		checker.surveyed++
 		checker.kept += len(line.Text) + lineOverhead
+
+		// Only the first group is read here, because later ones are surveyed while Inspect uses the sampler.
+		isHeld := checker.surveyed <= checker.together && checker.kept < maxKept
+		if !isHeld || checker.isSettled || checker.together >= WholeList || !hasPosition(line.Text) {
+			continue
+		}
+
+		part, found, err := checker.sampleAlone(ctx, line)
+		if err != nil {
+			return ensembl.SurveyEnded, err
+		}
+
+		// A record that tells nothing, such as a block of a gVCF file, must not leave the verdict to a few others.
+		if part != chromosomes || !found.IsOfAllele() {
+			checker.together++
+		}
 	}
 
 	if checker.surveyed >= checker.together || checker.kept >= maxKept {
-		return ensembl.SurveyEnded
+		return ensembl.SurveyEnded, nil
 	}
-	return ensembl.SurveyWaits
+	return ensembl.SurveyWaits, nil
 }
 
 // Inspect samples a group of lines. It reports whether they give reason to doubt the assembly.
@@ -102,14 +123,12 @@ func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Lin
 
 	for _, line := range lines {
 		checker.inspected++
-		isSampled := checker.inspected <= max(FirstLines, checker.together) || checker.inspected%sampleEvery == 0
-		if !isSampled && partOfText(line.Text) != mitochondrion {
+		if !checker.isDue() && partOfText(line.Text) != mitochondrion {
 			continue
 		}
 
-		part, found, err := checker.read(ctx, line)
-		reportedLater := errors.As(err, new(*ensembl.Error))
-		if err != nil && !reportedLater {
+		part, found, err := checker.sample(ctx, line)
+		if err != nil {
 			return false, err
 		}
 		if found == variant.NoEvidence {
@@ -118,11 +137,45 @@ func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Lin
 
 		isShared := isFirstGroup && checker.inspected <= checker.together
 		verdict := checker.add(line.Number, part, found, isShared)
+		if part == chromosomes && found.IsOfAllele() {
+			checker.alleles++
+		}
+
+		// A verdict may also end by chance, so the lines after it are watched too.
+		if verdict[chromosomes] == ofOtherAssembly {
+			checker.watchedTo = checker.inspected + FirstLines
+		}
 
 		// A mitochondrion has so few variants that its first misfit counts.
 		doubts = doubts || verdict.findsOther() || (part == mitochondrion && found == variant.RefIsForeign)
 	}
 	return doubts, nil
+}
+
+// isDue reports whether the line that is being inspected is a sample.
+func (checker *AssemblyChecker) isDue() bool {
+	line := checker.inspected
+	lacksEvidence := checker.alleles < FirstLines && line <= WholeList
+	return lacksEvidence || line <= max(checker.together, checker.watchedTo) || line%sampleEvery == 0
+}
+
+// sampleAlone is like sample for a line whose list is still voting. To ask for the outcome would end the vote.
+func (checker *AssemblyChecker) sampleAlone(ctx context.Context, line ensembl.Line) (genomePart, variant.Evidence,
+	error) {
+	options := &checker.sampler.Options
+	defer func(vote *Majority) { options.Majority = vote }(options.Majority)
+
+	options.Majority = nil
+	return checker.sample(ctx, line)
+}
+
+// sample is like read, but leaves out the line's own fault, which is reported when it is annotated.
+func (checker *AssemblyChecker) sample(ctx context.Context, line ensembl.Line) (genomePart, variant.Evidence, error) {
+	part, found, err := checker.read(ctx, line)
+	if errors.As(err, new(*ensembl.Error)) {
+		return part, found, nil
+	}
+	return part, found, err
 }
 
 // read returns the evidence of a line's first variant. A line with an error may have some too.
@@ -159,7 +212,7 @@ func (checker *AssemblyChecker) add(line int, part genomePart, found variant.Evi
 	}
 	checker.recent[part] = recent
 
-	var t tally
+	var t tallies
 	for _, e := range recent {
 		t.add(e)
 	}
@@ -169,7 +222,8 @@ func (checker *AssemblyChecker) add(line int, part genomePart, found variant.Evi
 	before := checker.changes.At(line)
 
 	// Some alleles in a row fit another assembly by chance, so it takes more to end a verdict than to avoid it.
-	if !isShared && before[part] == ofOtherAssembly && 4*t.foreign >= t.checked {
+	latest := recent[max(len(recent)-endingRun, 0):]
+	if !isShared && before[part] == ofOtherAssembly && slices.Contains(latest, variant.RefIsForeign) {
 		return before
 	}
 

@@ -10,7 +10,7 @@ import (
 
 // Counts is what some lines say about their assembly.
 type Counts struct {
-	parts  [2]tally
+	parts  [2]tallies
 	placed int    // variants with a position on a chromosome
 	named  int    // IDs and names on transcripts
 	claim  string // see [Claims.against]

@@ -16,6 +16,13 @@ const (
 	fromOne
 )
 
+func (c counting) String() string {
+	if c == fromZero {
+		return "SPDI, which counts from 0"
+	}
+	return "counting from 1, as VCF does"
+}
+
 // positions tells at which of a name's two positions the genome has some bases.
 type positions struct{ zero, one bool }
 

@@ -1,6 +1,7 @@
 package input
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,6 +53,9 @@ type Majority struct {
 type electorate struct {
 	ballot  ballot
 	outcome outcome
+
+	// byConvention holds the votes of each spelling: with chr, with an accession, and with neither.
+	byConvention [3]votes
 
 	// dissent has a bit for each of the latest votes after the outcome, which is set if that contradicts it.
 	dissent uint8
@@ -131,7 +135,10 @@ func (m *Majority) Survey(ctx context.Context, lines []ensembl.Line) (ensembl.Su
 }
 
 func (m *Majority) countName(fit readings) {
-	m.electorateOf(fit).ballot.add(fit.ref, fit.alt, m.reader.Options.EitherOrder)
+	e := m.electorateOf(fit)
+	e.ballot.add(fit.ref, fit.alt, m.reader.Options.EitherOrder)
+	e.byConvention[fit.convention()].add(cmp.Or(fit.ref.only(), fit.ref.or(fit.alt).only()))
+
 	m.isWaiting = m.isWaiting || fit.hasAlleles()
 }
 
@@ -255,6 +262,20 @@ func (m *Majority) outcomeFor(fit readings, line int) outcome {
 	return o
 }
 
+// weaknesses tells why a vote may not hold for a name, unless it agrees with the name's convention: the list is short,
+// or only names of another spelling have voted so. It must follow outcomeFor. m may be nil.
+func (m *Majority) weaknesses(fit readings) (isShort, isOfOthers bool) {
+	if m == nil || m.isStated {
+		return false, false
+	}
+
+	e := m.electorateOf(fit)
+	if e.outcome.kind != settled || e.outcome.leader == fit.convention() {
+		return false, false
+	}
+	return e.ballot.names < longList, e.byConvention[fit.convention()].of(e.outcome.leader) == 0
+}
+
 // states reports whether the header says that the list has a counting. m may be nil.
 func (m *Majority) states(c counting) bool {
 	return m != nil && m.isStated && m.plain.outcome.leader == c
@@ -279,12 +300,7 @@ func (m *Majority) decide() {
 }
 
 func (e *electorate) describe() string {
-	reading := "counting from 1, as VCF does"
-	if e.outcome.leader == fromZero {
-		reading = "SPDI, which counts from 0"
-	}
-
 	v := e.ballot.counted()
 	return fmt.Sprintf("NAME:POSITION:REF:ALT was read as %s. That follows %d of %s.",
-		reading, v.majority(), words.Count(v.total(), "unambiguous line"))
+		e.outcome.leader, v.majority(), words.Count(v.total(), "unambiguous line"))
 }

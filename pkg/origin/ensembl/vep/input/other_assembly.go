@@ -70,13 +70,11 @@ type tally struct {
 
 func (t *tally) add(e variant.Evidence) {
 	switch e {
-	case variant.NoEvidence:
-		return
 	case variant.RefFitsEither:
 		t.lucky++
 	case variant.RefIsSwapped:
 		t.mismatches++
-	case variant.RefIsForeign:
+	case variant.RefIsForeign, variant.AnchorDiffers:
 		t.mismatches++
 		t.foreign++
 	}
@@ -136,10 +134,50 @@ func (t tally) showsOtherAssembly() bool {
 	return 2*t.mismatches > 2*fitting-t.lucky
 }
 
+// tallies holds the evidence on a part of the genome.
+type tallies struct {
+	alleles tally
+	anchors tally // the bases before structural variants
+	outside int   // structural variants that begin beyond the end of their sequence
+}
+
+func (t *tallies) add(e variant.Evidence) {
+	switch {
+	case e.IsOfAllele():
+		t.alleles.add(e)
+	case e == variant.AnchorFits, e == variant.AnchorDiffers:
+		t.anchors.add(e)
+	case e == variant.AnchorIsOutside:
+		t.outside++
+	}
+}
+
+func (t *tallies) merge(other tallies) {
+	t.alleles.merge(other.alleles)
+	t.anchors.merge(other.anchors)
+	t.outside += other.outside
+}
+
+// finding lets anchors speak for the genome. Callers also write wrong ones on the right assembly, so these count
+// against it only beside wrong alleles or positions.
+func (t tallies) finding() finding {
+	all := t.alleles
+	all.merge(t.anchors)
+	byAlleles, byAll := t.alleles.finding(), all.finding()
+
+	switch {
+	case byAlleles == ofOtherAssembly:
+		return byAll
+	case byAll == ofOtherAssembly && (t.outside == 0 || byAlleles == confirmed):
+		return byAlleles
+	}
+	return max(byAlleles, byAll)
+}
+
 // Verdict holds the finding for each part of the genome.
 type Verdict [2]finding
 
-func verdictOf(parts [2]tally) Verdict {
+func verdictOf(parts [2]tallies) Verdict {
 	return Verdict{parts[chromosomes].finding(), parts[mitochondrion].finding()}
 }
 
@@ -237,7 +275,7 @@ func (r *Reader) JudgeBatch(all []*variant.Variant) {
 		return
 	}
 
-	var parts [2]tally
+	var parts [2]tallies
 	for _, v := range all {
 		parts[partOf(v)].add(v.Evidence)
 	}

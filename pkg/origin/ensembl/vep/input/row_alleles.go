@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -52,18 +53,49 @@ func (t *table) findAlleleColumns() *alleleColumns {
 	return found
 }
 
-// splitAlleles returns the alleles in a text such as A/G, [A/G] or C,T. PLINK writes 0 for a missing one.
-func splitAlleles(text string) []string {
+// statedAllele matches bases, also after an rsID as in the GWAS Catalog, and the codes for an insertion and a deletion.
+var statedAllele = regexp.MustCompile(`^(?:RS\d+-)?([ACGT]+|[-*ID]|INS|DEL)$`)
+
+// splitAlleles returns the alleles in a text such as A/G, [A/G] or C,T. Anything else states no allele, such as NR, N,
+// a count of reads, or PLINK's 0, 1 and 2.
+func splitAlleles(text string) (all []string) {
 	separates := func(r rune) bool { return strings.ContainsRune("/>,;|[] ", r) }
-	all := strings.FieldsFunc(strings.ToUpper(allele(text)), separates)
-	return slices.DeleteFunc(all, func(a string) bool { return a == "." || a == "0" || a == "?" })
+
+	for word := range strings.FieldsFuncSeq(strings.ToUpper(allele(text)), separates) {
+		if variant.IsACGT(word) { // the common case
+			all = append(all, word)
+		} else if match := statedAllele.FindStringSubmatch(word); match != nil {
+			all = append(all, match[1])
+		}
+	}
+	return all
 }
+
+func isIndelCode(allele string) bool { return allele[0] == 'I' || allele[0] == 'D' }
 
 // keepRowAlleles removes from v.Alleles the alternative alleles that a row lacks. The error is a sentence for the user.
 func keepRowAlleles(v *variant.Variant, row string) error {
+	stated, isOrdered := splitAlleles(row), strings.Contains(row, ">")
+	if len(stated) == 0 || !strings.Contains(v.Alleles, "/") {
+		return nil
+	}
+
 	known := strings.Split(strings.ToUpper(v.Alleles), "/")
-	stated := splitAlleles(row)
-	if len(stated) == 0 || len(known) < 2 {
+	keepsLength := func(alt string) bool { return len(basesOfAllele(alt)) == len(basesOfAllele(known[0])) }
+	indels := slices.DeleteFunc(slices.Clone(known[1:]), keepsLength)
+
+	// The codes I and D do not tell which indel is meant.
+	if len(indels) > 0 && slices.ContainsFunc(stated, isIndelCode) {
+		v.Alleles = known[0] + "/" + strings.Join(indels, "/")
+		return nil
+	}
+
+	// Where the ID has no indel, a dash is an empty cell. Only ref and alt such as A and - do state an indel.
+	statesIndel := isOrdered && stated[0] != stated[len(stated)-1]
+	if len(indels) == 0 && !statesIndel {
+		stated = slices.DeleteFunc(stated, func(a string) bool { return a == "-" })
+	}
+	if len(stated) == 0 {
 		return nil
 	}
 
@@ -80,7 +112,7 @@ func keepRowAlleles(v *variant.Variant, row string) error {
 			turned[i] = variant.OrDash(variant.Forward(a, strand))
 		}
 
-		alts, fits, err := matchAlleles(known, turned, strings.Contains(row, ">"))
+		alts, fits, err := matchAlleles(known, turned, isOrdered)
 		if err != nil {
 			return err
 		}
@@ -90,10 +122,8 @@ func keepRowAlleles(v *variant.Variant, row string) error {
 		}
 	}
 
-	// The codes I and D, or one allele with an anchor base, cannot be compared. But they leave no choice here.
-	hasOneIndel := len(known) == 2 && len(basesOfAllele(known[0])) != len(basesOfAllele(known[1]))
-	isComparable := len(stated) > 1 && variant.IsACGT(basesOfAllele(strings.Join(stated, "")))
-	if hasOneIndel && !isComparable {
+	// One allele with an anchor base cannot be compared. But it leaves no choice here.
+	if len(stated) == 1 && len(known) == 2 && len(indels) == 1 {
 		return nil
 	}
 	return fmt.Errorf("its row has the alleles %.60s, but the ID has %.60s. Give the position with ref and alt, or "+

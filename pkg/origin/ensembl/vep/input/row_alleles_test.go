@@ -14,8 +14,11 @@ func TestIDKeepsTheAllelesOfItsRow(t *testing.T) {
 		{"A/G/T", "", "A/G/T"}, {"A/G/T", "G/A", "A/G"}, {"A/G/T", "a>t", "A/T"}, {"A/G/T", "G/T", "A/G/T"},
 		{"A/G/T", "AG", "A/G"}, {"A/G/T", "G", "A/G"}, {"A/G/T", "A", "A/G/T"}, {"A/G/T", "G/G", "A/G"},
 		{"A/G/T", "A/A", refused}, {"A/G", "A/C", refused}, {"A/G", "T/C", "A/G"}, {"A/G", "0/G", "A/G"},
-		{"T/-", "AT/A", "T/-"}, {"T/-", "I/D", "T/-"}, {"T/-", "A/AG", refused}, {"TT/T/TTT", "I/D", refused},
+		{"T/-", "AT/A", "T/-"}, {"T/-", "I/D", "T/-"}, {"T/-", "A/AG", refused}, {"TT/T/TTT", "I/D", "TT/T/TTT"},
 		{"TT/T/TTT", "A>AT", "TT/TTT"}, {"TT/T/TTT", "A/AT", refused}, {"CACA/CA/C", "GAC/G", "CACA/CA"},
+		{"A/G/T", "1/2", "A/G/T"}, {"A/G/T", "12>30", "A/G/T"}, {"A/G/T", "G/NR", "A/G"}, {"A/G/T", "T/N", "A/T"},
+		{"A/G/T", "G/-", "A/G"}, {"A/G/T", "->-", "A/G/T"}, {"A/G/T", "A>-", refused}, {"A/G/T", "rs1-G", "A/G"},
+		{"A/G/T", "rs1-?", "A/G/T"}, {"A/G/T", "D/I", refused}, {"T/G/-", "D/I", "T/-"}, {"T/G/-", "T/-", "T/-"},
 	} {
 		v := &variant.Variant{Alleles: c.known, Strand: 1}
 

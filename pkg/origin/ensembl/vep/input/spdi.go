@@ -82,6 +82,12 @@ func (r *Reader) addSPDI(ctx context.Context, text string) error {
 
 	fits := r.positionsOf(fit)
 	list := r.Options.Majority.outcomeFor(fit, r.line)
+
+	// A few names in two spellings may well come from two sources, so those of one do not place the others.
+	isShort, isOfOthers := r.Options.Majority.weaknesses(fit)
+	if fits.both() && isShort && isOfOthers {
+		list = outcome{kind: noVote}
+	}
 	counts := list.place(fits, fit.convention())
 
 	switch {
@@ -91,7 +97,8 @@ func (r *Reader) addSPDI(ctx context.Context, text string) error {
 	case counts == unknownCounting:
 		r.refuseUnplaced(text, fit, fits)
 	default:
-		r.addCounted(text, fit, counts, list)
+		isInDoubt := isShort || isOfOthers || (list.kind == noVote && counts == fromOne)
+		r.addCounted(text, fit, counts, isInDoubt)
 	}
 	return nil
 }
@@ -138,33 +145,33 @@ func (r *Reader) refuseUnplaced(text string, fit readings, fits positions) {
 
 // addCounted adds a name whose counting is known. It stays at its position even if its REF fits only the neighbour, as
 // that of a swapped name often does by chance.
-func (r *Reader) addCounted(text string, fit readings, counts counting, list outcome) {
-	if counts == fromZero && fit.asSPDI != nil && !r.Options.EitherOrder {
-		fit.asSPDI.Evidence = variant.RefFitsEither
-		r.Add(fit.asSPDI)
-		return
-	}
-
-	// SPDI has no reading with a wrong REF, so such a name is read as a record of VCF at the same base.
+func (r *Reader) addCounted(text string, fit readings, counts counting, isInDoubt bool) {
+	other := fromZero
 	position, neighbour := fit.name.Position, fit.name.Position+1
 	if counts == fromZero {
+		other = fromOne
 		position, neighbour = neighbour, position
 	}
 
-	v := r.readRecord(text, fit.record(text, position))
-	if v == nil {
-		return
+	v := fit.asSPDI
+	if counts == fromZero && v != nil && !r.Options.EitherOrder {
+		v.Evidence = variant.RefFitsEither
+	} else {
+		// SPDI has no reading with a wrong REF, so such a name is read as a record of VCF at the same base.
+		v = r.readRecord(text, fit.record(text, position))
+		if v == nil {
+			return
+		}
+		v.TwoReadings = true
 	}
-	v.TwoReadings = true
 
-	fits := r.positionsOf(fit)
-	if !fits.neither() && !fits.both() && fits.only() != counts {
-		v.Neighbour = fit.dashed(neighbour)
-	}
-
-	if fits.both() && list.kind == noVote && counts == fromOne {
-		v.Warn(variant.AmbiguousInput, "'%s' was read as counting from 1, as VCF does. Its bases also fit one "+
-			"position later. If it is SPDI, which counts from 0, write %s", text, fit.dashed(neighbour))
+	switch fits := r.positionsOf(fit); {
+	case fits.only() == other:
+		v.OtherCounting = fmt.Sprintf("The name was read as %s, but it fits the genome as %s. If that is meant, write %s",
+			counts, other, fit.dashed(neighbour))
+	case fits.both() && isInDoubt:
+		v.Warn(variant.AmbiguousInput, "'%s' was read as %s. Its bases also fit as %s. If that is meant, write %s",
+			text, counts, other, fit.dashed(neighbour))
 	}
 	r.Add(v)
 }

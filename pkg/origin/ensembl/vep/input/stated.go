@@ -78,6 +78,9 @@ func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
 	if hadTwoChances && v.Evidence == variant.RefFits {
 		v.Evidence = variant.RefFitsEither
 	}
+	if v.Structural && v.Evidence != variant.NoEvidence {
+		v.Evidence = variant.AnchorFits
+	}
 	if unknown {
 		r.fillRef(v)
 	}
@@ -99,6 +102,9 @@ func (r *Reader) rejectOutside(v *variant.Variant) {
 
 	// Callers let a structural variant reach past the end, which does not change what it covers. A breakend has a mate.
 	hasPartInside := int64(v.Start) <= v.On.Length+1 && v.End >= 0
+	if v.Structural && !hasPartInside {
+		v.Evidence = variant.AnchorIsOutside
+	}
 	if v.Structural && (hasPartInside || variant.KindOf(v.Class) == effect.Breakpoint) {
 		v.Warn(variant.OutsideSequence, "%s. Nothing is annotated outside them", cause)
 		return
@@ -178,8 +184,17 @@ func (r *Reader) rejectRef(ctx context.Context, v *variant.Variant) error {
 	v.Evidence = variant.RefIsForeign
 
 	isAlt := func(a *variant.Allele) bool { return a.Range == at && a.Text == found }
+	looksSwapped := slices.ContainsFunc(v.Each, isAlt)
+
 	switch {
-	case slices.ContainsFunc(v.Each, isAlt):
+	// Such a name may count otherwise than its list, which says nothing about the assembly.
+	case v.OtherCounting != "":
+		v.Evidence = variant.NoEvidence
+		remedy = v.OtherCounting
+		if looksSwapped {
+			remedy += ". Otherwise its alleles may be swapped. " + swapRemedy
+		}
+	case looksSwapped:
 		v.Evidence = variant.RefIsSwapped
 		cause += ". The genome has the alternative allele, so the two may be swapped"
 		remedy = swapRemedy
@@ -187,14 +202,9 @@ func (r *Reader) rejectRef(ctx context.Context, v *variant.Variant) error {
 		cause += ". The alleles may be those of the other strand"
 	}
 
-	// Such a name may count otherwise than its list, which says nothing about the assembly.
-	if v.Neighbour != "" {
-		v.Evidence = variant.NoEvidence
-		remedy += ". If the name means the neighbouring position, write " + v.Neighbour
-	}
-
 	// The base before a structural variant does not change its consequences.
 	if v.Structural {
+		v.Evidence = variant.AnchorDiffers
 		v.Warn(variant.RefMismatch, "%s. The variant was annotated as written", cause)
 		return nil
 	}

@@ -47,8 +47,8 @@ type Variant struct {
 	TwoReadings bool // the reference allele had two chances to fit: at two positions, or in either order
 	IsReordered bool // the input has its alleles in the other order
 
-	// Neighbour is set if a name with colons fits only where it would count otherwise. It names the variant there.
-	Neighbour string
+	// OtherCounting is the advice for a name with colons that fits only where it would count otherwise.
+	OtherCounting string
 
 	Refusal string // why the input cannot be read; see refuse in package input
 	Misfit  string // why its consequences would be false; see [Variant.Reject]
@@ -63,7 +63,15 @@ const (
 	RefFitsEither // see [Variant.TwoReadings]
 	RefIsSwapped  // the genome has the alternative allele
 	RefIsForeign  // the genome has no allele of the variant
+
+	// A structural variant states only the base before it, its anchor.
+	AnchorFits
+	AnchorDiffers
+	AnchorIsOutside
 )
+
+// IsOfAllele reports whether the evidence is the reference allele of a small variant.
+func (e Evidence) IsOfAllele() bool { return e != NoEvidence && e < AnchorFits }
 
 // Allele is an alternative allele.
 type Allele struct {
