@@ -89,7 +89,7 @@ func dashboardQueries(t *testing.T) (queries []monitoringQuery) {
 }
 
 func TestMonitoringAlertsHaveCasesAndDocs(t *testing.T) {
-	cases, docs := monitoringFile(t, "alerts_test.yml"), monitoringFile(t, "../../../docs/monitoring.md")
+	cases, docs := monitoringFile(t, "alerts_test.yml"), monitoringFile(t, "../../docs/monitoring.md")
 	for _, q := range alertQueries(t) {
 		if !strings.Contains(cases, "alertname: "+q.name+"\n") || !strings.Contains(docs, "| `"+q.name+"` |") {
 			t.Errorf("%s needs a case in alerts_test.yml and a row in docs/monitoring.md", q.name)
