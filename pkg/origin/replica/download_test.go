@@ -197,7 +197,7 @@ func TestFlagsOfAPull(t *testing.T) {
 		{key + "--bandwidth fast", dir, "from 1KB"},
 		{"", dir, "requires --public-key"},
 		{key, "flags.go", "is a file"},
-		{key, ".", "both the source and --db"},
+		{key, "../replica", "both the source and --db"},
 		{key, dir + "/a/b", "create it first"},
 	} {
 		var pull Flags

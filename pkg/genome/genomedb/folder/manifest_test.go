@@ -17,7 +17,7 @@ func TestVariantFilesSurviveTheManifest(t *testing.T) {
 	w := lock(t, t.TempDir())
 	d := add(t, w, "ape", "rows")
 	linked := &manifest.Linked{Absolute: "/a.vcf.gz", Digest: "d", Size: 7, SHA256: strings.Repeat("ab", 32)}
-	files := []manifest.VCF{{"a.vcf.gz", linked}, {"b.vcf", nil}}
+	files := []manifest.VCF{{Name: "a.vcf.gz", Linked: linked}, {Name: "b.vcf"}}
 
 	for count, version := range []int{1, 1, 2} {
 		d.SetVariantFiles(files[:count])
