@@ -106,6 +106,7 @@ schemas:
         description: Known variants at the same position. It is absent for a novel variant, and null if the server
           cannot tell, because it lacks Ensembl's known variants.
         type: [array, "null"]
+        items: {$ref: ColocatedVariant}
       transcript_consequences: Consequences for each allele and each transcript that overlaps the variant or is near it.
       regulatory_feature_consequences: Consequences for each allele and each overlapping regulatory feature.
       motif_feature_consequences: Consequences for each allele and each overlapping transcription factor binding motif.
