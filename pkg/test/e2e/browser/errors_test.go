@@ -58,7 +58,10 @@ func (p *page) listen(event any) {
 		p.faults = append(p.faults, fmt.Sprintf("exception: %s (%s:%d)", text, e.ExceptionDetails.URL,
 			e.ExceptionDetails.LineNumber))
 	case *log.EventEntryAdded:
-		if e.Entry.Level == log.EntryLevelError {
+		// Chromium asks before leaving a page only if a person has used it. A test may have filled it in by script.
+		leavesUnasked := strings.Contains(e.Entry.Text, "'beforeunload' confirmation")
+
+		if e.Entry.Level == log.EntryLevelError && !leavesUnasked {
 			p.faults = append(p.faults, fmt.Sprintf("%s: %s %s", e.Entry.Source, e.Entry.Text, e.Entry.URL))
 		}
 	}

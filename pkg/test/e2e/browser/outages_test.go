@@ -43,10 +43,10 @@ func (c *chromium) fromTokyo(region, target string) string {
 	return fmt.Sprintf("http://%s:%d%s", host, c.n.Port(8079), target)
 }
 
-// operate runs a command of the program edge against europe.
-func (p *page) operate(args ...string) string {
+// operate runs a command of the program edge against the node of a region.
+func (p *page) operate(region string, args ...string) string {
 	p.Helper()
-	args = append(args, "--config", filepath.Join(p.c.n.Dir, "edge-europe.yaml"))
+	args = append(args, "--config", filepath.Join(p.c.n.Dir, "edge-"+region+".yaml"))
 
 	out, err := exec.Command(filepath.Join(p.c.n.Bin, "edge"), args...).CombinedOutput()
 	if err != nil {
@@ -144,7 +144,7 @@ func testMenuFollows(t *testing.T, c *chromium, v view) {
 	p.shows("#yours", "You chose brazil, which is not a region of this network.")
 }
 
-// testOwnRegionDies kills asia under its page, twice. The second time, it is held back after its start.
+// testOwnRegionDies kills asia under its page, twice. After repeated starts, it is held back.
 func testOwnRegionDies(t *testing.T, c *chromium, v view) {
 	const japan = `document.querySelector('#map-land [data-key=JP]').dataset.of`
 	const ownLinks = `[...document.querySelectorAll('header a, .side a')]
@@ -177,13 +177,33 @@ func testOwnRegionDies(t *testing.T, c *chromium, v view) {
 	p.waitForURL(c.fromTokyo("useast", "/network"))
 	p.shows("#yours", "fastest working region")
 
-	c.n.Edge("asia")
+	restartUntilHeldBack(p)
 	p.shows("#summary", "Asia Pacific is held back until")
 	p.menuSays("[data-key=asia]", "Held back")
-	if table := p.operate("regions"); !strings.Contains(table, "held back until") || strings.Contains(table, "see it") {
+
+	// Each node keeps its own holds, so the command asks the page's node.
+	table := p.operate("useast", "regions")
+	if !strings.Contains(table, "held back until") || strings.Contains(table, "see it") {
 		t.Errorf("edge regions prints:\n%s\nwant that asia is held back", table)
 	}
 	p.review("network-held-back")
+}
+
+// restartUntilHeldBack starts asia, which is down. A node holds it back only within two minutes of a recovery that it has
+// seen. If it has missed the last one, or a slow machine has taken longer, this start is that recovery.
+func restartUntilHeldBack(p *page) {
+	const card = `document.querySelector('#cards [data-region=asia]').innerText`
+
+	for range 3 {
+		p.c.n.Edge("asia")
+		p.until("asia answers", `/Working|Held back/.test(`+card+`)`)
+		if strings.Contains(eval[string](p, card), "Held back") {
+			return
+		}
+
+		p.c.n.Signal("edge asia", syscall.SIGKILL)
+		p.shows("#cards [data-region=asia]", "Down")
+	}
 }
 
 func testOwnRegionFreezes(t *testing.T, c *chromium, v view) {
@@ -222,7 +242,7 @@ func testAllAreDrained(t *testing.T, c *chromium, v view) {
 		t.Errorf("with europe drained, /cache answers:\n%s", tiers.Text)
 	}
 
-	admin.operate("drain", "useast", "--for", "1h")
+	admin.operate("europe", "drain", "useast", "--for", "1h")
 	admin.shows("#regions [data-region=useast]", "draining")
 	admin.click(`#regions [data-drain="asia"]`)
 	admin.shows("#drain-warning", "No other region serves now")
