@@ -155,6 +155,8 @@ func testLiftedTable(p annotatePage) {
 	p.until("no VCF is offered", `document.querySelector('#save-vcf').hidden`)
 	p.review("lift-done")
 
+	p.reveal("#format")
+	p.choose("#format", "tsv")
 	file := p.downloadTable("#save-own", "old.annotated.tsv")
 	sameLines(p.T, "the new sites", cellsBelow(file, "vep_GRCh38_variant"), sites)
 	sameLines(p.T, "the old positions", cellsBelow(file, "Pos"), cellsBelow(slices.Collect(strings.Lines(table)), "Pos"))
