@@ -239,7 +239,7 @@ func testAnnotateMissense(t *testing.T, c *chromium) {
 
 func testAnnotateOtherSpecies(t *testing.T, c *chromium) {
 	p := openAnnotate(t, c, "", "saccharomyces_cerevisiae")
-	p.drop("human.vcf", vcfColumns+"\nI\t1807\t.\tA\tC\t.\t.\t.\n22\t50524353\t.\tC\tG\t.\t.\t.\n")
+	p.drop("human.vcf", vcfColumns+"\nI\t1807\t.\tC\tA\t.\t.\t.\n22\t50524353\t.\tC\tG\t.\t.\t.\n")
 
 	p.notes("#warnings", "no chromosome or sequence “22”")
 	p.shows("#table", "no chromosome or sequence “22”")
@@ -391,8 +391,14 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 	sameLines(t, "the VCF", sortedLines(p.saved("lost.annotated.vcf"), isRecord),
 		sortedLines(streamed(t, c, "/vep/human/region", apispec.VCF, vcf), isRecord))
 
+	// Alleles that fit overrule the header of GRCh37.
+	const oldHeader = "##contig=<ID=22,length=51304566>\n"
+	p.upload("stale.vcf", []byte(oldHeader+vcf))
+	p.shows("#job", "stale.vcf")
+	p.annotated("of 4,500 variants")
+
 	for name, other := range map[string]string{
-		"header.vcf":  "##contig=<ID=22,length=51304566>\n" + vcf,
+		"header.vcf":  oldHeader + shifted(vcf),
 		"shifted.vcf": shifted(vcf),
 	} {
 		p.upload(name, []byte(other))
