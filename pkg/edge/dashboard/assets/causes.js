@@ -1,6 +1,7 @@
 // Explains the errors that the API words as Ensembl's server does. This module does not use the DOM.
 
-const unknownSequence = /^'?(?:Could not fetch slice for chromosome|No slice found for(?: location)?) ([^\s:]+)/;
+const unknownSequence =
+  /^'?(?:Could not fetch slice for chromosome|No slice found for(?: location)?) ([^\s:]+?)\.?(?![^\s:])/;
 const pastTheEnd = /^Cannot request a slice whose start \((\d+)\) is greater than (\d+) for (\S+?)\.?$/;
 const unknownReference = /: Could not get a Transcript object for '(.+)'$/;
 const reversed = /^Cannot (?:request|map) a slice whose start is greater than its end/;
