@@ -58,8 +58,11 @@ func strandOf(text string) int {
 }
 
 // Join joins fields with spaces and removes trailing spaces.
-func Join(fields []string) string {
-	b := make([]byte, 0, 128)
+func Join(fields []string) string { return string(joinInto(make([]byte, 0, 128), fields)) }
+
+// joinInto is like Join. It overwrites b.
+func joinInto(b []byte, fields []string) []byte {
+	b = b[:0]
 	for _, f := range fields {
 		if len(f) == 1 { // true of most VCF fields; avoids a call to copy them
 			b = append(b, f[0], ' ')
@@ -71,7 +74,7 @@ func Join(fields []string) string {
 	for len(b) > 0 && b[len(b)-1] == ' ' {
 		b = b[:len(b)-1]
 	}
-	return string(b)
+	return b
 }
 
 // place parses a variant's coordinates. If they are invalid, it refuses the variant and returns false.

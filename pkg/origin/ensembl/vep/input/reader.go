@@ -43,6 +43,8 @@ type Reader struct {
 	fields  []string   // the fields of one line
 	storage biallelic  // for the first variant after reset
 	spare   *biallelic // storage, while it is unused
+
+	inputs *strings.Builder // holds the texts of many records
 }
 
 // Reset prepares for a line of a stream. The variants that were read must no longer be used.
@@ -66,6 +68,21 @@ func (r *Reader) split(line string, at byte) []string {
 	}
 	r.fields = append(fields, line[from:])
 	return r.fields
+}
+
+// join is like Join. Many results share one allocation, because a file has one for each line.
+func (r *Reader) join(fields []string) string {
+	const sharedBytes = 2 << 10
+	text := joinInto(make([]byte, 0, 128), fields)
+
+	if r.inputs == nil || r.inputs.Cap()-r.inputs.Len() < len(text) {
+		r.inputs = new(strings.Builder)
+		r.inputs.Grow(max(len(text), sharedBytes))
+	}
+
+	start := r.inputs.Len()
+	r.inputs.Write(text)
+	return r.inputs.String()[start:]
 }
 
 // refuse gives an input an error in place of a result.

@@ -9,7 +9,7 @@ import (
 )
 
 // readVCF parses the columns of a VCF line.
-func (r *Reader) readVCF(f []string) *variant.Variant { return r.readRecord(Join(f), f) }
+func (r *Reader) readVCF(f []string) *variant.Variant { return r.readRecord(r.join(f), f) }
 
 // readRecord parses VCF columns that were written as input. It removes the anchor base of an indel.
 func (r *Reader) readRecord(input string, f []string) *variant.Variant {
