@@ -103,7 +103,27 @@ func startRegions(t *testing.T, v version, origins []*machine, withOrigins int) 
 	}
 
 	wantMembers(t, all)
+	for _, m := range all {
+		m.awaitBatch()
+	}
 	return all
+}
+
+// awaitBatch waits until a new node answers a POST. In 0.10.0, one without an origin does so later than a GET.
+func (m *member) awaitBatch() {
+	e2e.Within(m.t, time.Minute, m.name+" answers a batch", func() error {
+		resp, err := client.Post("http://"+m.edge+"/sequence/region/human"+asJSON, "application/json",
+			strings.NewReader(`{"regions": ["13:1-40"]}`))
+		if err != nil {
+			return err
+		}
+		defer resp.Body.Close()
+
+		if resp.StatusCode != http.StatusOK {
+			return fmt.Errorf("status %d", resp.StatusCode)
+		}
+		return nil
+	})
 }
 
 // install replaces the node's copy of the program.
