@@ -64,7 +64,7 @@ func (p *page) awaitUpdate() {
 
 func testCopiedPython(t *testing.T, c *chromium, v view) {
 	if err := exec.Command("python3", "-c", "import requests").Run(); err != nil {
-		t.Skipf("Python with requests: %v", err)
+		t.Skipf("install Python's requests (Debian, Ubuntu: apt-get install python3-requests): %v", err)
 	}
 
 	p := c.open(t, v, "")
