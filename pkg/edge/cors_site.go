@@ -36,7 +36,7 @@ func relayedFile(a *fetch.Answer) fileResponse {
 
 // findSiteCORS sets ex.siteCORS if a website wants a mirrored file whose header does not admit it.
 func (srv *apiServer) findSiteCORS(r *http.Request, ex *exchange, p *plan, file fileResponse) {
-	if !p.Public || ex.website() == "" {
+	if p.Kind != httpcache.File || ex.website() == "" {
 		return
 	}
 

@@ -169,11 +169,7 @@ func (ex *exchange) asFileRequest(r *http.Request) *http.Request {
 
 // keyByPath gives a file one key for all schemes and hostnames.
 func (p *plan) keyByPath(cache *httpcache.Cache) {
-	p.Strict = true
-	p.Public = true
-	p.Lasting = true
-	p.ByVary = true
-	p.Policy.StoreCORS = true
+	p.setKind(httpcache.File)
 	p.stream = nil
 	cache.SetKey(&p.Request, fileKeyPrefix+p.Target)
 }
@@ -181,13 +177,13 @@ func (p *plan) keyByPath(cache *httpcache.Cache) {
 // hasFile reports whether a request is for a mirrored file that the store has, or opens one of which it has parts.
 func (p *plan) hasFile(stored httpcache.Lookup) bool {
 	opensParts := stored.InParts() && p.Htslib != nil && p.Range == ""
-	return p.Public && (stored.Found() || opensParts)
+	return p.Kind == httpcache.File && (stored.Found() || opensParts)
 }
 
 // confirmCopy returns the 304 for a client that has the current version of a file which this node lacks, or nil.
 // A miss would begin a download that nobody reads.
 func (srv *apiServer) confirmCopy(r *http.Request, ex *exchange, p *plan, stored httpcache.Lookup) *fetch.Answer {
-	if !p.Public || r.Method != http.MethodGet || p.Range != "" || stored.Found() || stored.InParts() {
+	if p.Kind != httpcache.File || r.Method != http.MethodGet || p.Range != "" || stored.Found() || stored.InParts() {
 		return nil
 	}
 	if r.Header["If-None-Match"] == nil && r.Header["If-Modified-Since"] == nil {

@@ -71,7 +71,7 @@ func passReason(r *http.Request, p *plan) string {
 		return "method"
 	case p.HasParts():
 		return "partial"
-	case p.Strict && p.Key != "" && r.Method == http.MethodGet:
+	case p.Kind.IsStrict() && p.Key != "" && r.Method == http.MethodGet:
 		return "uri-miss"
 	}
 	return "bypass"
@@ -145,13 +145,12 @@ func (srv *apiServer) forward(r *http.Request, ex *exchange, p *plan, stored htt
 // is stored as the response to GET.
 func (srv *apiServer) record(r *http.Request, ex *exchange, p *plan, a *fetch.Answer) *httpcache.Recorder {
 	req := &p.Request
-	if p.Strict && r.Method == http.MethodPost && a.Response.StatusCode == http.StatusOK {
+	if p.Kind == httpcache.Site && r.Method == http.MethodPost && a.Response.StatusCode == http.StatusOK {
 		got := rfc9111.Response{Status: http.StatusOK, Header: a.Response.Header,
 			RequestTime: a.RequestTime, ResponseTime: srv.now()}
 		if rfc9111.AnswersGet(targetOf(r), got) {
-			req = &httpcache.Request{Method: http.MethodGet, Header: p.Header, ClientHeader: p.ClientHeader,
-				Policy: p.Policy, ByVary: true, Strict: true, Target: p.Target, Since: p.Since, Dataset: p.Dataset,
-				Origins: p.Origins}
+			req = &httpcache.Request{Kind: httpcache.Site, Policy: p.Policy, Method: http.MethodGet, Target: p.Target,
+				Header: p.Header, ClientHeader: p.ClientHeader, Since: p.Since, Dataset: p.Dataset, Origins: p.Origins}
 			ex.dataset.cache.SetKey(req, srv.planner.plainKey(r, ex.query)) // after the POST's own invalidation
 		}
 	}

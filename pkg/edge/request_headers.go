@@ -60,7 +60,7 @@ func (pl *planner) sourceHeader(r *http.Request, ex *exchange, p *plan) http.Hea
 	}
 
 	h := pl.forwardedHeader(r, ex)
-	if !p.ByVary {
+	if p.Key == "" { // the response is for this client only
 		return h
 	}
 

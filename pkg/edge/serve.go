@@ -64,7 +64,7 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	if p.Strict && r.Method == http.MethodGet && htslib.IsAgent(first(r.Header["User-Agent"])) {
+	if p.Kind.TracksVersions() && r.Method == http.MethodGet && htslib.IsAgent(first(r.Header["User-Agent"])) {
 		request, end := srv.seeks.Begin(ex.client, p.Target)
 		defer end()
 		p.Htslib = request

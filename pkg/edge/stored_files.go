@@ -138,7 +138,6 @@ func (s fileSelection) requestFor(stored string) *httpcache.Request {
 
 	p := plan{Request: httpcache.Request{Dataset: ds.namespace, Method: http.MethodGet, Target: target}}
 	p.Origins = ds.origins.Load()
-	p.Policy.StaleIfError = httpcache.DefaultStaleIfError
 	p.keyByPath(ds.cache)
 	return &p.Request
 }

@@ -58,7 +58,7 @@ func (s *site) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // get is the plainest caller: it has one origin, and prefers a stale response to an error.
 func (s *site) get(ctx context.Context, r httpcache.Request) (httpcache.Result, error) {
-	r.Method, r.Target, r.ByVary, r.Header = "GET", "/", true, http.Header{}
+	r.Kind, r.Method, r.Target, r.Header = httpcache.OtherPath, "GET", "/", http.Header{}
 	s.cache.SetKey(&r, "key")
 
 	stored := s.cache.LookUp(ctx, &r)
@@ -141,7 +141,7 @@ func TestOnlySharedResponsesAreCollapsed(t *testing.T) {
 
 func TestARangeThatMissesIsPassedOn(t *testing.T) {
 	cache := newSite("max-age=60").cache
-	r := &httpcache.Request{Method: "GET", Strict: true, ClientHeader: http.Header{"Range": {"bytes=0-1"}}}
+	r := &httpcache.Request{Kind: httpcache.Site, Method: "GET", ClientHeader: http.Header{"Range": {"bytes=0-1"}}}
 	cache.SetKey(r, "key")
 
 	if !cache.MustPass(t.Context(), r, cache.LookUp(t.Context(), r)) {

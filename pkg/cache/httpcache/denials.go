@@ -83,7 +83,7 @@ func IsAbsentCSI(target string, status int) bool {
 
 // isDenied reports whether the request is for a mirrored site, and a response to it is a denial.
 func (req *Request) isDenied(status int, h http.Header) bool {
-	return req.Public && IsDenial(req.Target, status, h)
+	return req.Kind.JudgesDenials() && IsDenial(req.Target, status, h)
 }
 
 // Doubts reports whether a response is a denial that no node has confirmed. A node of mirrornet 0.7.0 confirms none.
@@ -101,12 +101,15 @@ func (req *Request) isUnstorableDenial(status int, h http.Header) bool {
 	return req.isDenied(status, h) && !req.isAbsentCSI(status)
 }
 
-type hasCopyKey struct{}
+// These two values travel in a context because they must cross a RoundTripper. Only the transport of package filesite
+// reads them, and they must not be headers, which would also go to other nodes.
+type (
+	hasCopyKey    struct{}
+	copyHeaderKey struct{}
+)
 
 // HasCopy reports whether a request to a mirrored site only validates a whole copy, which its clients get if it fails.
 func HasCopy(ctx context.Context) bool { return ctx.Value(hasCopyKey{}) != nil }
-
-type copyHeaderKey struct{}
 
 // CopyHeader returns the header of the copy that a mirrored site's response would replace, or nil.
 func CopyHeader(ctx context.Context) http.Header {
@@ -125,7 +128,7 @@ func (req *Request) Replacing(ctx context.Context, stored Lookup) context.Contex
 		stored = stored.fileHead()
 	}
 
-	if !req.Public || stored.Status() != http.StatusOK || stored.foreign {
+	if !req.Kind.JudgesDenials() || stored.Status() != http.StatusOK || stored.foreign {
 		return ctx
 	}
 	return WithCopyHeader(ctx, stored.response.Header)
@@ -134,7 +137,7 @@ func (req *Request) Replacing(ctx context.Context, stored Lookup) context.Contex
 // withCopy returns the context of a fetch, for [HasCopy] and [CopyHeader].
 func (req *Request) withCopy(ctx context.Context, stored Lookup) context.Context {
 	ctx = req.Replacing(ctx, stored)
-	if !req.Public || stored.StaleCopy() != StaleAnswer {
+	if !req.Kind.JudgesDenials() || stored.StaleCopy() != StaleAnswer {
 		return ctx
 	}
 

@@ -11,6 +11,7 @@
 //	[Cache.Ask]     sends the request with validators (load.go), and evaluates the response's header (evaluate.go)
 //	[Cache.Read]    reads a body, or its first MiB or so; the flight reads the rest (download.go)
 //
+// kind.go says which rules apply to each kind of request.
 // storable.go decides what may be stored or shared.
 // origins.go tells a dataset's responses from those that other origins have left under its keys.
 // inventory.go lists the stored files, and refusal.go tells why the disk tier has refused one.
@@ -30,8 +31,8 @@
 //	catalogue  an origin's list of its API's endpoints, with their lifetimes
 //	release    a version of the data that such an origin serves
 //	mirror     an origin that stores and serves another server's responses (package upstream)
-//	site       an origin without a catalogue, such as a download site; its requests are strict ([Request.Strict])
-//	mirrored   said of a site whose files the edges serve to everybody ([Request.Public])
+//	site       an origin without a catalogue, such as a download site; its requests are strict ([Kind.IsStrict])
+//	mirrored   said of a site whose files the edges serve to everybody (the kind [File])
 //	stamp      tells which purges preceded a fetch; a later hard purge removes the response, a soft one makes it stale
 //	stalled    a body that gets no new bytes; stall.go says when it is marked as such, and when it is cut
 //

@@ -352,8 +352,8 @@ func (c *Cache) keepDownload(ctx context.Context, req *Request, resp *Response) 
 
 // mayHaveParts reports whether the store may hold parts that a download's version can be compared with.
 func (c *Cache) mayHaveParts(req *Request, resp *Response) bool {
-	// Only strict requests store parts, and only on disk. All other downloads save the lookup.
-	if !req.Strict || c.Disk == nil {
+	// Only some kinds store parts, and only on disk. All other downloads save the lookup.
+	if !req.Kind.UsesParts() || c.Disk == nil {
 		return false
 	}
 

@@ -318,7 +318,9 @@ func TestHowLongADownloadWaitsForItsSite(t *testing.T) {
 			})})
 
 			p := r.edited()
-			p.Public = c.public
+			if c.public {
+				p.Kind = httpcache.File
+			}
 			res, _ := r.fetch(p)
 
 			ctx, leave := context.WithTimeout(r.t.Context(), c.leaves)

@@ -42,7 +42,7 @@ func TestAdopterEqualsAdopt(t *testing.T) {
 			for i := range 3 * len(kinds) {
 				id := fmt.Sprint(i)
 				element := func(c *httpcache.Cache) (*httpcache.Request, http.Header) {
-					p := &httpcache.Request{Method: "GET", Target: "/" + id, Tags: []string{"id:" + id}}
+					p := &httpcache.Request{Kind: httpcache.Endpoint, Method: "GET", Target: "/" + id, Tags: []string{"id:" + id}}
 					c.SetKey(p, id)
 
 					h := shared[kinds[i/3]].Clone()

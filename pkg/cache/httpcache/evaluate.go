@@ -88,7 +88,7 @@ func (got *incoming) takeStored(req *Request, stored *store.Response) {
 	before := ForRules(stored)
 
 	// A mirrored site that closes a file to websites just omits these headers, and an update would keep them for ever.
-	if req.Public {
+	if req.Kind == File {
 		before.Header = maps.Clone(before.Header)
 		maps.DeleteFunc(before.Header, func(name string, _ []string) bool { return rfc9111.IsCORS(name) })
 	}

@@ -52,7 +52,7 @@ func (req *Request) opensInParts() bool { return req.opensFile() && htslib.Seeks
 
 // validatesForNode reports whether the request comes from another node that needs a validation at the site.
 func (req *Request) validatesForNode() bool {
-	return req.Strict && slices.Equal(req.ClientHeader["Cache-Control"], []string{validateAtSite})
+	return req.Kind.TracksVersions() && slices.Equal(req.ClientHeader["Cache-Control"], []string{validateAtSite})
 }
 
 // unconfirmed returns the lookup of a request that must validate what it has found.
@@ -64,8 +64,7 @@ func (lookup Lookup) unconfirmed() Lookup {
 
 // noteFetched notices if a flight's response is another version of a file than the stored one.
 func (c *Cache) noteFetched(ctx context.Context, req *Request, stored Lookup, resp *Response) {
-	// Only a strict request can be for a site's file.
-	if !req.Strict || !req.mayBeNewVersion(resp) {
+	if !req.Kind.TracksVersions() || !req.mayBeNewVersion(resp) {
 		return
 	}
 

@@ -56,7 +56,7 @@ func TestWhoSharesAFlight(t *testing.T) {
 	purging := func(request purge.Request) func(*rig) {
 		return func(r *rig) { r.purges.Purge(r.t.Context(), request) }
 	}
-	shareErrors := func(f *flight) { f.Request.ShareErrors = true }
+	shareErrors := func(f *flight) { f.Request.Kind = httpcache.Upstream }
 	noFallback := func(f *flight) {
 		f.Request.NoFallback, f.Request.ClientHeader = true, header("Cache-Control: no-cache")
 	}
@@ -130,7 +130,7 @@ func TestWhoMayUseOtherCaches(t *testing.T) {
 		r.expect("after an invalidation", p.AcceptsCaches(), false)
 
 		r.expect("owner without a catalogue", p.OwnerKey(), "/a")
-		p.ByVary = false
+		p.Kind = httpcache.Endpoint
 		r.expect("owner with a catalogue", p.OwnerKey(), "key")
 	})
 }

@@ -100,12 +100,15 @@ func TestHeadersOfAnUnstoredResponse(t *testing.T) {
 
 	for _, c := range []struct {
 		status int
-		shared bool
+		kind   httpcache.Kind
 		want   string
-	}{{503, false, ""}, {503, true, ""}, {429, false, limit}, {429, true, limit}} {
+	}{
+		{503, httpcache.Site, ""}, {503, httpcache.Upstream, ""},
+		{429, httpcache.Site, limit}, {429, httpcache.Upstream, limit},
+	} {
 		withRig(t, func(r *rig) {
 			p := r.request("")
-			p.ShareErrors, r.OwnHeaders = c.shared, []string{"Own"}
+			p.Kind, r.OwnHeaders = c.kind, []string{"Own"}
 
 			res, _ := r.fetch(p, reply(c.status, limit+"|"+cookie+"|Keep-Alive: 1|Own: 1", ""))
 			r.expect("header", res.Entry.Header, header(c.want))
@@ -141,7 +144,7 @@ func TestKeyMustCoverVary(t *testing.T) {
 	for vary, want := range map[string]bool{"A": true, "A, Accept-Encoding": true, "A, B": false, "*": false} {
 		withRig(t, func(r *rig) {
 			p := r.request("")
-			p.ByVary, p.KeyHeaders = false, []string{"A"}
+			p.Kind, p.KeyHeaders = httpcache.Upstream, []string{"A"}
 
 			res, _ := r.fetch(p, reply(200, minute+"|Vary: "+vary, "body"))
 			r.expect(vary, res.Stored, want)

@@ -122,7 +122,7 @@ func (w *waiter) receive(ctx context.Context, resp *Response, collapsed bool) (R
 	}
 
 	// Only the response has shown which headers it varies by. Each variant gets a flight of its own.
-	if req.ByVary {
+	if req.Kind.UsesVary() {
 		variant := rfc9111.VaryKey(resp.vary, req.ClientHeader)
 		if variant != resp.variant {
 			w.key.variant = variant
@@ -225,7 +225,7 @@ func (c *Cache) Await(ctx context.Context, flight Flight) (*Response, error) {
 // isWithdrawnBy reports whether a response that is not stored ends the stored one nevertheless (RFC 9111 §4.3.3).
 func (req *Request) isWithdrawnBy(resp *Response) bool {
 	// The API and mirrored files have their own rules, by which a copy outlasts a denial.
-	if !req.Strict || req.Public {
+	if req.Kind != Site {
 		return false
 	}
 

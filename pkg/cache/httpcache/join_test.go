@@ -69,25 +69,24 @@ func TestWaitersForAPrivateResponseFetchAtTheSameTime(t *testing.T) {
 func TestWhenAnotherVariantWaits(t *testing.T) {
 	for name, c := range map[string]struct {
 		variantsKnown bool
-		byVary        bool
+		kind          httpcache.Kind
 		takes         time.Duration
 	}{
-		"unknown variants":     {false, true, 3 * time.Second},
-		"known variants":       {true, true, 2 * time.Second},
-		"a key without a Vary": {false, false, time.Second},
+		"unknown variants":     {false, httpcache.Site, 3 * time.Second},
+		"known variants":       {true, httpcache.Site, 2 * time.Second},
+		"a key without a Vary": {false, httpcache.Endpoint, time.Second},
 	} {
 		withRig(t, func(r *rig) {
 			varying := complete(200, minute+"|Vary: A")
-			byVary := func(p *httpcache.Request) { p.ByVary = c.byVary }
 			if c.variantsKnown {
 				r.Join(r.t.Context(), r.answeredBy(r.edited(withHeader("A: 0")), varying))
 			}
 
-			r.joinLater(0, r.answeredBy(r.edited(byVary, withHeader("A: 1")), varying))
+			r.joinLater(0, r.answeredBy(r.edited(ofKind(c.kind), withHeader("A: 1")), varying))
 			time.Sleep(time.Second)
 
 			began := time.Now()
-			r.Join(r.t.Context(), r.answeredBy(r.edited(byVary, withHeader("A: 2")), varying))
+			r.Join(r.t.Context(), r.answeredBy(r.edited(ofKind(c.kind), withHeader("A: 2")), varying))
 			r.expect(name, time.Since(began), c.takes)
 		})
 	}

@@ -11,15 +11,15 @@ import (
 
 func TestExpiredResponseIsKeptForEightDays(t *testing.T) {
 	for name, c := range map[string]struct {
-		lines  string
-		strict bool
+		lines string
+		kind  httpcache.Kind
 	}{
-		"without a validator": {minute, true},
-		"with a catalogue":    {tagged, false},
+		"without a validator": {minute, httpcache.Site},
+		"with a catalogue":    {tagged, httpcache.OtherPath},
 	} {
 		withRig(t, func(r *rig) {
 			p := r.request("")
-			p.Strict = c.strict
+			p.Kind = c.kind
 			r.fetch(p, reply(200, c.lines, "body"))
 
 			time.Sleep(time.Minute + 8*24*time.Hour - 1)

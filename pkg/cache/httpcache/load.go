@@ -213,7 +213,7 @@ func (resp *Response) collect(d *download, catalogued bool) (complete bool, err 
 // mayMissDeadline reports whether a small file of a mirrored site must be streamed. Its download may take turns with
 // many others, and so last longer than a client may wait for a header.
 func (d *download) mayMissDeadline() bool {
-	isMirroredFile := d.request.Public && d.Response.StatusCode == http.StatusOK
+	isMirroredFile := d.request.Kind == File && d.Response.StatusCode == http.StatusOK
 	return isMirroredFile && time.Until(d.startDeadline) < d.wait/2
 }
 

@@ -95,7 +95,7 @@ func (req *Request) acceptsDownloads() bool {
 // downloadServes reports whether a running download has the response that a request wants. [Cache.Join] makes the same
 // checks for a flight.
 func (c *Cache) downloadServes(req *Request, resp *Response) bool {
-	if req.ByVary && rfc9111.VaryKey(resp.vary, req.ClientHeader) != resp.variant {
+	if req.Kind.UsesVary() && rfc9111.VaryKey(resp.vary, req.ClientHeader) != resp.variant {
 		return false
 	}
 	if req.purged(resp.stamp, resp.Entry) != purge.Valid {

@@ -42,7 +42,7 @@ func TestWhichRequestsJoinADownload(t *testing.T) {
 
 		io.WriteString(source, "abc")
 		s.expect("the whole body", s.joinsDownload(same), true)
-		s.expect("another variant without ByVary", s.joinsDownload(func(p *httpcache.Request) { p.ByVary = false }), true)
+		s.expect("another variant of an endpoint", s.joinsDownload(ofKind(httpcache.Endpoint)), true)
 		s.expect("a range of an unknown length", s.joinsDownload(same, withRange("0-1")), false)
 
 		res, _ := s.FromDownload(s.t.Context(), s.edited(same))
@@ -118,7 +118,7 @@ func TestRangeOfArrivingGzipHasItsContent(t *testing.T) {
 
 // The response has expired during its download, so a second client cannot just join it.
 func TestDownloadIsNotValidatedInVain(t *testing.T) {
-	public := func(p *httpcache.Request) { p.Public = true }
+	public := ofKind(httpcache.File)
 
 	for name, c := range map[string]struct {
 		lines string

@@ -84,7 +84,7 @@ func TestRangesOfARunningDownload(t *testing.T) {
 		defer source.CloseWithError(io.ErrUnexpectedEOF)
 
 		withoutParts := r.request("")
-		withoutParts.Strict = false
+		withoutParts.Kind = httpcache.OtherPath
 
 		first, _ := r.fetch(withoutParts, resp)
 		defer first.Close()

@@ -91,10 +91,10 @@ func TestWhichOldResponsesReplaceAnError(t *testing.T) {
 
 func TestStoredResponsesThatARequestMayNotUse(t *testing.T) {
 	withRig(t, func(r *rig) {
-		withoutVary := func(p *httpcache.Request) { p.ByVary = false }
+		withoutVary := ofKind(httpcache.Endpoint)
 
 		r.fetch(r.edited(), reply(200, minute+"|Vary: A", "body"))
-		r.expect("a variant, without ByVary", r.lookUp(withoutVary).Found(), false)
+		r.expect("a variant, for an endpoint", r.lookUp(withoutVary).Found(), false)
 		r.expect("an index as a stale copy", r.lookUp(withHeader("A: 1")).StaleCopy(), httpcache.NoStaleCopy)
 
 		r.fetch(r.edited(), reply(200, minute+"|Release: 2", "body"))
@@ -237,9 +237,9 @@ func TestWholeCopyHidesTheParts(t *testing.T) {
 }
 
 func TestStoredResponseKeepsItsTags(t *testing.T) {
-	for lines, byVary := range map[string]bool{minute: true, `Etag: "1"|Vary: A`: false} {
+	for lines, kind := range map[string]httpcache.Kind{minute: httpcache.Site, `Etag: "1"|Vary: A`: httpcache.Endpoint} {
 		withRig(t, func(r *rig) {
-			withTag := func(p *httpcache.Request) { p.ByVary, p.Tags = byVary, []string{"tag"} }
+			withTag := func(p *httpcache.Request) { p.Kind, p.Tags = kind, []string{"tag"} }
 			r.fetch(r.edited(withTag), reply(200, lines, "body"))
 			r.expect(lines, r.lookUp(withTag).Hit("").Entry.Tags[0], "tag")
 		})

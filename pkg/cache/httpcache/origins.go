@@ -278,7 +278,7 @@ func (req *Request) evaluateForeign(stored *store.Response, tier store.Tier, now
 	// Two sites may well give different files one date, or one weak ETag.
 	etag := stored.Header.Get("Etag")
 	hasStrongETag := etag != "" && validatorOf(stored.Header) == etag
-	if !req.Strict || stored.Status != http.StatusOK || !hasStrongETag {
+	if !req.Kind.TracksVersions() || stored.Status != http.StatusOK || !hasStrongETag {
 		return Lookup{tier: tier, foreign: true}
 	}
 

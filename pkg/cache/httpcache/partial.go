@@ -16,7 +16,7 @@ import (
 // needsPartial reports whether the request must be forwarded with a Range header (RFC 9111 §3.3, §3.4). Either
 // the client wants a range of an uncached response, or only a partial response is stored. It sets req.partial.
 func (req *Request) needsPartial(lookup Lookup) bool {
-	if (!req.Strict && !req.ByVary) || lookup.Found() || req.opensFile() {
+	if !req.Kind.UsesVary() || lookup.Found() || req.opensFile() {
 		return false
 	}
 	if len(req.ClientHeader["Range"]) > 0 {
@@ -94,7 +94,7 @@ func (req *Request) PassHeader() http.Header {
 		return req.Header
 	}
 	h := req.Header.Clone()
-	if req.ByVary || req.Range != "" {
+	if req.Kind.UsesVary() || req.Range != "" {
 		h.Del("Accept-Encoding") // ranges are stored uncompressed
 	}
 	for _, name := range ConditionalHeaders {

@@ -49,8 +49,8 @@ func (c *Cache) UsesParts(ctx context.Context, req *Request, lookup Lookup) bool
 
 // mayStoreParts reports whether the parts that a request fetches could be stored.
 func (c *Cache) mayStoreParts(req *Request) bool {
-	// Only a strict request can be for a site's file, and only the disk tier holds parts.
-	if !req.Strict || c.Disk == nil {
+	// Only the disk tier holds parts.
+	if !req.Kind.UsesParts() || c.Disk == nil {
 		return false
 	}
 

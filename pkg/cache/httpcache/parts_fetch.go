@@ -34,7 +34,7 @@ func (r *partsRequest) fetchableFile(head *store.Response) *fileparts.File {
 func (r *partsRequest) fetchSpan(ctx context.Context, head *store.Response, span fileparts.Span,
 	from authority) (io.ReadCloser, error) {
 	header := r.request.rangeHeader(rfc9111.ByteRange{First: span.Start, Last: span.End - 1}, from)
-	if r.request.Public {
+	if r.request.Kind.JudgesDenials() {
 		ctx = WithCopyHeader(ctx, head.Header)
 	}
 

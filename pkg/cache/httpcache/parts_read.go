@@ -74,7 +74,7 @@ func (c *Cache) ReadParts(ctx context.Context, req *Request, lookup Lookup,
 	}
 
 	res, a, err := r.askSource(ctx, r.head)
-	if err == ErrIncomplete && req.Public {
+	if err == ErrIncomplete && req.Kind.OutlastsOutages() {
 		res, a, err = r.askForOtherCopy(ctx)
 	}
 

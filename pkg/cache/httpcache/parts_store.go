@@ -131,7 +131,7 @@ func (s storedParts) hasRoom(bytes int) bool {
 // that is a long file with a strong validator, which the disk tier has room for.
 func headOfParts(req *Request, resp *Response, stored Lookup) *Response {
 	isLongFile := resp.Entry.Status == http.StatusOK && resp.Stream.Length > MaxBody && !resp.Gzip
-	if !req.Strict || !resp.Stream.Filed() || !isLongFile || validatorOf(resp.Entry.Header) == "" {
+	if !req.Kind.UsesParts() || !resp.Stream.Filed() || !isLongFile || validatorOf(resp.Entry.Header) == "" {
 		return nil
 	}
 

@@ -103,7 +103,7 @@ func (req *Request) asStale(r *store.Response, actual rfc9111.Reuse, now time.Ti
 	reuse.Detail = softPurge
 
 	// The operator has chosen a soft purge to keep a mirrored file for outages, however old it is.
-	if req.Public {
+	if req.Kind.OutlastsOutages() {
 		reuse.StaleIfError = req.mayReplaceError(r, reuse)
 	}
 	return reuse
@@ -155,7 +155,7 @@ func (req *Request) needsNewStamp(r *store.Response) bool {
 	if len(req.Body) >= minSlowCheck && r.Body.Len() <= fanout.SmallBody {
 		return StampOf(r) != req.Since.Stamp()
 	}
-	return req.ByVary && req.purges.Expiring(StampOf(r))
+	return req.Kind.UsesVary() && req.purges.Expiring(StampOf(r))
 }
 
 // updateStamp records that a fresh hit has survived all purges so far. It also puts a hidden one back into all tiers.

@@ -68,7 +68,7 @@ func (req *Request) bypassFor(sent http.Header, lookup Lookup, a *fetch.Answer, 
 
 	bypass := &Bypass{Header: sent.Clone(), stamp: req.purges.StampAgo(age)}
 	bypass.Header.Add("Cache-Control", "no-cache")
-	if req.Strict {
+	if req.Kind.IsStrict() {
 		return bypass
 	}
 
@@ -84,8 +84,8 @@ func (req *Request) bypassFor(sent http.Header, lookup Lookup, a *fetch.Answer, 
 
 // BypassFor is [Request.bypassFor] for a request that the caller forwards itself. req may have no key.
 func (c *Cache) BypassFor(req *Request, sent http.Header, a *fetch.Answer) *Bypass {
-	asked := &Request{Dataset: req.Dataset, Target: req.Target, Body: req.Body, Tags: req.Tags,
-		Strict: req.Strict, purges: c.Purges}
+	asked := &Request{Kind: req.Kind, Dataset: req.Dataset, Target: req.Target, Body: req.Body, Tags: req.Tags,
+		purges: c.Purges}
 	return asked.bypassFor(sent, Lookup{}, a, c.Settings().Now())
 }
 

@@ -72,14 +72,17 @@ func TestOwnStaleResponseBeatsThatOfAnotherEdge(t *testing.T) {
 }
 
 func TestOriginsCacheIsBypassedAfterAPurge(t *testing.T) {
-	for strict, want := range map[bool]string{true: "[no-cache]", false: "[no-cache stale-if-error=0]"} {
+	for kind, want := range map[httpcache.Kind]string{
+		httpcache.Site:      "[no-cache]",
+		httpcache.OtherPath: "[no-cache stale-if-error=0]",
+	} {
 		withRig(t, func(r *rig) {
 			r.fetch(r.request(""), reply(200, tagged+"|Cache-Tag: a", "old"))
 			r.purges.Purge(r.t.Context(), purge.Request{Tags: []string{"a"}, Soft: true})
 			time.Sleep(time.Second)
 
 			p := r.request("")
-			p.Strict = strict
+			p.Kind = kind
 			r.fetch(p, reply(304, tagged+"|Age: 5", ""), reply(200, minute, "new"))
 			r.expect("last request", r.asked[len(r.asked)-1]["Cache-Control"], want)
 			r.expect("stored", r.stored(""), "fresh 200 new")
@@ -139,7 +142,7 @@ func TestExportFollowsInvalidations(t *testing.T) {
 }
 
 func TestOnlyAResponseOutsideTheCatalogueGetsANewStamp(t *testing.T) {
-	for _, byVary := range []bool{true, false} {
+	for kind, want := range map[httpcache.Kind]bool{httpcache.Site: true, httpcache.Endpoint: false} {
 		withRig(t, func(r *rig) {
 			r.Purges = purge.NewLog(purge.LogConfig{Bytes: 2000})
 			r.purges = purge.New(purge.Config{Log: r.Purges})
@@ -147,9 +150,9 @@ func TestOnlyAResponseOutsideTheCatalogueGetsANewStamp(t *testing.T) {
 			r.purgeOften()
 
 			p := r.request("")
-			p.ByVary = byVary
+			p.Kind = kind
 			r.LookUp(r.t.Context(), p)
-			r.expect("has a new stamp", httpcache.StampOf(r.Peek(r.t.Context(), p).Entry) != "", byVary)
+			r.expect("has a new stamp", httpcache.StampOf(r.Peek(r.t.Context(), p).Entry) != "", want)
 		})
 	}
 }

@@ -23,7 +23,7 @@ type Recorder struct {
 // Record returns a Recorder for the response to a forwarded request, or nil if it is not storable.
 // A response to HEAD needs no Recorder: it updates the stored response at once.
 func (c *Cache) Record(ctx context.Context, req *Request, a *fetch.Answer) *Recorder {
-	if !req.Strict || req.Key == "" || a.Response.ContentLength > c.maxInMemory() {
+	if !req.Kind.IsStrict() || req.Key == "" || a.Response.ContentLength > c.maxInMemory() {
 		return nil
 	}
 	got := rfc9111.Response{Status: a.Response.StatusCode, Header: a.Response.Header.Clone(),

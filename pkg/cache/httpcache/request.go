@@ -16,26 +16,15 @@ import (
 	"mirrornet/pkg/util/ttlmap"
 )
 
-// DefaultStaleIfError applies to responses without a stale-if-error directive. RFC 9111 §4.2.4 lets a
-// disconnected cache serve stale responses, and a stale response is more useful than an error.
-const DefaultStaleIfError = 24 * time.Hour
-
 // ConditionalHeaders are the request headers that can lead to an incomplete or empty response.
 var ConditionalHeaders = [...]string{"If-None-Match", "If-Modified-Since", "If-Match", "If-Unmodified-Since",
 	"If-Range", "Range"}
 
-// Request describes how to look up and fetch one response. Each kind of caller sets these of its nine switches:
-//
-//	caller                                     always                           for some requests
-//	an edge, for an endpoint of the catalogue  ShareErrors                      ForData, Long, NeedsFullBody
-//	an edge, for another path of the API       ByVary                           ForData, Long, NeedsFullBody
-//	an edge with "catalogue: none"             Strict, ByVary                   Long, NeedsFullBody
-//	an edge, for a download site's file        Strict, ByVary, Public, Lasting  Long, NeedsFullBody
-//	a mirror (package upstream)                ShareErrors                      Lasting, NoFallback
-//
-// An element of a batch inherits ForData, Lasting and NoFallback from the batch. Add no further switch.
+// Request describes how to look up and fetch one response. A rule that holds for all requests of a kind is a method of
+// [Kind], and no switch here.
 type Request struct {
-	Key string // set by [Cache.SetKey]
+	Kind Kind
+	Key  string // set by [Cache.SetKey]
 	// Dataset selects the purges that apply. It is empty for the default dataset.
 	Dataset string
 	// Origins are those of the dataset when the request arrived. Nil accepts the stored responses of any.
@@ -61,19 +50,12 @@ type Request struct {
 	Endpoint      *apispec.Endpoint // the catalogue entry, or nil
 	Data          Data              // nil accepts any
 	Tags          []string
-	Policy        rfc9111.Policy
-	ShareErrors   bool   // collapsed requests share a 5xx or 429 response
-	NeedsFullBody bool   // the caller cannot use a stream, as for a range or JSONP
-	Range         string // that the client of a GET wants, or empty
-	// Strict marks a request to a site, which has no catalogue. RFC 9111 decides in place of the API's rules, and the
-	// rules for files apply: their parts, their versions and htslib's way of reading them.
-	Strict bool
-	// ByVary stores variants under the key, selected by Vary. Otherwise the key alone determines the response.
-	ByVary bool
-	// Public marks a request for a file of a mirrored site. It holds nothing of its client.
-	Public bool
+	Policy        rfc9111.Policy // begins as [Kind.Policy]
+	NeedsFullBody bool           // the caller cannot use a stream, as for a range or JSONP
+	Range         string         // that the client of a GET wants, or empty
 
-	// Lasting keeps a response until it is evicted, and serves it at any age if the sources fail.
+	// Lasting keeps a response until it is evicted, and serves it at any age if the sources fail. A mirror sets
+	// it, and a [File] needs no such switch.
 	Lasting bool
 	// StaleBefore makes the responses that were stored before it stale, except for a request with only-if-cached.
 	StaleBefore time.Time
@@ -111,7 +93,7 @@ func (req *Request) OnlyIfCached(now time.Time) bool {
 // OwnerKey returns the key that selects an owner node. It does not depend on the hostname, so it is the same in all
 // regions.
 func (req *Request) OwnerKey() string {
-	if req.ByVary && req.Key != "" {
+	if req.Kind.UsesVary() && req.Key != "" {
 		return req.Target
 	}
 	return req.Key
@@ -131,6 +113,8 @@ func (req *Request) AcceptsCaches() bool {
 // AcceptsGzip reports whether the client takes a body as gzip.
 func (req *Request) AcceptsGzip() bool { return respond.AcceptsGzip(req.ClientHeader) }
 
+func (req *Request) isLasting() bool { return req.Lasting || req.Kind.OutlastsOutages() }
+
 func (req *Request) hasOtherData(h http.Header) bool { return req.Data != nil && !req.Data.Matches(h) }
 
 // collapseKey groups the requests that may wait for each other. Requests with credentials form their own groups, so
@@ -145,7 +129,7 @@ func (req *Request) collapseKey() string {
 		return key + "\nno fallback"
 	case req.ClientHeader.Get("Authorization") != "":
 		return key + "\nauthorized"
-	case req.ByVary && rfc9111.CredentialField(req.ClientHeader) != "":
+	case req.Kind.UsesVary() && rfc9111.CredentialField(req.ClientHeader) != "":
 		return key + "\ncredentials"
 	}
 	return key
@@ -159,13 +143,14 @@ func (req *Request) canShare(resp *Response, now time.Time) bool {
 	switch {
 	case resp.alwaysShared:
 		return true
-	case !req.ByVary:
+	case !req.Kind.UsesVary():
 		return resp.storable || resp.FromStore
 	case req.predatesWithdrawal(resp.Entry.Status, resp.Entry.RequestTime, resp.Entry.Header):
 		return false
 	case resp.Stream != nil && resp.Stream.Filed() && req.NeedsSite(): // the download may have begun long ago
 		return false
-	case resp.Stream != nil && resp.Stream.Filed() && req.Public && now.Sub(resp.Entry.ResponseTime) > resp.Reuse.TTL:
+	case resp.Stream != nil && resp.Stream.Filed() && req.Kind == File &&
+		now.Sub(resp.Entry.ResponseTime) > resp.Reuse.TTL:
 		return false
 	case resp.FromStore:
 		return req.CanReuse(resp, now)
@@ -175,7 +160,10 @@ func (req *Request) canShare(resp *Response, now time.Time) bool {
 
 // CanReuse reports whether a cached response, fresh or stale, may serve req.
 func (req *Request) CanReuse(resp *Response, now time.Time) bool {
-	return !req.ByVary || rfc9111.Evaluate(req.rules(), ForRules(resp.Entry), req.Policy, now).Verdict != rfc9111.Miss
+	if !req.Kind.UsesVary() {
+		return true
+	}
+	return rfc9111.Evaluate(req.rules(), ForRules(resp.Entry), req.Policy, now).Verdict != rfc9111.Miss
 }
 
 // keyCovers reports whether the key covers every header that the response varies by.

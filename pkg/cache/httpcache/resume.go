@@ -102,7 +102,7 @@ func (c *Cache) awaitRest(ctx context.Context, resp *Response, sources []fetch.S
 	// The transport for mirrored sites (package filesite) hides a broken connection, and tries to resume within the
 	// pending read. So a site that is away shows here as a stall of BodyTimeout. If the read has failed sooner, the
 	// site has probably replaced the file, and waiting would not help.
-	siteIsAway := d.request.Public && time.Since(d.heardAt) >= c.Settings().BodyTimeout
+	siteIsAway := d.request.Kind == File && time.Since(d.heardAt) >= c.Settings().BodyTimeout
 
 	for {
 		rest, err := c.askForRest(ctx, resp, sources)

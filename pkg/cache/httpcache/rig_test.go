@@ -77,7 +77,7 @@ func (r *rig) RoundTrip(out *http.Request) (*http.Response, error) {
 
 // request returns a GET outside the catalogue, with the client's header lines.
 func (r *rig) request(lines string) *httpcache.Request {
-	p := &httpcache.Request{Method: "GET", Target: "/a", ByVary: true, Strict: true, Header: http.Header{},
+	p := &httpcache.Request{Kind: httpcache.Site, Method: "GET", Target: "/a", Header: http.Header{},
 		ClientHeader: header(lines)}
 	p.Policy.StoreParts, p.Policy.StaleIfError = true, time.Hour
 	r.SetKey(p, "key")

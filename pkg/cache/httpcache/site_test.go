@@ -172,8 +172,10 @@ type edit func(*httpcache.Request)
 func byHtslib(p *httpcache.Request)  { p.Htslib, _ = new(htslib.Requests).Begin(netip.Addr{}, p.Target) }
 func unchanged(*httpcache.Request)   {}
 func asHead(p *httpcache.Request)    { p.Method = "HEAD" }
-func notStrict(p *httpcache.Request) { p.Strict = false }
+func notStrict(p *httpcache.Request) { p.Kind = httpcache.OtherPath }
 func lasting(p *httpcache.Request)   { p.Lasting = true }
+
+func ofKind(kind httpcache.Kind) edit { return func(p *httpcache.Request) { p.Kind = kind } }
 
 func forTarget(target string) edit { return func(p *httpcache.Request) { p.Target = target } }
 

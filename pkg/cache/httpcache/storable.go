@@ -12,11 +12,11 @@ import (
 //
 //	storable  answersOthers  alwaysShared  example                            is stored  the other waiters
 //	yes       yes            any           a 200 with max-age                 yes        get it
-//	yes       no             no            a 200 with no-cache, under ByVary  yes        fetch their own
+//	yes       no             no            a 200 with no-cache, for a Site    yes        fetch their own
 //	no        no             yes           a catalogue endpoint's 500         no         get it
 //	no        no             no            a 200 with "private"               no         fetch their own
 //
-// Four kinds of response are alwaysShared even if they say "private": a 5xx or 429 under [Request.ShareErrors], a
+// Four kinds of response are alwaysShared even if they say "private": a 5xx or 429 under [Kind.SharesErrors], a
 // transient response, a mirrored site's denial, and a catalogue endpoint's response with other data.
 //
 // prepareDownload clears the first two fields if a body is too long for memory and gets no body file. Finally, each
@@ -99,13 +99,13 @@ func (l *loader) isSharedError(req *Request, status int, lifetimeFromCatalogue b
 	}
 
 	// A source that is failing or overloaded should not get a further request from each waiter.
-	return req.ShareErrors && Unusable(status)
+	return req.Kind.SharesErrors() && Unusable(status)
 }
 
 // sharesWithWaiters reports whether a storable response also serves the requests that have waited for it.
 func (req *Request) sharesWithWaiters(got rfc9111.Response) bool {
 	// The key alone determines the response, so all waiters have asked for exactly this one.
-	if !req.ByVary {
+	if !req.Kind.UsesVary() {
 		return true
 	}
 	return rfc9111.AnswersOthers(req.rules(), got, req.Policy)
@@ -144,9 +144,5 @@ func (req *Request) keepAbsentCSI(resp *http.Response) {
 
 // isAbsentCSI reports whether a status says that a site has no CSI index at the request's target.
 func (req *Request) isAbsentCSI(status int) bool {
-	// Only a strict request can be for a site's file.
-	if !req.Strict {
-		return false
-	}
-	return IsAbsentCSI(req.Target, status)
+	return req.Kind.TracksVersions() && IsAbsentCSI(req.Target, status)
 }

@@ -15,12 +15,12 @@ import (
 )
 
 func inCatalogue(p *httpcache.Request) {
-	p.Strict, p.ByVary = false, false
+	p.Kind = httpcache.Endpoint
 	p.Endpoint = &apispec.Endpoint{Freshness: apispec.Freshness{MaxAge: 600}}
 }
 
 func expectingRelease(p *httpcache.Request) { p.Data = release("1") }
-func sharingErrors(p *httpcache.Request)    { p.ShareErrors = true }
+func sharingErrors(p *httpcache.Request)    { p.Kind = httpcache.Upstream }
 
 // answeredBy returns a flight whose source takes two seconds for each response of answer.
 func (r *rig) answeredBy(p *httpcache.Request, answer func() *http.Response) httpcache.Flight {
@@ -78,10 +78,11 @@ func TestWhichResponsesAreStoredAndShared(t *testing.T) {
 		"no-cache":                 {200, `Cache-Control: no-cache|Etag: "1"`, nil, true, false},
 		"a transient 200":          {200, minute + "|Transient: yes", nil, false, true},
 		"a 500 with a lifetime":    {500, minute, nil, true, true},
-		"an endpoint's 500":        {500, minute, []edit{inCatalogue}, false, false},
+		"an entry's unshared 500":  {500, minute, []edit{inCatalogue, ofKind(httpcache.OtherPath)}, false, false},
+		"an endpoint's shared 500": {500, minute, []edit{inCatalogue}, false, true},
 		"an endpoint's plain 500":  {500, "", []edit{inCatalogue}, false, true},
 		"an endpoint's plain 302":  {302, "", []edit{inCatalogue}, false, false},
-		"one client's 429":         {429, "", []edit{inCatalogue, sharingErrors}, false, false},
+		"one client's 429":         {429, "", []edit{inCatalogue}, false, false},
 		"another release":          {200, otherRelease, []edit{expectingRelease}, false, false},
 		"an endpoint's other data": {200, otherRelease, []edit{inCatalogue, expectingRelease}, false, true},
 	} {

@@ -97,7 +97,7 @@ func (req *Request) lookUpIn(ctx context.Context, from store.Store, key string, 
 		return Lookup{}
 	}
 
-	if req.ByVary && stored.Variants() {
+	if req.Kind.UsesVary() && stored.Variants() {
 		index := stored
 		stored, tier, found = from.Get(ctx, variantKey(index, rfc9111.VaryKey(index.Vary, req.ClientHeader)))
 		if !found {
@@ -138,7 +138,7 @@ func variantKey(index *store.Response, variant string) string {
 
 // mayUse reports whether a record can serve the request at all, whatever its age.
 func (req *Request) mayUse(stored *store.Response) bool {
-	// An index is no response, and a request without ByVary does not follow it.
+	// An index is no response, and only a kind that uses Vary follows it.
 	if stored.Variants() {
 		return false
 	}
@@ -164,7 +164,7 @@ func (req *Request) mayUse(stored *store.Response) bool {
 	}
 
 	// Outside the catalogue, the response may have been fetched with a client's credentials.
-	if req.ByVary {
+	if req.Kind.UsesVary() {
 		return safeToShare(stored)
 	}
 	return true
@@ -222,7 +222,7 @@ func (req *Request) mayReplaceError(stored *store.Response, reuse rfc9111.Reuse)
 	}
 
 	// The time for stale-if-error is over. A lasting response serves at any age, unless it forbids all stale use.
-	if req.Lasting {
+	if req.isLasting() {
 		return req.mayEverBeStale(stored)
 	}
 
@@ -241,7 +241,7 @@ func (req *Request) mayReplaceError(stored *store.Response, reuse rfc9111.Reuse)
 
 // isSiteFile reports whether a stored response is a site's file that a 304 can confirm.
 func (req *Request) isSiteFile(r *store.Response) bool {
-	return req.Strict && hasValidator(r)
+	return req.Kind.TracksVersions() && hasValidator(r)
 }
 
 // hasValidator reports whether a response has an ETag or a Last-Modified.

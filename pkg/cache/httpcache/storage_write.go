@@ -21,7 +21,7 @@ const (
 
 // retention returns how long the store keeps a response that has the given lifetime.
 func (req *Request) retention(r *store.Response, lifetime time.Duration) time.Duration {
-	if req.Lasting {
+	if req.isLasting() {
 		return keepLasting
 	}
 
@@ -82,7 +82,7 @@ func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *
 	retention := req.retention(entry, lifetime)
 
 	// A response without a lifetime is storable only if its request had no credentials. See safeToShare.
-	if req.ByVary && !rfc9111.StatesLifetime(ForRules(entry)) {
+	if req.Kind.UsesVary() && !rfc9111.StatesLifetime(ForRules(entry)) {
 		entry.Tags = []string{anonymous}
 	}
 	if s.Disk != nil && s.RequestOf != nil {
@@ -104,7 +104,7 @@ func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *
 	key := req.keyFor(resp, entry.Body)
 	entry.Key = key
 	s.erasing.Load().keep(entry)
-	if req.ByVary && len(resp.vary) > 0 {
+	if req.Kind.UsesVary() && len(resp.vary) > 0 {
 		index := putIndex(ctx, to, entry, resp.vary, retention)
 		entry.Key = variantKey(index, resp.variant)
 	}

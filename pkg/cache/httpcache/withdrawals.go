@@ -32,7 +32,7 @@ const (
 // NoteWithdrawal learns from a source's answer whether the request's file is withdrawn, and marks the stored copy. It
 // reports whether there was one without the mark.
 func (c *Cache) NoteWithdrawal(req *Request, a *fetch.Answer) (hasMarkedCopy bool) {
-	if !req.Public {
+	if !req.Kind.JudgesDenials() {
 		return false
 	}
 	h := a.Response.Header
@@ -133,7 +133,7 @@ func (req *Request) withdrawalKey() string {
 
 // withdrawnAt returns the time of the file's latest withdrawal, or zero. The site may have delivered it since.
 func (req *Request) withdrawnAt() (at time.Time) {
-	if req.Public && req.withdrawals != nil {
+	if req.Kind.JudgesDenials() && req.withdrawals != nil {
 		at, _ = req.withdrawals.Get(req.withdrawalKey(), time.Now())
 	}
 	return at
@@ -160,7 +160,7 @@ func (req *Request) IsWithdrawnCopy(a *fetch.Answer) bool {
 // predatesWithdrawal reports whether a response sends or confirms a file that the site has withdrawn since.
 func (req *Request) predatesWithdrawal(status int, requested time.Time, h http.Header) bool {
 	isFile := status == http.StatusOK || status == http.StatusPartialContent || status == http.StatusNotModified
-	if !req.Public || !isFile || req.isDenied(status, h) {
+	if !req.Kind.JudgesDenials() || !isFile || req.isDenied(status, h) {
 		return false
 	}
 
@@ -170,7 +170,7 @@ func (req *Request) predatesWithdrawal(status int, requested time.Time, h http.H
 
 // afterWithdrawal leaves a withdrawn copy only for a validation. The lookup has found a response.
 func (req *Request) afterWithdrawal(lookup Lookup) Lookup {
-	if !req.Public {
+	if !req.Kind.JudgesDenials() {
 		return lookup
 	}
 	stored := lookup.response

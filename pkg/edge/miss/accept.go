@@ -145,7 +145,7 @@ func (m *miss) originsLag() bool {
 // mayHaveReplicas reports whether any of the sources may be a replica.
 func (m *miss) mayHaveReplicas() bool {
 	// The dataset is an ordinary site or API, which has no replicas.
-	if m.Strict {
+	if m.Kind.IsStrict() {
 		return false
 	}
 
@@ -162,7 +162,7 @@ func (m *miss) addPurges(f *facts, h http.Header) {
 
 	// A soft purge keeps a mirrored file for outages, also for its ranges and for HEAD. A node that has a copy of its own
 	// serves that instead.
-	if verdict == purge.Soft && m.Public && !f.stored {
+	if verdict == purge.Soft && m.Kind.OutlastsOutages() && !f.stored {
 		f.softPurged = true
 		return
 	}
@@ -174,11 +174,11 @@ func (m *miss) addFreshness(f *facts, fetched *httpcache.Response) {
 	f.softPurged = fetched.Purged()
 
 	// A file of a mirrored site serves at any age while its site fails.
-	f.mayBeStale = fetched.Reuse.StaleIfError || m.Public
+	f.mayBeStale = fetched.Reuse.StaleIfError || m.Kind.OutlastsOutages()
 
 	// A long file cannot be kept in reserve while the origins are tried. If it is stale, the site has just failed the
 	// other node, so the client gets the file at once.
-	f.isLongFile = m.Public && fetched.Stream != nil
+	f.isLongFile = m.Kind == httpcache.File && fetched.Stream != nil
 
 	// Age counts only in the steps of the siblings and of the parent or shield. That includes the near replicas in such a
 	// step. Any other step ignores the age.

@@ -106,7 +106,7 @@ func (m *miss) collect(ctx context.Context, at attempt, req *httpcache.Request, 
 		Deadline:   time.Now().Add(out.Total),
 		Network:    m.Network,
 		Judge:      m.judge,
-		Strict:     m.Catalogue.MustNotMix, // unrelated to m.Strict
+		Strict:     m.Catalogue.MustNotMix,
 		Refuse:     refuseElements,
 		Whole:      to == forClient, // a client can use the ordinary response in place of elements
 		FromMirror: m.fromMirror,

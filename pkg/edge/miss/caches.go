@@ -1,6 +1,9 @@
 package miss
 
-import "mirrornet/pkg/transport/fetch"
+import (
+	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/transport/fetch"
+)
 
 // This file chooses the other edges that a miss asks before the origins: a sibling, and the parent or the shield.
 
@@ -12,7 +15,7 @@ func (m *miss) cachesMayHelp(responseIs sharing) bool {
 	}
 
 	// A file of a mirrored site is the same for all clients.
-	if m.Public {
+	if m.Kind == httpcache.File {
 		return true
 	}
 

@@ -24,15 +24,15 @@ func TestWhose421ReachesTheClient(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		origin sceneOrigin
-		strict bool
+		kind   httpcache.Kind
 		want   error
 	}{
-		{"an origin", mainOrigin, false, nil},
-		{"a published folder", publisher, false, ErrNotHeld},
-		{"an ordinary site", sceneOrigin{host: "site"}, true, nil},
+		{"an origin", mainOrigin, httpcache.Endpoint, nil},
+		{"a published folder", publisher, httpcache.Endpoint, ErrNotHeld},
+		{"an ordinary site", sceneOrigin{host: "site"}, httpcache.Site, nil},
 	} {
 		scene{origins: []sceneOrigin{c.origin}}.run(t, func(s *stage) {
-			s.Strict = c.strict
+			s.Kind = c.kind
 			st := s.originsStep()
 
 			if _, err := s.accept(attempt{step: st}, answerOf(st.sources[0], 421), nil); !errors.Is(err, c.want) {

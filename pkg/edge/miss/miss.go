@@ -107,7 +107,7 @@ type miss struct {
 func (f *Fetcher) newMiss(ctx context.Context, r Request) *miss {
 	limit, forwards := f.Catalogue.View().Upstream()
 	return &miss{Fetcher: f, Request: r, class: apispec.ClassOf(r.Target), span: tracing.FromContext(ctx),
-		fromMirror: forwards && !r.Strict, patience: f.Patience(limit, true)}
+		fromMirror: forwards && !r.Kind.IsStrict(), patience: f.Patience(limit, true)}
 }
 
 func (m *miss) now() time.Time { return m.Cache.Settings().Now() }
@@ -195,7 +195,7 @@ func (m *miss) health() httpcache.Sources {
 	health := httpcache.Sources{Patience: briefWait}
 
 	// A strict cache counts as disconnected only after a failed attempt (RFC 9111 §4.2.4).
-	lenient := !m.Strict
+	lenient := !m.Kind.IsStrict()
 
 	switch {
 	case lenient && m.Snapshot.Down:

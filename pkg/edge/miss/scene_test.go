@@ -215,7 +215,8 @@ func (s *stage) newFetcher(network *fetch.Client) *Fetcher {
 }
 
 func (s *stage) newRequest(f *Fetcher) Request {
-	req := &httpcache.Request{Method: "GET", Target: "/lookup/A", Header: http.Header{}, ClientHeader: http.Header{}}
+	req := &httpcache.Request{Kind: httpcache.Endpoint, Method: "GET", Target: "/lookup/A",
+		Header: http.Header{}, ClientHeader: http.Header{}}
 	req.Policy.StaleIfError = time.Hour
 
 	// If the scene has the sibling asia-2, that owns the key.
@@ -327,8 +328,8 @@ func forwarded(s *stage)      { s.Hops = 1 }
 func forwardedTwice(s *stage) { s.Hops = 2 }
 func inBackground(s *stage)   { s.background = true }
 func notResendable(s *stage)  { s.Resendable = false }
-func uncatalogued(s *stage)   { s.ByVary = true }
-func publicFile(s *stage)     { s.ByVary, s.Public = true, true }
+func uncatalogued(s *stage)   { s.Kind = httpcache.OtherPath }
+func publicFile(s *stage)     { s.Kind = httpcache.File }
 func classLost(s *stage)      { s.Snapshot.LostClasses = []string{s.class} }
 func viaMirror(s *stage)      { s.fromMirror = true }
 func overloaded(s *stage)     { s.Snapshot.Status["asia"] = route.Status{Overloaded: true} }

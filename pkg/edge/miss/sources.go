@@ -124,7 +124,7 @@ func (m *miss) sources(responseIs sharing) []step {
 	}
 
 	// If the site hangs, the other regions wait for it too, and their step runs out of time before they send their copy.
-	if useRegions && m.Public {
+	if useRegions && m.Kind.OutlastsOutages() {
 		steps = append(steps, step{kind: regionStores, sources: forStores(regionsStep.sources)})
 	}
 

@@ -48,7 +48,7 @@ func (m *miss) sendToStores(ctx context.Context, at attempt, out fetch.Request) 
 
 	// An older node must not repeat a costly request at an API. For a file it may, because it would not give its copy
 	// otherwise after a soft purge, nor check that a file which htslib opens is whole.
-	if !m.Public && !m.NeedsSite() {
+	if !m.Kind.OutlastsOutages() && !m.NeedsSite() {
 		out.Header = out.Header.Clone()
 		out.Header.Set("Cache-Control", "only-if-cached, max-stale")
 	}

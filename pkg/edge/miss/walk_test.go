@@ -19,7 +19,8 @@ func missWith(w *topology.Snapshot) *miss {
 	cache := httpcache.New(httpcache.Config{
 		Settings: func() httpcache.Settings { return httpcache.Settings{Timeout: 100 * time.Second} },
 	})
-	return &miss{Fetcher: New(Config{Cache: cache}), Request: Request{Request: new(httpcache.Request), Snapshot: w}}
+	req := &httpcache.Request{Kind: httpcache.Endpoint}
+	return &miss{Fetcher: New(Config{Cache: cache}), Request: Request{Request: req, Snapshot: w}}
 }
 
 func TestEachStepGetsItsShareOfTheTime(t *testing.T) {

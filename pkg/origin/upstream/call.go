@@ -58,8 +58,8 @@ func (unguarded) outdated() bool                                       { return 
 func (t *Transport) newCall(r *http.Request) (*call, error) {
 	c := &call{transport: t, request: r, arrival: t.now(), guard: unguarded{},
 		sources: httpcache.Sources{State: httpcache.MayBeSlow, Patience: staleAfter}}
-	c.Request = httpcache.Request{Method: r.Method, ClientHeader: r.Header, ShareErrors: true,
-		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}}
+	c.Request = httpcache.Request{Kind: httpcache.Upstream, Policy: httpcache.Upstream.Policy(),
+		Method: r.Method, ClientHeader: r.Header}
 	if err := c.readBody(); err != nil {
 		return nil, err
 	}

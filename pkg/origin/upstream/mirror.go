@@ -281,7 +281,7 @@ func (c *mirrorCall) underCurrentRelease() *mirrorCall {
 func (c *call) withoutKey() *call {
 	next := &call{transport: c.transport, request: c.request, endpoint: c.endpoint, callback: c.callback,
 		arrival: c.arrival, canonical: c.canonical, name: c.name, sources: c.sources}
-	next.Request = httpcache.Request{Method: c.Method, ClientHeader: c.ClientHeader, ShareErrors: true,
+	next.Request = httpcache.Request{Kind: c.Kind, Method: c.Method, ClientHeader: c.ClientHeader,
 		Policy: c.Policy, Body: c.Body, KeyHeaders: c.KeyHeaders}
 	return next
 }

@@ -116,7 +116,7 @@ func (c *mirrorCall) hidesElements(ctx context.Context, o outcome) bool {
 
 // storedAnswer returns the stored response if it is a 200 with a body, whatever its age and the client's directives.
 func (c *mirrorCall) storedAnswer(ctx context.Context) *store.Response {
-	cache, req := c.transport.cache, &httpcache.Request{Method: c.Method, Policy: c.Policy, Lasting: true}
+	cache, req := c.transport.cache, &httpcache.Request{Kind: c.Kind, Method: c.Method, Policy: c.Policy, Lasting: true}
 	cache.SetKey(req, c.keyOf(c.name))
 
 	found := cache.LookUp(ctx, req)

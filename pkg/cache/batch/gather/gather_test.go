@@ -60,7 +60,7 @@ func (r *rig) job(ids ...string) *gather.Job {
 	post, _, _ := r.index.Resolve("POST", "/id", "", http.Header{"Content-Type": {apispec.JSON}})
 	body, _ := json.Marshal(map[string][]string{"ids": ids})
 
-	whole := new(httpcache.Request)
+	whole := &httpcache.Request{Kind: httpcache.Endpoint}
 	whole.Policy.StaleIfError = time.Hour
 
 	return &gather.Job{Engine: r.engine, Request: whole, Batch: elements.Split(r.index, post, elements.Fields(body)),

@@ -34,9 +34,10 @@ func (j *Job) keyOf(i int, isSecondKey bool) string {
 // NewRequest returns the request that finds a result of element i. isSecondKey selects the second key.
 func (j *Job) NewRequest(i int, isSecondKey bool) *httpcache.Request {
 	whole := j.Request
-	req := &httpcache.Request{Method: http.MethodGet, Target: j.Batch.Targets[i], ClientHeader: whole.ClientHeader,
-		Data: whole.Data, Policy: whole.Policy, Since: whole.Since, Dataset: whole.Dataset, Lasting: whole.Lasting,
-		NoFallback: whole.NoFallback, ForData: whole.ForData, StaleBefore: whole.StaleBefore, Origins: whole.Origins}
+	req := &httpcache.Request{Kind: whole.Kind, Method: http.MethodGet, Target: j.Batch.Targets[i],
+		ClientHeader: whole.ClientHeader, Data: whole.Data, Policy: whole.Policy, Since: whole.Since,
+		Dataset: whole.Dataset, Origins: whole.Origins, ForData: whole.ForData,
+		Lasting: whole.Lasting, NoFallback: whole.NoFallback, StaleBefore: whole.StaleBefore}
 
 	// An absence does not tell which species its ID would belong to, so a purge of any species must remove it. Only a
 	// request for the second key accepts an absence. That holds in a BatchOnly job too, where both have the same key.

@@ -102,7 +102,7 @@ func newJob(t *testing.T, n *simnet.Network, s servers, kind fetch.Kind) *job {
 
 	version := &leader.Version{Index: index, Keys: cachekey.New(index)}
 	post, _, _ := index.Resolve("POST", "/id", "", http.Header{"Content-Type": {apispec.JSON}})
-	whole := &httpcache.Request{Target: "/id", Endpoint: post.Endpoint, Data: version}
+	whole := &httpcache.Request{Kind: httpcache.Endpoint, Target: "/id", Endpoint: post.Endpoint, Data: version}
 	whole.Policy.StaleIfError = time.Hour
 
 	batch := elements.Split(index, post, elements.Fields([]byte(`{"ids":["A","B"]}`)))
