@@ -11,14 +11,14 @@ import (
 	"mirrornet/pkg/util/observe"
 )
 
-// requestLogs gives access to Config.Access and Config.AccessLog.
+// requestLogs gives access to Deps.Access and Deps.AccessLog.
 type requestLogs struct {
-	access    func() *observe.AccessLog
-	accessLog func() *slog.Logger
+	access    *observe.AccessLog
+	accessLog *slog.Logger
 }
 
 // logsRequests reports whether an access log is on.
-func (l *requestLogs) logsRequests() bool { return l.accessLog() != nil || l.access().Enabled() }
+func (l *requestLogs) logsRequests() bool { return l.accessLog != nil || l.access.Enabled() }
 
 // logRequest logs a request that net/http served.
 func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
@@ -28,10 +28,10 @@ func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
 		return
 	}
 
-	if dp.accessLog() != nil {
-		observe.LogAccess(dp.accessLog(), ex.outcome)
+	if dp.accessLog != nil {
+		observe.LogAccess(dp.accessLog, ex.outcome)
 	}
-	if !dp.access().Enabled() {
+	if !dp.access.Enabled() {
 		return
 	}
 	o := ex.outcome
@@ -44,7 +44,7 @@ func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
 		peer, _ := netip.ParseAddrPort(r.RemoteAddr)
 		o.Peer = normalizeAddr(peer.Addr())
 	}
-	dp.access().Log(&o)
+	dp.access.Log(&o)
 }
 
 // logResponse notes the sender of a fast-path response, and logs the response without allocating.
@@ -54,7 +54,7 @@ func (al *aliases) logResponse(peer netip.AddrPort, a *fastpath.Alias, head []by
 	}
 
 	template := a.Data.(*aliasMetrics).outcome
-	if template == nil || !al.access().Enabled() {
+	if template == nil || !al.access.Enabled() {
 		return
 	}
 	o := *template
@@ -62,9 +62,9 @@ func (al *aliases) logResponse(peer netip.AddrPort, a *fastpath.Alias, head []by
 	o.Client = al.clients.at(peer)
 	o.Peer = normalizeAddr(peer.Addr())
 	o.Bytes = sent
-	o.Country = al.locator().Locate(o.Client).Country
+	o.Country = al.locator.Locate(o.Client).Country
 	o.Target, o.Protocol, o.Referer, o.UserAgent = loggedFields(head)
-	al.access().Log(&o)
+	al.access.Log(&o)
 }
 
 // loggedFields reads a request head that the fast path has validated. The results share the memory of head.

@@ -33,7 +33,7 @@ func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, ex *
 	default:
 		defer got.Elements.Close()
 
-		status := rfc9111.CacheStatus{Cache: srv.node(), Hit: got.Hit, Fwd: got.Fwd, Detail: got.Detail}
+		status := rfc9111.CacheStatus{Cache: srv.node, Hit: got.Hit, Fwd: got.Fwd, Detail: got.Detail}
 		ex.outcome.Cache = cmp.Or(got.Fwd, "hit")
 		w.Header().Set("Cache-Status", status.String())
 		w.Header()["Via"] = srv.responder.via(r)

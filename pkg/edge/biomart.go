@@ -12,7 +12,7 @@ import (
 // body, and a catalogue with the endpoints. Any other request goes on as it is.
 func (dp *dispatcher) translatesMart(r *http.Request, ex *exchange) bool {
 	buffered := r.ContentLength == 0 || ex.held.content() != nil
-	if !martquery.IsServiceRequest(r) || dp.mode() != Auto || !buffered {
+	if !martquery.IsServiceRequest(r) || dp.mode != Auto || !buffered {
 		return false
 	}
 

@@ -17,8 +17,8 @@ import (
 
 // blocker applies the operators' blocks.
 type blocker struct {
-	blocks   func() *drain.Blocks
-	metrics  func() *observe.Metrics
+	blocks   *drain.Blocks
+	metrics  *observe.Metrics
 	now      func() time.Time
 	counters *ratelimit.Local // by subject
 }
@@ -30,7 +30,7 @@ func (bl *blocker) of(ex *exchange) func() error {
 		return ex.block
 	}
 
-	matching := bl.blocks().Matching(ex.client, first(ex.request.Header["User-Agent"]))
+	matching := bl.blocks.Matching(ex.client, first(ex.request.Header["User-Agent"]))
 	if len(matching) > 0 {
 		ex.block = sync.OnceValue(func() error { return bl.take(matching) })
 	}
@@ -47,7 +47,7 @@ func (bl *blocker) take(blocks []drain.Block) error {
 	for _, b := range blocks {
 		count, _ := bl.counters.Add(context.Background(), b.Subject(), time.Second) // never fails
 		if count > b.PerSecond {
-			bl.metrics().Limited("blocked")
+			bl.metrics.Limited("blocked")
 			return bl.refusal(b)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/util/limit/fairqueue"
 )
 
-// DefaultBudgetBytes is the default of Config.BudgetBytes.
+// DefaultBudgetBytes is the default of Identity.BudgetBytes.
 // Uploads and readers of parts share it, and edge serve adds an eighth of cache.memory.
 const DefaultBudgetBytes = 40 << 20
 
@@ -222,6 +222,6 @@ func (ad *admission) claimPart(r *http.Request, ex *exchange) error {
 }
 
 func (ad *admission) refuseForMemory() error {
-	ad.metrics().Limited("memory")
+	ad.metrics.Limited("memory")
 	return errNoMemory
 }

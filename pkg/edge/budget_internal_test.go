@@ -17,7 +17,7 @@ import (
 func admissionWithBudget(t *testing.T) *admission {
 	metrics := observe.NewMetrics("edge", "")
 	return &admission{
-		metrics: func() *observe.Metrics { return metrics },
+		metrics: metrics,
 		intake: budget.Intake{Budget: &budget.Budget{Limit: DefaultBudgetBytes}, Disk: &spill.Disk{Folder: t.TempDir()},
 			Max: maxPost, Copies: bodyCopies},
 	}

@@ -112,7 +112,7 @@ func TestWhichTrailersAreRelayed(t *testing.T) {
 
 func TestAliasReadsOnlyTheBodyThatItRecorded(t *testing.T) {
 	memory, then := store.NewMemory(store.MemoryConfig{}), time.Unix(1, 0)
-	al := &aliases{store: func() store.Store { return memory }}
+	al := &aliases{store: memory}
 	read := al.storedBody(&store.Response{Key: "key", ResponseTime: then, Body: store.NewBody([]byte("old"))})
 
 	for body, at := range map[string]time.Time{"old": then, "new": then.Add(1), "longer": then} {
@@ -144,11 +144,13 @@ func TestTimeoutsFollowAMirrorUnlessTheyAreSet(t *testing.T) {
 		{limit: 100, timeout: 30, want: 30, wantUnsafe: 60},
 		{limit: 100, unsafe: 7, want: 105, wantUnsafe: 7},
 	} {
-		config := Config{Timeout: c.timeout * time.Second, UnsafeTimeout: c.unsafe * time.Second}
-		config.setDefaults()
+		s := Settings{Timeout: c.timeout * time.Second, UnsafeTimeout: c.unsafe * time.Second}
+		s.setDefaults()
+		var e Edge
+		e.settings.Store(&s)
 
 		limit := c.limit * time.Second
-		got, gotUnsafe := config.headerTimeoutFor(limit, true), config.headerTimeoutFor(limit, false)
+		got, gotUnsafe := e.headerTimeoutFor(limit, true), e.headerTimeoutFor(limit, false)
 		if got != c.want*time.Second || gotUnsafe != c.wantUnsafe*time.Second {
 			t.Errorf("%+v: got %s and %s", c, got, gotUnsafe)
 		}
@@ -182,7 +184,7 @@ func TestFreshAliasEndsWithItsResponse(t *testing.T) {
 }
 
 func TestViaNamesTheClientsProtocol(t *testing.T) {
-	rs := &responder{node: func() string { return "node" }, fixed: newFixedHeaders("node", "europe", false)}
+	rs := &responder{node: "node", fixed: newFixedHeaders("node", "europe", false)}
 
 	for _, version := range []string{"1.0", "1.1", "2.0"} {
 		r := &http.Request{Proto: "HTTP/" + version}
@@ -205,7 +207,7 @@ func TestScriptsMayReadTheirRateLimits(t *testing.T) {
 }
 
 func TestRequestThatTheCacheGivesUpIsSentAsItCame(t *testing.T) {
-	pl := &planner{node: func() string { return "node" }, mode: func() Mode { return Auto }}
+	pl := &planner{node: "node", mode: Auto}
 	x := &exchange{query: "callback=f"}
 	r := httptest.NewRequestWithContext(context.WithValue(t.Context(), exchangeKey{}, x), "HEAD", "/a%2Fb", nil)
 	r.Header.Set("Range", "bytes=1-")

@@ -67,7 +67,7 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, ex *exchang
 	if !strings.Contains(r.URL.RawQuery, "mirror-") {
 		return false
 	}
-	if !dp.mode().hasPage(r.URL.Path) {
+	if !dp.mode.hasPage(r.URL.Path) {
 		return false
 	}
 
@@ -128,7 +128,7 @@ func (dp *dispatcher) chooseOnCanonicalHost(h http.Header, ex *exchange, q choic
 
 	// Routing has picked this region, and the user has not named it. It can serve the page under the canonical host.
 	isPickedByRouting := nearest.Name != q.wish
-	if nearest.Name == dp.region() && isPickedByRouting {
+	if nearest.Name == dp.region && isPickedByRouting {
 		return sameHost
 	}
 
@@ -191,7 +191,7 @@ func (dp *dispatcher) redirectQuery(r *http.Request, ex *exchange) string {
 
 // opensPage reports whether a browser navigates to one of the edge's own pages.
 func (dp *dispatcher) opensPage(r *http.Request, ex *exchange) bool {
-	return ex.navigation && dp.mode().hasPage(r.URL.Path)
+	return ex.navigation && dp.mode.hasPage(r.URL.Path)
 }
 
 // hasPage reports whether path is always one of the edge's own pages.

@@ -11,7 +11,7 @@ import (
 )
 
 func dispatcherOfEurope(mode Mode) *dispatcher {
-	return &dispatcher{mode: live(&mode), region: func() region.Name { return "europe" }}
+	return &dispatcher{mode: mode, region: "europe"}
 }
 
 func exchangeWithMap(m *region.Map) *exchange {

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"unsafe"
 
 	"mirrornet/pkg/route/unlocated"
@@ -12,8 +13,8 @@ import (
 
 // clientResolver finds a request's client address. Only trusted proxies may name another client.
 type clientResolver struct {
-	trustedProxies func() []netip.Prefix
-	watch          unlocated.Watch
+	settings *atomic.Pointer[Settings]
+	watch    unlocated.Watch
 }
 
 // trustsPeer reports whether the peer is a trusted proxy.
@@ -22,7 +23,7 @@ func (cr *clientResolver) trustsPeer(peer netip.AddrPort) bool {
 }
 
 func (cr *clientResolver) isProxy(peer netip.Addr) bool {
-	return slices.ContainsFunc(cr.trustedProxies(), func(p netip.Prefix) bool { return p.Contains(peer) })
+	return slices.ContainsFunc(cr.settings.Load().TrustedProxies, func(p netip.Prefix) bool { return p.Contains(peer) })
 }
 
 // Client returns the client's address: from X-Forwarded-For if the peer is a trusted proxy, or else the peer's own.

@@ -40,7 +40,7 @@ func (rs *responder) allowWebsites(h http.Header, ex *exchange) {
 		return
 	}
 
-	if rs.mode().opensCORS() {
+	if rs.mode.opensCORS() {
 		h["Access-Control-Allow-Origin"], h["Timing-Allow-Origin"] = rs.fixed.any, rs.fixed.any
 		h["Access-Control-Expose-Headers"] = rs.fixed.expose
 	}
@@ -60,7 +60,7 @@ func (rs *responder) setSourceCORS(h http.Header, w http.ResponseWriter, ex *exc
 	}
 
 	rs.allowWebsites(h, ex)
-	if rs.mode().opensCORS() && len(source["Access-Control-Allow-Credentials"]) > 0 {
+	if rs.mode.opensCORS() && len(source["Access-Control-Allow-Credentials"]) > 0 {
 		h["Access-Control-Allow-Credentials"] = nil // not allowed with "*"
 	}
 }
@@ -70,7 +70,7 @@ func (ex *exchange) website() string { return first(ex.held.request.Header["Orig
 
 // preflight responds to a CORS preflight for an open dataset. It reports whether it did.
 func (dp *dispatcher) preflight(w http.ResponseWriter, r *http.Request) bool {
-	if r.Method != http.MethodOptions || !exchangeOf(r).dataset.isOpenIn(dp.mode()) {
+	if r.Method != http.MethodOptions || !exchangeOf(r).dataset.isOpenIn(dp.mode) {
 		return false
 	}
 	if r.Header.Get("Origin") == "" || r.Header.Get("Access-Control-Request-Method") == "" {
@@ -92,7 +92,7 @@ func (dp *dispatcher) preflight(w http.ResponseWriter, r *http.Request) bool {
 // websiteKey returns the key suffix for requests with an Origin header. Many APIs send CORS headers only to those
 // requests and omit "Vary: Origin". A script could not read a response cached for another request.
 func (pl *planner) websiteKey(r *http.Request) string {
-	if pl.mode().opensCORS() || r.Header.Get("Origin") == "" {
+	if pl.mode.opensCORS() || r.Header.Get("Origin") == "" {
 		return ""
 	}
 	return forWebsites

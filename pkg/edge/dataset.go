@@ -55,13 +55,17 @@ func (ds *dataset) nameIn(h http.Header) {
 	}
 }
 
-// newDefaultDataset returns the dataset of Config.Origins. It also creates e.topology.
+// newDefaultDataset returns the dataset of Settings.Origins. It also creates e.topology.
 func (e *Edge) newDefaultDataset() *dataset {
-	ds := &dataset{name: region.DefaultDataset, holdsFiles: e.Files.Default}
-	ds.keeper = e.newKeeper(ds, func() leader.Settings { return e.catalogueSettings(ds) })
+	ds := &dataset{name: region.DefaultDataset, holdsFiles: e.deps.Files.Default}
+	ds.keeper = e.newKeeper(ds)
 
 	view := e.viewConfig(ds)
 	e.topology = topology.New(topology.Config{
+		Node: e.id.Node, Region: e.id.Region, Addresses: e.id.Addresses, AnswersDNS: e.id.AnswersDNS,
+		ShieldDetour: e.id.ShieldDetour,
+		Maps:         e.deps.Maps, Members: e.deps.Members, Health: e.deps.Health, Statements: e.deps.Statements,
+		Keys: e.deps.Keys, Drains: e.deps.Drains, Metrics: e.deps.Metrics, Logger: e.deps.Logger, Now: e.deps.Now,
 		Settings: e.topologySettings, OriginWorks: e.fetcher.Works, WarmToken: e.warmer.token,
 		Canaries: view.Canaries, Excluded: view.Excluded, Metered: view.Metered, Published: view.Published,
 		Updated: view.Updated, IsSite: view.IsSite, HoldsFiles: view.HoldsFiles,
@@ -78,15 +82,14 @@ func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	ds.holdsFiles = declared.Files
 	ds.declared.Store(&declared)
 
-	settings := func() leader.Settings { return ds.withOwnFiles(e.catalogueSettings(ds)) }
-	ds.keeper = e.newKeeper(ds, settings)
-	if state := settings().State; state != "" {
+	ds.keeper = e.newKeeper(ds)
+	if state := ds.keeper.State; state != "" {
 		_ = os.MkdirAll(state, 0o755) // the keeper reports each file that it cannot save
 	}
 
 	view := e.viewConfig(ds)
 	view.Origins = func() []region.Origin {
-		if own := e.settings().DatasetOrigins[name]; len(own) > 0 {
+		if own := e.settings.Load().DatasetOrigins[name]; len(own) > 0 {
 			return own
 		}
 		return ds.declared.Load().Origins
@@ -110,18 +113,27 @@ func (e *Edge) connectCache(ds *dataset) {
 	e.followOrigins(ds)
 
 	ds.misses = miss.New(miss.Config{Cache: ds.cache, Network: e.fetcher, Topology: ds.topology, Catalogue: ds.keeper,
-		Purges: live(&e.Purges), Metrics: live(&e.Metrics), Patience: e.headerTimeoutFor})
+		Purges: e.deps.Purges, Metrics: e.deps.Metrics, Patience: e.headerTimeoutFor})
 }
 
 // newKeeper returns the catalogue keeper of a dataset. The keeper must not be used before ds.topology is set.
-func (e *Edge) newKeeper(ds *dataset, settings func() leader.Settings) *leader.Keeper {
+func (e *Edge) newKeeper(ds *dataset) *leader.Keeper {
 	catalogueChanged := func() {
 		e.followOrigins(ds)
 		e.aliases.invalidate()
 	}
 
+	state := e.id.State
+	if state != "" && ds.namespace != "" {
+		state = filepath.Join(state, ds.folder())
+	}
+
 	return leader.New(leader.Config{
-		Settings:     settings,
+		Node:         e.id.Node,
+		State:        state,
+		Logger:       e.deps.Logger,
+		Now:          e.deps.Now,
+		Settings:     func() leader.Settings { return e.keeperSettings(ds) },
 		Fetcher:      e.fetcher,
 		Origins:      func() []fetch.Source { return ds.topology.Sources() },
 		Reachable:    func() []fetch.Source { return ds.topology.Snapshot().ReachableOrigins("") },
@@ -162,20 +174,21 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 	}
 }
 
-// withOwnFiles moves the saved catalogue of a further dataset away from that of the default one.
-func (ds *dataset) withOwnFiles(s leader.Settings) leader.Settings {
-	folder := "datasets/" + ds.namespace + "/"
-	if s.State != "" {
-		s.State = filepath.Join(s.State, folder)
+func (e *Edge) keeperSettings(ds *dataset) leader.Settings {
+	var copies leader.Copies = datasetCopies{own: e.deps.Copies, shared: e.deps.SharedCopies, origins: ds.origins.Load()}
+	if ds.namespace != "" {
+		copies = copiesIn{ds.folder(), copies}
 	}
-	s.Copies = copiesIn{folder, s.Copies}
-	return s
+	return leader.Settings{Copies: copies, Takeover: e.settings.Load().TakeoverTimeout}
 }
+
+// folder keeps the saved catalogue of a further dataset away from that of the default one.
+func (ds *dataset) folder() string { return "datasets/" + ds.namespace + "/" }
 
 // copiesIn puts a folder before the names of all blobs.
 type copiesIn struct {
 	folder string
-	copies Copies
+	copies leader.Copies
 }
 
 func (c copiesIn) GetBlob(ctx context.Context, name string) ([]byte, bool) {

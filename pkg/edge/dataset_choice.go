@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/martquery"
 	"mirrornet/pkg/protocol/region"
@@ -91,7 +92,7 @@ func (dp *dispatcher) refusePinned(r *http.Request, ex *exchange) *failure {
 	}
 
 	// Such a source does not describe its data.
-	if dp.mode() == None || ex.dataset.holdsFiles {
+	if dp.mode == None || ex.dataset.holdsFiles {
 		return nil
 	}
 
@@ -138,7 +139,7 @@ func (dp *dispatcher) belongsToNode(host, path string) bool {
 		return true
 	}
 
-	return slices.ContainsFunc(dp.members().Members(), func(n Member) bool {
+	return slices.ContainsFunc(dp.members.Members(), func(n topology.Member) bool {
 		return n.Self && hostname(hostOf(n.Advertise)) == host
 	})
 }

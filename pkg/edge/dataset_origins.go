@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/transport/fetch"
@@ -58,7 +59,7 @@ func (e *Edge) originsOf(namespace string) *httpcache.Origins {
 // datasetCopies keeps a dataset's saved catalogue. A neighbour in memcached may have other data, so each blob is there
 // once for each origin, under that origin's name.
 type datasetCopies struct {
-	own, shared Copies // either may be nil
+	own, shared leader.Copies // either may be nil
 	origins     *httpcache.Origins
 }
 

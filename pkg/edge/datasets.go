@@ -75,7 +75,7 @@ func (e *Edge) followMap() {
 	e.datasets.following.Lock()
 	defer e.datasets.following.Unlock()
 
-	old, m := e.datasets.table.Load(), e.Maps.Map()
+	old, m := e.datasets.table.Load(), e.deps.Maps.Map()
 	if m == old.m {
 		return
 	}
@@ -108,7 +108,7 @@ func (e *Edge) followMap() {
 		}
 	}
 
-	if old.m != nil && !sameReplicas(old.m, m, e.Region) {
+	if old.m != nil && !sameReplicas(old.m, m, e.id.Region) {
 		e.topology.Refresh()
 		e.datasets.standard.keeper.PollNow()
 	}

@@ -94,7 +94,7 @@ func (dp *dispatcher) act(w http.ResponseWriter, r *http.Request, ex *exchange, 
 
 // route locates the client and gets the decision from package route.
 func (dp *dispatcher) route(r *http.Request, ex *exchange) {
-	ex.place = dp.locator().Locate(ex.client)
+	ex.place = dp.locator.Locate(ex.client)
 	force := ex.steering.redirect == "force"
 	stay, prefer := ex.steering.redirect == "no", ex.steering.prefer
 
@@ -164,7 +164,7 @@ func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, ex *excha
 	if ex.series == nil || ex.series.Why() != ex.outcome.Why {
 		o := ex.outcome
 		o.Status = http.StatusTemporaryRedirect
-		ex.series = dp.metrics().Series(o)
+		ex.series = dp.metrics.Series(o)
 		ex.dataset.redirects.Store(ex.series)
 	}
 	dp.aliases.addRedirect(r, ex, h, text, base)

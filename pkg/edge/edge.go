@@ -7,6 +7,7 @@ import (
 	"hash/maphash"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/cache/httpcache"
@@ -22,8 +23,10 @@ import (
 
 // Edge is the HTTP handler of a node. It is safe for concurrent use.
 type Edge struct {
-	Config
-	started time.Time
+	id       Identity
+	deps     Deps
+	settings atomic.Pointer[Settings] // never nil; Reconfigure replaces the whole value
+	started  time.Time
 
 	// State that outlives a request.
 	fetcher    *fetch.Client
@@ -50,29 +53,38 @@ type Edge struct {
 	refreshing sync.WaitGroup
 }
 
-// New returns an Edge. It can serve at once, but background revalidation and catalogue polling need [Edge.Run].
-func New(c Config) (*Edge, error) {
-	if c.Node == "" || c.Region == "" {
+// New returns an Edge that keeps its own copies of the arguments.
+//
+// It can serve at once, but background revalidation and catalogue polling need [Edge.Run].
+func New(id Identity, deps Deps, s Settings) (*Edge, error) {
+	if id.Node == "" || id.Region == "" {
 		return nil, errors.New("edge: node and region are required")
 	}
-	if len(c.Origins) == 0 {
+	if len(s.Origins) == 0 {
 		return nil, errNoOrigins
 	}
 
-	e := &Edge{Config: c}
-	e.setDefaults()
-	e.started = e.Now()
-	e.bodies.Limit = cmp.Or(c.BudgetBytes, DefaultBudgetBytes)
+	id.Catalogue = cmp.Or(id.Catalogue, Auto)
+	s.setDefaults()
 
-	e.clients = &clientResolver{trustedProxies: e.trustedProxies}
+	e := &Edge{id: id, deps: deps}
+	e.settings.Store(&s)
+	if deps.Now == nil {
+		e.deps.Now = time.Now
+	}
+	e.started = e.deps.Now()
+	e.bodies.Limit = cmp.Or(id.BudgetBytes, DefaultBudgetBytes)
+
+	e.clients = &clientResolver{settings: &e.settings}
 	e.aliases = e.newAliases()
-	e.aliases.clock = c.Now // nil unless the caller has set it
-	e.Store = countingStore{e.warmer.watchUse(e, c.Store), &e.aliases.writes}
-	e.Purges.Log().OnChange(e.aliases.invalidate)
+	e.aliases.clock = deps.Now // nil unless the caller has set it
+	e.deps.Store = countingStore{e.warmer.watchUse(e, deps.Store), &e.aliases.writes}
+	e.aliases.store = e.deps.Store
+	e.deps.Purges.Log().OnChange(e.aliases.invalidate)
 
 	e.fetcher = e.newFetcher()
 	e.datasets = newDatasets(e.newDefaultDataset())
-	e.cache = e.newCache(store.DiskOf(c.Store), e.cacheSettings)
+	e.cache = e.newCache(store.DiskOf(deps.Store), e.cacheSettings)
 	e.files = e.newFileMirror()
 	e.connectCache(e.datasets.standard)
 	e.buildRequestPath()
@@ -85,13 +97,15 @@ func New(c Config) (*Edge, error) {
 }
 
 func (e *Edge) newFetcher() *fetch.Client {
+	s := e.settings.Load()
 	return fetch.New(fetch.Config{
-		Node: e.Node, Transport: e.Transport, HeaderTimeout: e.Timeout, UnsafeTimeout: e.UnsafeTimeout,
-		HopKeys: e.HopKeys, ClientKeys: e.ClientKeys, Now: e.Now, Hedged: e.Metrics.Hedged, TransportFor: e.transportFor,
+		Node: e.id.Node, Transport: e.deps.Transport, HeaderTimeout: s.Timeout, UnsafeTimeout: s.UnsafeTimeout,
+		HopKeys: e.deps.HopKeys, ClientKeys: e.deps.ClientKeys, Now: e.deps.Now,
+		Hedged: e.deps.Metrics.Hedged, TransportFor: e.transportFor,
 		Report: func(a fetch.Attempt) { e.topology.Report(a) },
 		Sending: func(kind fetch.Kind, target string) {
 			if kind == fetch.Origin && target != apispec.WellKnown {
-				e.Metrics.OriginRequest()
+				e.deps.Metrics.OriginRequest()
 			}
 		},
 	})
@@ -100,7 +114,7 @@ func (e *Edge) newFetcher() *fetch.Client {
 // newCache returns a cache whose long bodies go to disk, which may be nil.
 func (e *Edge) newCache(disk *store.Disk, settings func() httpcache.Settings) *httpcache.Cache {
 	return httpcache.New(httpcache.Config{
-		Settings: settings, Purges: e.Purges.Log(), RequestOf: requestOf, OriginsOf: e.originsOf,
+		Settings: settings, Purges: e.deps.Purges.Log(), RequestOf: requestOf, OriginsOf: e.originsOf,
 		Background: e.inBackground, LimitsClients: e.limitsClients,
 		Budget: &e.bodies, Disk: disk, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
@@ -108,68 +122,60 @@ func (e *Edge) newCache(disk *store.Disk, settings func() httpcache.Settings) *h
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {
 			adaptHeader(a, now)
 			if a.Response.StatusCode != http.StatusNotModified { // a Vary added here would replace the stored one
-				e.Catalogue.varyByOrigin(r.ClientHeader, a.Response.Header)
+				e.id.Catalogue.varyByOrigin(r.ClientHeader, a.Response.Header)
 			}
 		},
 	})
 }
 
-// newAliases leaves datasets and admission to buildRequestPath.
+// newAliases leaves store to New, and datasets and admission to buildRequestPath.
 func (e *Edge) newAliases() *aliases {
 	al := &aliases{
-		bodiesInStore: live(&e.AliasHeads), onUse: live(&e.AliasUsed), store: live(&e.Store), purges: live(&e.Purges),
-		locator: live(&e.Locator), metrics: live(&e.Metrics), now: e.liveClock, requestLogs: e.newRequestLogs(),
-		clients: e.clients, table: e.Aliases,
+		bodiesInStore: e.deps.AliasHeads, onUse: e.deps.AliasUsed, purges: e.deps.Purges,
+		locator: e.deps.Locator, metrics: e.deps.Metrics, now: e.deps.Now, requestLogs: e.newRequestLogs(),
+		clients: e.clients, table: e.deps.Aliases,
 	}
 	al.writes.seed = maphash.MakeSeed()
 	return al
 }
 
 func (e *Edge) newRequestLogs() requestLogs {
-	return requestLogs{access: live(&e.Access), accessLog: live(&e.AccessLog)}
+	return requestLogs{access: e.deps.Access, accessLog: e.deps.AccessLog}
 }
 
-// buildRequestPath creates the parts from last to first. Each gets the fields of Config that it reads.
+// buildRequestPath creates the parts from last to first. Each gets only what it reads.
 func (e *Edge) buildRequestPath() {
-	node := live(&e.Node)
-	region := live(&e.Region)
-	mode := live(&e.Catalogue)
-	metrics := live(&e.Metrics)
-	logger := live(&e.Logger)
-	purges := live(&e.Purges)
-	now := e.liveClock
-
 	e.responder = &responder{
-		node: node, region: region, mode: mode, logger: logger, now: now,
+		node: e.id.Node, region: e.id.Region, mode: e.id.Catalogue, logger: e.deps.Logger, now: e.deps.Now,
 		limitsClients: e.limitsClients,
 		aliases:       e.aliases, bodies: &e.bodies, cache: e.cache,
-		fixed: newFixedHeaders(e.Node, e.Region, e.ClientKeys != nil),
-		slow:  newSlowClients(&e.bodies, e.State, e.SpillBytes, e.Logger),
+		fixed: newFixedHeaders(e.id.Node, e.id.Region, e.deps.ClientKeys != nil),
+		slow:  newSlowClients(&e.bodies, e.id.State, e.id.SpillBytes, e.deps.Logger),
 	}
 	e.responder.stopping, e.responder.stop = context.WithCancel(context.Background())
 
-	e.admission = &admission{metrics: metrics, now: now,
+	e.admission = &admission{metrics: e.deps.Metrics, now: e.deps.Now,
 		intake: budget.Intake{Budget: &e.bodies, Disk: &e.responder.slow.disk, Max: maxPost, Copies: bodyCopies}}
-	e.admission.apply(e.Limits)
+	e.admission.apply(e.settings.Load().Limits)
 	e.aliases.datasets, e.aliases.admission = e.datasets, e.admission
 
 	e.planner = &planner{
-		node: node, region: region, mode: mode, ignoreQuery: e.ignoreQuery, purges: purges,
+		node: e.id.Node, region: e.id.Region, mode: e.id.Catalogue, settings: &e.settings, purges: e.deps.Purges,
 		admission: e.admission, cache: e.cache, fetcher: e.fetcher,
-		blocker: &blocker{blocks: live(&e.Blocks), metrics: metrics, now: now, counters: ratelimit.NewLocal(now)},
+		blocker: &blocker{blocks: e.deps.Blocks, metrics: e.deps.Metrics, now: e.deps.Now,
+			counters: ratelimit.NewLocal(e.deps.Now)},
 	}
 
 	e.api = &apiServer{
-		node: node, region: region, mode: mode, purges: purges, now: now,
+		node: e.id.Node, region: e.id.Region, mode: e.id.Catalogue, purges: e.deps.Purges, now: e.deps.Now,
 		planner: e.planner, responder: e.responder, aliases: e.aliases,
 	}
 
 	e.dispatcher = &dispatcher{
-		region: region, mode: mode, hopKeys: live(&e.HopKeys), locator: live(&e.Locator), tracer: live(&e.Tracer),
-		metrics: metrics, logger: logger, now: now, requestLogs: e.newRequestLogs(),
-		members:     live(&e.Members),
-		bodyTimeout: func() time.Duration { return e.settings().BodyTimeout },
-		clients:     e.clients, datasets: e.datasets, topology: e.topology, admission: e.admission,
+		region: e.id.Region, mode: e.id.Catalogue, hopKeys: e.deps.HopKeys, locator: e.deps.Locator, tracer: e.deps.Tracer,
+		metrics: e.deps.Metrics, logger: e.deps.Logger, now: e.deps.Now, requestLogs: e.newRequestLogs(),
+		members: e.deps.Members, settings: &e.settings,
+		clients: e.clients, datasets: e.datasets, topology: e.topology, admission: e.admission,
 		api: e.api, responder: e.responder, aliases: e.aliases,
 	}
 

@@ -57,7 +57,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Cache-Status", rfc9111.CacheStatus{Cache: rs.node(), Fwd: fwd, Detail: f.detail()}.String())
+	h.Set("Cache-Status", rfc9111.CacheStatus{Cache: rs.node, Fwd: fwd, Detail: f.detail()}.String())
 	if f.status == http.StatusMethodNotAllowed { // RFC 9110 §15.5.6
 		h.Set("Allow", cmp.Or(f.allow, "GET, HEAD, POST, OPTIONS"))
 	}

@@ -16,7 +16,7 @@ import (
 
 // failureOf returns the response to a request that has failed with an error of the edge's own.
 func failureOf(r *http.Request, f *failure) *httptest.ResponseRecorder {
-	rs := &responder{node: live(new(string)), region: live(new(region.Name)), mode: live(new(Mode))}
+	rs := new(responder)
 	ex := &exchange{dataset: new(dataset)}
 
 	w := httptest.NewRecorder()

@@ -36,7 +36,7 @@ func (e *Edge) Explainer() Explainer { return e.explainerOf(e.datasets.standard)
 
 func (e *Edge) explainerOf(ds *dataset) Explainer {
 	now := ds.topology.Snapshot()
-	return Explainer{edge: e, node: e.Node, m: now.Map, router: now.Router, dataset: region.DatasetName(ds.namespace)}
+	return Explainer{edge: e, node: e.id.Node, m: now.Map, router: now.Router, dataset: region.DatasetName(ds.namespace)}
 }
 
 // Select returns the Explainer for the dataset that a name or a client's host selects. If neither does, the dataset
@@ -128,7 +128,7 @@ func placeOf(p geo.Place) status.Place {
 
 // Explain returns the current decision for a client, with its reasons.
 func (e *Edge) Explain(client netip.Addr, host string, navigation bool) status.Explanation {
-	return e.Explainer().Explain(client, e.Locator.Locate(client), host, navigation)
+	return e.Explainer().Explain(client, e.deps.Locator.Locate(client), host, navigation)
 }
 
 // ServeExplanation serves /route on the admin listener. It works like the public /-/route. In addition, several addr
@@ -174,7 +174,7 @@ func (e *Edge) routeAll(explainer Explainer, addresses []string, host string,
 		}
 
 		client = client.Unmap()
-		answers = append(answers, explainer.Route(client, e.Locator.Locate(client), host, navigation))
+		answers = append(answers, explainer.Route(client, e.deps.Locator.Locate(client), host, navigation))
 	}
 	return answers, nil
 }
@@ -201,7 +201,7 @@ func (e *Edge) explain(w http.ResponseWriter, r *http.Request) {
 	a := e.answer(explainer, q, asksForNavigation(r))
 	switch {
 	case a == nil:
-		explanation := explainer.Explain(client, e.Locator.Locate(client), q.Get("host"), asksForNavigation(r))
+		explanation := explainer.Explain(client, e.deps.Locator.Locate(client), q.Get("host"), asksForNavigation(r))
 		writeJSON(w, r, http.StatusOK, explanation)
 	case a.Error != "":
 		refuseExplanation(w, r, a.Error)
@@ -234,7 +234,7 @@ func (e *Edge) answer(explainer Explainer, q url.Values, navigation bool) *statu
 			err = errAddr
 		}
 		client = client.Unmap()
-		place = e.Locator.Locate(client)
+		place = e.deps.Locator.Locate(client)
 	}
 	if err != nil {
 		a.Error = err.Error()

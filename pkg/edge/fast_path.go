@@ -29,12 +29,12 @@ import (
 // An alias serves only clients of one routing class, which get the same routing decision (fast_path_class.go). All
 // aliases end when the generation changes.
 type aliases struct {
-	bodiesInStore func() bool         // Config.AliasHeads: an alias keeps only the header; the store has the body
-	onUse         func() func(string) // Config.AliasUsed
-	store         func() store.Store
-	purges        func() *purge.Network
-	locator       func() Locator
-	metrics       func() *observe.Metrics
+	bodiesInStore bool         // Deps.AliasHeads: an alias keeps only the header; the store has the body
+	onUse         func(string) // Deps.AliasUsed
+	store         store.Store
+	purges        *purge.Network
+	locator       Locator
+	metrics       *observe.Metrics
 	now           func() time.Time
 	requestLogs
 
@@ -94,7 +94,7 @@ type aliasMetrics struct {
 	series   *observe.Series
 	outcome  *observe.Outcome // template for the access log, or nil
 	entry    warm.ID          // zero for a redirect
-	cacheKey string           // for Config.AliasUsed, or empty
+	cacheKey string           // for Deps.AliasUsed, or empty
 }
 
 // newMetrics returns the data that countResponse needs for an alias, and its size in bytes.
@@ -102,7 +102,7 @@ func (al *aliases) newMetrics(o observe.Outcome, status int) (*aliasMetrics, int
 	o.Tier = "lane"
 	o.Status = status
 
-	metrics := &aliasMetrics{series: al.metrics().Series(o)}
+	metrics := &aliasMetrics{series: al.metrics.Series(o)}
 	size := int64(unsafe.Sizeof(aliasMetrics{}))
 
 	// The template takes room in the table, so an alias has it only if a log needs it.
@@ -113,29 +113,29 @@ func (al *aliases) newMetrics(o observe.Outcome, status int) (*aliasMetrics, int
 	return metrics, size
 }
 
-// countResponse counts a response of the fast path, and writes it to Config.AccessLog. target is nil unless it is a
-// redirect. logResponse writes the other access log, Config.Access.
+// countResponse counts a response of the fast path, and writes it to Deps.AccessLog. target is nil unless it is a
+// redirect. logResponse writes the other access log, Deps.Access.
 func (al *aliases) countResponse(peer netip.AddrPort, a *fastpath.Alias, target []byte, sent int64) {
 	metrics := a.Data.(*aliasMetrics)
 
 	// The store does not see these hits. The most popular responses would look unused to it, and to a warm start.
 	al.usage.Touch(metrics.entry)
 	if metrics.cacheKey != "" {
-		al.onUse()(metrics.cacheKey)
+		al.onUse(metrics.cacheKey)
 	}
 
-	if al.accessLog() != nil {
+	if al.accessLog != nil {
 		o := *metrics.outcome
 		o.Start = al.now()
 		o.Client = al.clients.at(peer)
-		o.Country = al.locator().Locate(o.Client).Country
+		o.Country = al.locator.Locate(o.Client).Country
 		o.Bytes = sent
 
 		// A redirect's alias serves many targets, and its template has only the first.
 		if target != nil {
 			o.Target = string(target)
 		}
-		observe.LogAccess(al.accessLog(), o)
+		observe.LogAccess(al.accessLog, o)
 	}
 	metrics.series.Add(0, sent)
 }

@@ -17,7 +17,7 @@ func (al *aliases) class(peer netip.AddrPort) (class uint32, generation uint64, 
 		return 0, generation, false
 	}
 
-	query := route.Query{Client: client, Place: al.locator().Locate(client)}
+	query := route.Query{Client: client, Place: al.locator.Locate(client)}
 	return al.combine(func(ds *dataset) uint32 { return ds.topology.Snapshot().Router.Way(query) }), generation, true
 }
 

@@ -57,7 +57,7 @@ func (al *aliases) considerRecording(r *http.Request, ex *exchange, p *plan, res
 func (al *aliases) canSendBody(r *http.Request, stored *store.Response) bool {
 	asksForRange := len(r.Header["Range"]) > 0
 
-	if al.bodiesInStore() {
+	if al.bodiesInStore {
 		// The fast path would read the body from the store and send all of it. It never cuts out a range.
 		if asksForRange {
 			return false
@@ -154,7 +154,7 @@ func (al *aliases) keyIfRepeated(r *http.Request, ex *exchange, stored *store.Re
 	// A valid alias with its own body needs no second recording. One without a body does, because another node may have
 	// replaced the stored response that it refers to.
 	existing := al.table.Get(key, class, ex.generation, ex.start)
-	if existing != nil && !al.bodiesInStore() {
+	if existing != nil && !al.bodiesInStore {
 		return nil
 	}
 	return append([]byte(nil), key...)
@@ -216,7 +216,7 @@ func (al *aliases) addHit(rec *recorder, ex *exchange, p *plan, resp *httpcache.
 
 	metrics, size := al.newMetrics(ex.outcome, rec.status)
 	metrics.entry = al.usage.ID(resp.Entry.Key)
-	if al.onUse() != nil {
+	if al.onUse != nil {
 		metrics.cacheKey = strings.Clone(resp.Entry.Key)
 		size += int64(len(metrics.cacheKey))
 	}
@@ -289,7 +289,7 @@ func (al *aliases) bodyOf(rec *recorder, p *plan, stored *store.Response) (body 
 		return aliasBody{}, true
 	}
 
-	if al.bodiesInStore() {
+	if al.bodiesInStore {
 		// The fast path would send the stored bytes, and they would not match the recorded header.
 		if !rec.hasUnchangedBody(p, stored) {
 			return aliasBody{}, false
@@ -320,7 +320,7 @@ func (al *aliases) storedBody(recorded *store.Response) func() ([]byte, bool) {
 	length := recorded.Body.Len()
 
 	return func() ([]byte, bool) {
-		current, _, found := al.store().Get(context.Background(), key)
+		current, _, found := al.store.Get(context.Background(), key)
 		if !found {
 			return nil, false
 		}

@@ -3,7 +3,6 @@ package edge
 import (
 	"bytes"
 	"hash/maphash"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -30,9 +29,6 @@ type aliasScene struct {
 	p    *plan
 	resp *httpcache.Response
 
-	bodiesInStore bool
-	onUse         func(key string)
-
 	// These are what the client gets.
 	header http.Header
 	body   string
@@ -58,12 +54,11 @@ func newAliasScene() *aliasScene {
 
 	memory, metrics := store.NewMemory(store.MemoryConfig{}), observe.NewMetrics("node", "")
 	s.al = &aliases{
-		bodiesInStore: live(&s.bodiesInStore), onUse: live(&s.onUse), metrics: live(&metrics),
-		store:       func() store.Store { return memory },
-		now:         func() time.Time { return now },
-		requestLogs: requestLogs{access: live(new(*observe.AccessLog)), accessLog: live(new(*slog.Logger))},
-		datasets:    newDatasets(standard),
-		table:       fastpath.NewTable(2 << 20),
+		metrics:  metrics,
+		store:    memory,
+		now:      func() time.Time { return now },
+		datasets: newDatasets(standard),
+		table:    fastpath.NewTable(2 << 20),
 	}
 	s.al.writes.seed = maphash.MakeSeed()
 	return s
@@ -117,11 +112,11 @@ func TestHitsThatAreNotRecorded(t *testing.T) {
 		},
 		"a range, with heads only": func(s *aliasScene) {
 			s.r.Header.Set("Range", "bytes=0-1")
-			s.bodiesInStore = true
+			s.al.bodiesInStore = true
 		},
 		"HTTP/2, with heads only": func(s *aliasScene) {
 			s.useHTTP2()
-			s.bodiesInStore = true
+			s.al.bodiesInStore = true
 		},
 	} {
 		s := newAliasScene()
@@ -140,11 +135,11 @@ func TestHitsThatGetAnAlias(t *testing.T) {
 		"an error":    func(s *aliasScene) { s.resp.Entry.Status = http.StatusNotFound },
 		"a range":     func(s *aliasScene) { s.r.Header.Set("Range", "bytes=0-1") },
 		"HTTP/2":      func(s *aliasScene) { s.useHTTP2() },
-		"heads only":  func(s *aliasScene) { s.bodiesInStore = true },
+		"heads only":  func(s *aliasScene) { s.al.bodiesInStore = true },
 		"HEAD by HTTP/2, with heads only": func(s *aliasScene) {
 			s.r.Method, s.body = http.MethodHead, ""
 			s.useHTTP2()
-			s.bodiesInStore = true
+			s.al.bodiesInStore = true
 		},
 	} {
 		s := newAliasScene()
@@ -171,7 +166,7 @@ func TestRecordedHitsThatGetNoAlias(t *testing.T) {
 		"JSONP, as long":      {true, func(s *aliasScene) { s.p.callback = "f" }},
 	} {
 		s := newAliasScene()
-		s.bodiesInStore = c.bodiesInStore
+		s.al.bodiesInStore = c.bodiesInStore
 		c.change(s)
 
 		if s.hitAlias() != nil {
@@ -183,7 +178,7 @@ func TestRecordedHitsThatGetNoAlias(t *testing.T) {
 func TestOnlyTheSecondHitIsRecorded(t *testing.T) {
 	for _, bodiesInStore := range []bool{false, true} {
 		s := newAliasScene()
-		s.bodiesInStore = bodiesInStore
+		s.al.bodiesInStore = bodiesInStore
 		if s.key() != nil {
 			t.Error("the first hit is recorded")
 		}
@@ -233,14 +228,14 @@ func TestAliasKeepsALongBodyOnlyForHTTP1(t *testing.T) {
 
 func TestAliasWithHeadOnlyNeedsItsStoredResponse(t *testing.T) {
 	s := newAliasScene()
-	s.bodiesInStore = true
+	s.al.bodiesInStore = true
 	alias := s.hitAlias()
 
 	if body, ok := alias.Fetch(); ok {
 		t.Errorf("an empty store has supplied %q", body)
 	}
 
-	s.al.store().Put(t.Context(), s.resp.Entry, time.Hour)
+	s.al.store.Put(t.Context(), s.resp.Entry, time.Hour)
 	if body, _ := alias.Fetch(); string(body) != s.body || alias.Body != nil {
 		t.Errorf("the store has supplied %q, and the alias keeps %q", body, alias.Body)
 	}
@@ -249,7 +244,7 @@ func TestAliasWithHeadOnlyNeedsItsStoredResponse(t *testing.T) {
 func TestStoreLearnsOfAnAliasesHits(t *testing.T) {
 	var used string
 	s := newAliasScene()
-	s.onUse = func(key string) { used = key }
+	s.al.onUse = func(key string) { used = key }
 
 	s.al.countResponse(netip.AddrPort{}, s.hitAlias(), nil, 0)
 	if used != s.resp.Entry.Key {

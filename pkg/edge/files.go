@@ -41,7 +41,7 @@ type Files struct {
 	// SiteConnections is the most connections that all downloads together open to one site. Zero means 20, and a
 	// negative number means no limit.
 	SiteConnections int
-	// Default makes Config.Origins such a site.
+	// Default makes Settings.Origins such a site.
 	Default bool
 }
 
@@ -55,15 +55,15 @@ var errOnlyReads = &failure{status: http.StatusMethodNotAllowed, allow: "GET, HE
 	message: "this dataset holds files; send GET or HEAD, without a body"}
 
 func (e *Edge) newFileMirror() fileMirror {
-	connections := min(cmp.Or(e.Files.Connections, MaxFileConnections), MaxFileConnections)
+	connections := min(cmp.Or(e.deps.Files.Connections, MaxFileConnections), MaxFileConnections)
 
-	places := cmp.Or(e.Files.SiteConnections, defaultSiteConnections)
+	places := cmp.Or(e.deps.Files.SiteConnections, defaultSiteConnections)
 	if places < 0 {
 		places = math.MaxInt
 	}
 
 	transport := &filesite.Transport{Base: e.wayToSites(), Budget: &e.bodies, Connections: connections,
-		Places: places, Open: openFile, Logger: e.Logger}
+		Places: places, Open: openFile, Logger: e.deps.Logger}
 	return fileMirror{cache: sync.OnceValue(e.newFileCache), transport: transport}
 }
 
@@ -125,8 +125,8 @@ func (ex *exchange) noteFile(r *http.Request, status int, h http.Header) {
 
 func (e *Edge) newFileCache() *httpcache.Cache {
 	var disk *store.Disk
-	if e.Files.Open != nil {
-		disk = e.Files.Open()
+	if e.deps.Files.Open != nil {
+		disk = e.deps.Files.Open()
 	}
 
 	return e.newCache(disk, func() httpcache.Settings {
@@ -147,7 +147,7 @@ func (e *Edge) transportFor(s fetch.Source) http.RoundTripper {
 	return nil
 }
 
-func (e *Edge) hasCatalogue(ds *dataset) bool { return e.Catalogue != None && !ds.holdsFiles }
+func (e *Edge) hasCatalogue(ds *dataset) bool { return e.id.Catalogue != None && !ds.holdsFiles }
 
 // wantsFile reports whether a request is for a file or a listing, and not for one of the node's own paths.
 func (ex *exchange) wantsFile(r *http.Request) bool {

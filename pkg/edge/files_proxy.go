@@ -14,5 +14,5 @@ func (e *Edge) wayToSites() http.RoundTripper {
 	if !isPool {
 		return e.fetcher.Transport()
 	}
-	return egress.New(pool, e.Logger)
+	return egress.New(pool, e.deps.Logger)
 }

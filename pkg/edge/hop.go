@@ -22,9 +22,9 @@ func (dp *dispatcher) verifyHop(r *http.Request, ex *exchange) {
 	}
 	ex.waits = r.ProtoAtLeast(1, 1) // the sender's timeout applies even if verification fails
 
-	currentKeys := dp.hopKeys()
+	currentKeys := dp.hopKeys
 	if currentKeys == nil {
-		dp.metrics().Hop("unsigned")
+		dp.metrics.Hop("unsigned")
 		return
 	}
 	keys, field := currentKeys(), fields[0]
@@ -39,7 +39,7 @@ func (dp *dispatcher) verifyHop(r *http.Request, ex *exchange) {
 		dp.rejectHop(r, ex, err)
 		return
 	}
-	dp.metrics().Hop("believed")
+	dp.metrics.Hop("believed")
 	ex.hop, ex.hops = hop, max(ex.hops, 1)
 	if hop.Client.IsValid() {
 		ex.client = hop.Client
@@ -67,7 +67,7 @@ func (dp *dispatcher) rejectHop(r *http.Request, ex *exchange, err error) {
 	case errors.Is(err, fetch.ErrHopSignature):
 		result = "signature"
 	}
-	dp.metrics().Hop(result)
+	dp.metrics.Hop(result)
 
 	key := result
 	if skew != nil { // the name is signed, so the number of keys is bounded
@@ -78,11 +78,11 @@ func (dp *dispatcher) rejectHop(r *http.Request, ex *exchange, err error) {
 	}
 	dp.warned.Put(key, true, ex.start.Add(warnEvery), ex.start)
 	if skew != nil {
-		dp.logger().Warn("ignored a hop signature because the clocks differ; set the clock on both nodes", "node", about,
+		dp.logger.Warn("ignored a hop signature because the clocks differ; set the clock on both nodes", "node", about,
 			"ahead", skew.By)
 		return
 	}
-	dp.logger().Warn("ignored an invalid hop signature; if the sender is an edge, its gossip key file differs", "from",
+	dp.logger.Warn("ignored an invalid hop signature; if the sender is an edge, its gossip key file differs", "from",
 		about, "why", err)
 }
 

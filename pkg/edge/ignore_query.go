@@ -7,11 +7,11 @@ import (
 	"mirrornet/pkg/cache/cachekey"
 )
 
-// withoutIgnored returns r without the parameters of [Config.IgnoreQuery]. The cache key and the request to the source
-// both derive from the result. A parameter that is not in the key therefore cannot influence a stored response, even
-// during a reload.
+// withoutIgnored returns r without the parameters of [Settings.IgnoreQuery]. The cache key and the request to the
+// source both derive from the result. A parameter that is not in the key therefore cannot influence a stored
+// response, even during a reload.
 func (pl *planner) withoutIgnored(r *http.Request, ex *exchange) *http.Request {
-	patterns, semicolons := pl.ignoreQuery(), pl.mode() != None
+	patterns, semicolons := pl.settings.Load().IgnoreQuery, pl.mode != None
 	query := cachekey.WithoutParams(r.URL.RawQuery, patterns, semicolons)
 	if query == r.URL.RawQuery {
 		return r

@@ -20,7 +20,7 @@ func (pl *planner) invalidateStored(ctx context.Context, ds *dataset, r *http.Re
 	keys := pl.plainKeys(pl.plainTarget(r)) // the raw target, which url.URL may spell differently
 	for _, target := range rfc9111.InvalidatedTargets(base, resp.Header) {
 		if u, err := url.Parse(target); err == nil {
-			u.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.ignoreQuery(), pl.mode() != None)
+			u.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.settings.Load().IgnoreQuery, pl.mode != None)
 			keys = append(keys, pl.keysOf(ds, &http.Request{Method: http.MethodGet, Host: r.Host,
 				URL: base.ResolveReference(u), Header: http.Header{}})...)
 		}
@@ -41,7 +41,7 @@ func (pl *planner) isSafePost(ds *dataset, r *http.Request) bool {
 // plainKeys returns all keys of a target that has no catalogue entry.
 func (pl *planner) plainKeys(target string) []string {
 	list := []string{"http " + target, "https " + target}
-	if !pl.mode().opensCORS() {
+	if !pl.mode.opensCORS() {
 		list = append(list, list[0]+forWebsites, list[1]+forWebsites)
 	}
 
@@ -57,7 +57,7 @@ func (pl *planner) plainKeys(target string) []string {
 func (pl *planner) keysOf(ds *dataset, r *http.Request) []string {
 	list := pl.plainKeys(cachekey.Plain(r))
 	keys := ds.keeper.Keys()
-	if pl.mode() == None || keys == nil {
+	if pl.mode == None || keys == nil {
 		return list
 	}
 	if c, ok := keys.Canonical(r, nil); ok { // one key per format

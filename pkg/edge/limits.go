@@ -32,7 +32,7 @@ type Limits struct {
 
 // admission applies the Limits. A request meets them once, at the first node that it reaches.
 type admission struct {
-	metrics func() *observe.Metrics
+	metrics *observe.Metrics
 	now     func() time.Time
 	intake  budget.Intake
 	costs   costs.Meter
@@ -108,11 +108,11 @@ func (ad *admission) awaitTurn(ctx context.Context, ex *exchange) (fairqueue.Tur
 
 	turn, err := ex.dataset.gate.Enter(ctx, fairqueue.ClientOf(ex.client))
 	if errors.Is(err, fairqueue.ErrFull) {
-		ad.metrics().Limited("queue_full")
+		ad.metrics.Limited("queue_full")
 		return turn, errQueueFull
 	}
 	if turn.Waited {
-		ad.metrics().Limited("queued")
+		ad.metrics.Limited("queued")
 	}
 
 	return turn, err
@@ -133,7 +133,7 @@ func (ad *admission) count(ctx context.Context, rules *admissionRules, ex *excha
 		return nil
 	}
 
-	ad.metrics().Limited("rate")
+	ad.metrics.Limited("rate")
 	return &failure{status: http.StatusTooManyRequests, message: verdict.Message,
 		retryAfter: int(verdict.RetryAfter / time.Second)}
 }

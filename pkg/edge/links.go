@@ -87,7 +87,7 @@ func (e *Edge) noteLink(node string, err error) {
 	}
 
 	if _, isKnown := f.byNode[node]; !isKnown {
-		e.Logger.Warn("cannot open an encrypted link, so this node sends no requests or purges there", "to", node,
+		e.deps.Logger.Warn("cannot open an encrypted link, so this node sends no requests or purges there", "to", node,
 			"error", err)
 	}
 	if f.byNode == nil {

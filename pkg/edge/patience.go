@@ -6,14 +6,14 @@ import "time"
 const mirrorMargin = 5 * time.Second
 
 // headerTimeoutFor returns the response header timeout for an origin that may take limit. It is zero if limit is.
-func (c *Config) headerTimeoutFor(limit time.Duration, repeatable bool) time.Duration {
+func (e *Edge) headerTimeoutFor(limit time.Duration, repeatable bool) time.Duration {
 	if limit == 0 {
 		return 0
 	}
 
-	s := c.settings()
+	s := e.settings.Load()
 	answer := s.Timeout
-	if s.unset.answer && s.Timeout == defaultTimeout { // a program may assign Config.Timeout after New
+	if s.unset.answer {
 		answer = max(answer, limit+mirrorMargin)
 	}
 
@@ -28,7 +28,7 @@ func (c *Config) headerTimeoutFor(limit time.Duration, repeatable bool) time.Dur
 
 // longestTimeout returns the longest response header timeout of any dataset.
 func (e *Edge) longestTimeout() time.Duration {
-	longest := e.settings().Timeout
+	longest := e.settings.Load().Timeout
 	for _, ds := range e.datasets.all() {
 		limit, _ := ds.keeper.View().Upstream()
 		longest = max(longest, e.headerTimeoutFor(limit, true))

@@ -29,12 +29,12 @@ func (ds *dataset) promotionStatement() (topic, subject string) {
 
 // promotion returns the value of a dataset's promotion statement, or nil.
 func (e *Edge) promotion(ds *dataset) []byte {
-	if e.Statements == nil {
+	if e.deps.Statements == nil {
 		return nil
 	}
 
 	topic, subject := ds.promotionStatement()
-	for _, s := range e.Statements.Statements(topic) {
+	for _, s := range e.deps.Statements.Statements(topic) {
 		if topic == PromotionTopic || s.Subject == subject { // a program may choose any subject for the default dataset
 			return s.Value
 		}

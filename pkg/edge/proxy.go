@@ -252,9 +252,9 @@ func hasClientLeft(r *http.Request) bool { return r.Context().Err() != nil }
 func (srv *apiServer) serveLocally(w http.ResponseWriter, r *http.Request, ex *exchange) {
 	// decision.Action stays Proxy. That keeps the response out of the fast path, so the next request tries the other
 	// region again; see isOrdinaryRequest.
-	ex.decision.Region = srv.region()
+	ex.decision.Region = srv.region
 	ex.outcome.Action = string(route.Serve)
-	ex.outcome.Region = string(srv.region())
+	ex.outcome.Region = string(srv.region)
 
 	// The reason is the access log's text on why routing has chosen the other region. It is empty without a log.
 	// The addition is the same if that region has sent a failure status, or was not asked at all.

@@ -37,7 +37,7 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (rollout.Receipt, err
 		return rollout.Receipt{}, err
 	}
 	if r.All {
-		receipt := e.Purges.Purge(ctx, r)
+		receipt := e.deps.Purges.Purge(ctx, r)
 		e.judgeMirrorPurge(&receipt, r, parts.coveredByAll())
 		return receipt, nil
 	}
@@ -69,7 +69,7 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (rollout.Receipt, err
 	}
 	parts.of(ds).Tags = e.planner.resolvePurgeTags(ctx, ds, r.Tags, &warnings)
 
-	receipt := e.Purges.PurgeTogether(ctx, parts.list()...)
+	receipt := e.deps.Purges.PurgeTogether(ctx, parts.list()...)
 	receipt.Warnings = warnings.list()
 	e.judgeMirrorPurge(&receipt, r, parts.withItems())
 	return receipt, nil
@@ -124,9 +124,9 @@ func (pl *planner) storedTargets(ds *dataset, u *url.URL) []string {
 	}
 
 	kept := *u
-	kept.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.ignoreQuery(), pl.mode() != None)
+	kept.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.settings.Load().IgnoreQuery, pl.mode != None)
 	targets := append(pl.canonicalTargets(ds, &kept), u.RequestURI())
-	if pl.mode() != None {
+	if pl.mode != None {
 		_, kept.RawQuery = cutSteering(kept.RawQuery, nil)
 	}
 	return append(targets, kept.RequestURI())
@@ -135,7 +135,7 @@ func (pl *planner) storedTargets(ds *dataset, u *url.URL) []string {
 // canonicalTargets returns the catalogue's forms of u, for GET and for POST.
 func (pl *planner) canonicalTargets(ds *dataset, u *url.URL) (targets []string) {
 	keys := ds.keeper.Keys()
-	if pl.mode() == None || keys == nil {
+	if pl.mode == None || keys == nil {
 		return nil
 	}
 	for _, method := range [...]string{http.MethodGet, http.MethodPost} {
@@ -169,14 +169,14 @@ func (pl *planner) storedPrefixes(ds *dataset, prefix string) []string {
 }
 
 // observePeers passes the probe results to the purge network, so that a reconnected node catches up first.
-func (c *Config) observePeers() {
-	if !c.Purges.HasPeers() {
+func (e *Edge) observePeers() {
+	if !e.deps.Purges.HasPeers() {
 		return
 	}
-	view := c.Health.View()
-	for _, m := range c.Members.Members() {
+	view := e.deps.Health.View()
+	for _, m := range e.deps.Members.Members() {
 		if probe, ok := view.Status[topology.NodeID(m.Node)]; ok && !m.Self && m.State != "left" {
-			c.Purges.Observe(rollout.Peer{Node: m.Node, Region: string(m.Region), URL: m.Advertise},
+			e.deps.Purges.Observe(rollout.Peer{Node: m.Node, Region: string(m.Region), URL: m.Advertise},
 				probe.State == health.Serving)
 		}
 	}
@@ -189,7 +189,7 @@ func (al *aliases) catchingUp(now time.Time) bool {
 		now = time.Now()
 	}
 
-	purges := al.purges()
+	purges := al.purges
 	return purges.Behind(now) || purges.Recovering(now)
 }
 

@@ -30,14 +30,14 @@ func (e *Edge) keepErasing(ctx context.Context) {
 	pause := eraseEvery
 	for wake.After(ctx, pause) {
 		// A stamp counts as purged until the log has the purges that it stands for.
-		e.Purges.Wait(ctx)
+		e.deps.Purges.Wait(ctx)
 
 		began := time.Now()
 		err := e.erasePurged(ctx)
 		pause = max(eraseEvery, eraseRest*time.Since(began))
 
 		if err != nil && ctx.Err() == nil && !errors.Is(err, store.ErrSuspended) {
-			e.Logger.Warn("purged responses remain on the disk, but are not served; trying again later", "error", err)
+			e.deps.Logger.Warn("purged responses remain on the disk, but are not served; trying again later", "error", err)
 			pause = max(pause, eraseRetry)
 		}
 	}
@@ -53,7 +53,7 @@ func (e *Edge) erasePurged(ctx context.Context) (err error) {
 		return err
 	}
 
-	if e.Files.IsOpen != nil && e.Files.IsOpen() && e.files.cache().Disk != nil {
+	if e.deps.Files.IsOpen != nil && e.deps.Files.IsOpen() && e.files.cache().Disk != nil {
 		err = errors.Join(err, e.files.cache().ErasePurged(ctx))
 	}
 	return err

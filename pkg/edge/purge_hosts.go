@@ -9,22 +9,23 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 )
 
 // hostProblem returns the reason to refuse a purge URL with this host, or "". A node without region files has no
 // list of hostnames, so it accepts those that clients have used.
 func (e *Edge) hostProblem(host string) string {
-	m := e.Maps.Map()
+	m := e.deps.Maps.Map()
 	kind, _ := m.ByHost(host)
 	address, _ := netip.ParseAddr(host)
-	advertises := func(n Member) bool {
+	advertises := func(n topology.Member) bool {
 		u, err := url.Parse(n.Advertise)
 		return err == nil && strings.EqualFold(u.Hostname(), host)
 	}
 
-	isLocal := host == "" || host == "localhost" || address.IsLoopback() || slices.Contains(e.Config.Addresses, address)
-	if isLocal || kind != region.Unknown || slices.ContainsFunc(e.Members.Members(), advertises) {
+	isLocal := host == "" || host == "localhost" || address.IsLoopback() || slices.Contains(e.id.Addresses, address)
+	if isLocal || kind != region.Unknown || slices.ContainsFunc(e.deps.Members.Members(), advertises) {
 		return ""
 	}
 

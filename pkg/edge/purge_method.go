@@ -16,7 +16,7 @@ import (
 
 // handlesPurge reports whether r is a PURGE for this node. Any other PURGE goes to the origin.
 func (e *Edge) handlesPurge(r *http.Request) bool {
-	return r.Method == "PURGE" && e.Catalogue == None && len(e.settings().PurgeFrom) > 0
+	return r.Method == "PURGE" && e.id.Catalogue == None && len(e.settings.Load().PurgeFrom) > 0
 }
 
 // servePurgeMethod purges the request's URL, or the tags in its headers, and responds with the receipt.
@@ -36,7 +36,7 @@ func (e *Edge) servePurgeMethod(w http.ResponseWriter, r *http.Request) {
 		writePurgeResult(w, purge.Status(err), map[string]string{"error": err.Error()})
 		return
 	}
-	purge.Audit(e.Logger, client.String(), "PURGE", request, receipt)
+	purge.Audit(e.deps.Logger, client.String(), "PURGE", request, receipt)
 	writePurgeResult(w, http.StatusOK, receipt)
 }
 
@@ -44,7 +44,7 @@ func (e *Edge) servePurgeMethod(w http.ResponseWriter, r *http.Request) {
 // PurgeFrom, so no header can grant access. Edges and proxies in those networks do not lend it to their clients.
 func (e *Edge) purgeClient(r *http.Request) (netip.Addr, error) {
 	check := func(a netip.Addr) (netip.Addr, error) {
-		if !slices.ContainsFunc(e.settings().PurgeFrom, func(p netip.Prefix) bool { return p.Contains(a) }) {
+		if !slices.ContainsFunc(e.settings.Load().PurgeFrom, func(p netip.Prefix) bool { return p.Contains(a) }) {
 			return a, fmt.Errorf("PURGE is not allowed from %s; send it from a network in cache.purge_from", a)
 		}
 		return a, nil
@@ -58,12 +58,12 @@ func (e *Edge) purgeClient(r *http.Request) (netip.Addr, error) {
 	case err != nil:
 		return peer, err
 	case ex.hops > 0 || has(fetch.HopField):
-		return peer, fmt.Errorf("PURGE is not allowed through another edge; send it directly to %s", e.Node)
+		return peer, fmt.Errorf("PURGE is not allowed through another edge; send it directly to %s", e.id.Node)
 	case !has("X-Forwarded-For", "Forwarded", "X-Real-Ip", "Via"):
 		return peer, nil
 	case !e.clients.isProxy(peer) || !ex.client.IsValid():
 		return peer, fmt.Errorf("PURGE is allowed through a proxy only if that is in trusted_proxies and names the client "+
-			"in X-Forwarded-For; send it directly to %s", e.Node)
+			"in X-Forwarded-For; send it directly to %s", e.id.Node)
 	default:
 		return check(ex.client)
 	}

@@ -63,7 +63,7 @@ func (ds *dataset) checkMirrorTags(tags []string) error {
 func (e *Edge) judgeMirrorPurge(receipt *rollout.Receipt, r purge.Request, purged []*dataset) {
 	warn := func(text string) { receipt.Warnings = append(receipt.Warnings, text) }
 
-	if slices.ContainsFunc(purged, (*dataset).hasMirror) && !e.Purges.IsSaved() {
+	if slices.ContainsFunc(purged, (*dataset).hasMirror) && !e.deps.Purges.IsSaved() {
 		receipt.Unconfirm("applied, but a restart may undo the purge")
 		warn("this node cannot save the purge, so the mirror's old answers return after a restart of the edge; " +
 			"start the edge with a writable folder like --state state, and purge again")

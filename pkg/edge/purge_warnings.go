@@ -46,7 +46,7 @@ func (w *purgeWarnings) list() []string {
 // purgeIndex returns nil if no catalogue describes the API.
 func (pl *planner) purgeIndex(ds *dataset) *apispec.Index {
 	current := ds.keeper.Current()
-	if pl.mode() == None || current == nil {
+	if pl.mode == None || current == nil {
 		return nil
 	}
 	return current.Index

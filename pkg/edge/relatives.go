@@ -12,11 +12,11 @@ import (
 
 // relatives returns the name of this process, and where the node's other processes serve a dataset's catalogue.
 func (e *Edge) relatives(ds *dataset) (self string, sources []fetch.Source) {
-	if e.Relatives == nil {
+	if e.deps.Relatives == nil {
 		return "", nil
 	}
 
-	self, others := e.Relatives()
+	self, others := e.deps.Relatives()
 	for _, other := range others {
 		base, err := url.Parse(other.URL + "/" + string(ds.name))
 		if err == nil {

@@ -10,6 +10,7 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/cache/httpcache"
@@ -33,16 +34,16 @@ import (
 
 // dispatcher accepts a request, identifies its client and decides which region serves it.
 type dispatcher struct {
-	region      func() region.Name
-	mode        func() Mode
-	hopKeys     func() func() *fetch.HopKeys
-	bodyTimeout func() time.Duration
-	locator     func() Locator
-	members     func() Members
-	tracer      func() *tracing.Tracer
-	metrics     func() *observe.Metrics
-	logger      func() *slog.Logger
-	now         func() time.Time
+	region   region.Name
+	mode     Mode
+	hopKeys  func() *fetch.HopKeys
+	settings *atomic.Pointer[Settings]
+	locator  Locator
+	members  topology.Members
+	tracer   *tracing.Tracer
+	metrics  *observe.Metrics
+	logger   *slog.Logger
+	now      func() time.Time
 	requestLogs
 
 	clients   *clientResolver
@@ -73,7 +74,7 @@ type exchange struct {
 	scheme     string // the client's: http or https
 	place      geo.Place
 	query      string // without steering parameters
-	ignored    bool   // parameters of Config.IgnoreQuery were removed
+	ignored    bool   // parameters of Settings.IgnoreQuery were removed
 	translated bool   // the request that later steps get is not the client's; see serveMart
 	steering   steering
 	chosen     region.Name // from the routing cookie
@@ -241,7 +242,7 @@ func (dp *dispatcher) end(r *http.Request, ex *exchange) {
 		dp.admission.costs.End(ex.start.Add(o.Duration), ex.cost)
 	}
 	if ex.series == nil {
-		ex.series = dp.metrics().Series(*o)
+		ex.series = dp.metrics.Series(*o)
 	}
 	ex.series.Add(o.Duration, o.Bytes)
 	ex.endSpan()
@@ -273,7 +274,7 @@ func (dp *dispatcher) recoverPanic(ex *exchange, r *http.Request) {
 	if ex.meter.status != 0 {
 		panic(http.ErrAbortHandler) // the response has started and must not look complete
 	}
-	dp.logger().Error("panic while serving a request", "endpoint", ex.outcome.Endpoint, "panic", redact.Panic(v), "stack",
+	dp.logger.Error("panic while serving a request", "endpoint", ex.outcome.Endpoint, "panic", redact.Panic(v), "stack",
 		string(debug.Stack()))
 	http.Error(&ex.meter, `{"error":"internal error"}`, http.StatusInternalServerError)
 }

@@ -94,8 +94,8 @@ func (pl *planner) forwardedHeader(r *http.Request, ex *exchange) http.Header {
 		h.Set("X-Forwarded-For", ex.client.String())
 	}
 	h.Set("X-Forwarded-Proto", exchangeOf(r).scheme)
-	h.Add("Via", via(r, pl.node()))
-	if !pl.mode().hasPage(r.URL.Path) { // another region needs the cookies to render a page
+	h.Add("Via", via(r, pl.node))
+	if !pl.mode.hasPage(r.URL.Path) { // another region needs the cookies to render a page
 		dropOwnCookies(h)
 	}
 	return h

@@ -23,11 +23,11 @@ import (
 
 // responder writes responses to clients.
 type responder struct {
-	node          func() string
-	region        func() region.Name
-	mode          func() Mode
+	node          string
+	region        region.Name
+	mode          Mode
 	limitsClients func() bool
-	logger        func() *slog.Logger
+	logger        *slog.Logger
 	now           func() time.Time
 
 	aliases  *aliases
@@ -122,11 +122,11 @@ func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, ex *excha
 	switch {
 	case err != nil && status == 0: // the stored body cannot be decoded; nothing was written
 		ex.dataset.cache.Settings().Store.Delete(r.Context(), resp.Entry.Key)
-		rs.logger().Warn("a stored response is damaged", "endpoint", ex.outcome.Endpoint, "error", redact.Cause(err))
+		rs.logger.Warn("a stored response is damaged", "endpoint", ex.outcome.Endpoint, "error", redact.Cause(err))
 		rs.fail(w, r, &failure{status: http.StatusServiceUnavailable,
 			message: "the cached response was damaged and has been deleted; try again", retryAfter: 1})
 	case err != nil && r.Context().Err() == nil:
-		rs.logger().Debug("cannot write the response", "endpoint", ex.outcome.Endpoint, "error", redact.Cause(err))
+		rs.logger.Debug("cannot write the response", "endpoint", ex.outcome.Endpoint, "error", redact.Cause(err))
 	case err == nil && record != nil:
 		rs.aliases.addHit(record, ex, p, resp, key, now)
 	case err == nil && len(resp.Trailer) > 0 && status == resp.Entry.Status && p.callback == "":
@@ -138,7 +138,7 @@ func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, ex *excha
 func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r *http.Request, ex *exchange,
 	res httpcache.Result, now time.Time) {
 	resp, collapsed := res.Response, res.Collapsed
-	cs := rfc9111.CacheStatus{Cache: rs.node(), Hit: resp.Hit, Fwd: resp.Fwd, FwdStatus: resp.FwdStatus,
+	cs := rfc9111.CacheStatus{Cache: rs.node, Hit: resp.Hit, Fwd: resp.Fwd, FwdStatus: resp.FwdStatus,
 		Stored: resp.Stored, Collapsed: collapsed, Detail: resp.Detail}
 	if resp.Hit || resp.Stored || resp.FromStore {
 		cs.TTL, cs.HasTTL = int64(resp.Reuse.TTL/time.Second), true
@@ -209,7 +209,7 @@ func (rs *responder) via(r *http.Request) []string {
 	if r.ProtoMajor == 1 && r.ProtoMinor == 1 {
 		return rs.fixed.via
 	}
-	return []string{via(r, rs.node())}
+	return []string{via(r, rs.node)}
 }
 
 // setMirrorHeaders sets the headers of a response that this node has written itself.
@@ -228,13 +228,13 @@ func (rs *responder) setRegionHeaders(h http.Header, r *http.Request, ex *exchan
 
 	d := &ex.decision
 	h["Mirror-Region"] = rs.fixed.region
-	if d.Region != "" && d.Region != rs.region() {
+	if d.Region != "" && d.Region != rs.region {
 		h["Mirror-Region"] = []string{string(d.Region)}
 	}
 	switch d.Nearest {
 	case "":
 		return
-	case rs.region():
+	case rs.region:
 		h["Mirror-Nearest"] = rs.fixed.region
 	case d.Region:
 		h["Mirror-Nearest"] = h["Mirror-Region"]

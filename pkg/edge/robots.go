@@ -22,7 +22,7 @@ Disallow: /
 
 // answersRobots reports whether r asks for robots.txt and the edge answers it. Without a catalogue the API does.
 func (dp *dispatcher) answersRobots(r *http.Request, ex *exchange) bool {
-	return r.URL.Path == robotsPath && isRead(r) && (dp.mode() != None || ex.dataset.holdsFiles)
+	return r.URL.Path == robotsPath && isRead(r) && (dp.mode != None || ex.dataset.holdsFiles)
 }
 
 // wgetRules admits wget -r to the mirrored sites. It would otherwise fetch nothing, and exit with 0.

@@ -15,7 +15,7 @@ import (
 // ServeHTTP handles a request on the public listener.
 func (e *Edge) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if purge.IsMessage(r) {
-		e.Purges.ServeHTTP(w, r)
+		e.deps.Purges.ServeHTTP(w, r)
 		return
 	}
 	e.handler.ServeHTTP(w, r)
@@ -24,7 +24,7 @@ func (e *Edge) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (e *Edge) routes() http.Handler {
 	api := e.dispatcher.decide(http.HandlerFunc(e.api.serve))
 	own := &site{
-		node: live(&e.Node), homePage: live(&e.Home), networkPage: live(&e.Network), samples: live(&e.History),
+		node: e.id.Node, homePage: e.deps.Home, networkPage: e.deps.Network, samples: e.deps.History,
 		edge: e, api: e.api, responder: e.responder, process: rand.Text()[:12],
 	}
 
@@ -32,23 +32,23 @@ func (e *Edge) routes() http.Handler {
 	r.HandleFunc("/-/healthz", own.healthz)
 	r.HandleFunc("/-/status.json", own.status)
 	r.HandleFunc("/-/route", e.explain)
-	if e.WarmStart.Time > 0 && e.Statements != nil {
+	if e.deps.WarmStart.Time > 0 && e.deps.Statements != nil {
 		r.Handle(warm.Path, &e.warmer.server)
 	}
-	if e.Config.Events != nil {
-		r.Handle("/-/events", e.Config.Events)
+	if e.deps.Events != nil {
+		r.Handle("/-/events", e.deps.Events)
 	}
-	if e.Config.History != nil {
+	if e.deps.History != nil {
 		r.HandleFunc("/-/history.json", own.history)
 	}
-	if e.Config.Assets != nil {
-		r.Handle("/-/assets/*", e.Config.Assets)
+	if e.deps.Assets != nil {
+		r.Handle("/-/assets/*", e.deps.Assets)
 	}
 	r.HandleFunc("/.well-known/mirrors.json", own.directory)
 	home, network := e.dispatcher.decide(http.HandlerFunc(own.home)), e.dispatcher.decide(http.HandlerFunc(own.network))
 	r.Handle("/-/", home)
 	r.Handle("/-/network", network)
-	if e.Catalogue == None { // the API may use these paths itself
+	if e.id.Catalogue == None { // the API may use these paths itself
 		home, network = own.apiFirst(api, own.home), own.apiFirst(api, own.network)
 	} else {
 		r.HandleFunc(apispec.WellKnown, own.catalogue)

@@ -141,7 +141,7 @@ func TestExplanationOfThreeRegions(t *testing.T) {
 
 func TestHeadersNameThreeDifferentRegions(t *testing.T) {
 	m := threeRegions(t)
-	rs := &responder{mode: func() Mode { return None }, region: func() region.Name { return "europe" }}
+	rs := &responder{mode: None, region: "europe"}
 	for scheme, base := range map[string]string{"http": "http://useast.test:81", "https": "https://useast.test"} {
 		x := &exchange{scheme: scheme, query: "b=1 2", dataset: &dataset{prefix: "/datasets/old"},
 			snapshot: &topology.Snapshot{World: route.World{Map: m}},

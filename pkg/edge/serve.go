@@ -16,10 +16,10 @@ import (
 
 // apiServer gets the response to an API request: from the cache, from the origins or from another region.
 type apiServer struct {
-	node   func() string
-	region func() region.Name
-	mode   func() Mode
-	purges func() *purge.Network
+	node   string
+	region region.Name
+	mode   Mode
+	purges *purge.Network
 	now    func() time.Time
 
 	planner   *planner
@@ -38,8 +38,8 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	r = srv.planner.withoutIgnored(r, ex)
 	srv.hosts.add(r.Host)
 
-	srv.purges().Wait(r.Context())
-	if srv.purges().Recovering(time.Now()) {
+	srv.purges.Wait(r.Context())
+	if srv.purges.Recovering(time.Now()) {
 		ex.dataset.keeper.CompareWithSiblings(ex.sendProcessing)
 	}
 

@@ -37,16 +37,16 @@ func (e *Edge) Status() status.Report {
 
 // reportOn describes the network as it serves one dataset.
 func (e *Edge) reportOn(ds *dataset) status.Report {
-	s := status.Report{Node: e.Node, Region: e.Region, Version: e.Version, Time: e.Now().UTC(),
+	s := status.Report{Node: e.id.Node, Region: e.id.Region, Version: e.id.Version, Time: e.deps.Now().UTC(),
 		Started: e.started.UTC(), State: "serving", Catalogue: ds.keeper.Current().Summary(),
-		Blocks: len(e.Blocks.List())}
+		Blocks: len(e.deps.Blocks.List())}
 	if e.topology.Draining(e.topology.Snapshot()) || e.Warming() { // as /-/healthz tells the other nodes
 		s.State = string(health.Draining)
 	}
 
 	var announced map[region.Name]bool
-	if e.Announced != nil {
-		announced = e.Announced()
+	if e.deps.Announced != nil {
+		announced = e.deps.Announced()
 	}
 
 	ds.topology.Snapshot().Describe(&s, announced)
@@ -58,8 +58,8 @@ func (e *Edge) reportOn(ds *dataset) status.Report {
 func (e *Edge) describeOrigins(ds *dataset, view *leader.View, origins []status.Origin) {
 	view.Describe(origins)
 
-	if e.Metrics != nil {
-		ds.outages.Describe(origins, e.Now(), func() uint64 { return e.Metrics.DatasetHits(ds.namespace) })
+	if e.deps.Metrics != nil {
+		ds.outages.Describe(origins, e.deps.Now(), func() uint64 { return e.deps.Metrics.DatasetHits(ds.namespace) })
 	}
 }
 
@@ -88,11 +88,11 @@ func (e *Edge) summary(ds *dataset) status.Dataset {
 	return d
 }
 
-// fullStatus returns the report on a dataset, with the additions of Config.Complete. Its URLs select the dataset.
+// fullStatus returns the report on a dataset, with the additions of Deps.Complete. Its URLs select the dataset.
 func (e *Edge) fullStatus(ds *dataset) status.Report {
 	s := e.Status()
-	if e.Complete != nil {
-		s = e.Complete(s)
+	if e.deps.Complete != nil {
+		s = e.deps.Complete(s)
 	}
 	if ds == e.datasets.standard {
 		return s
@@ -169,6 +169,6 @@ func (e *Edge) visit(ds *dataset, client netip.Addr) status.Visit {
 // routeFor explains which region serves a dataset to a client of the canonical hostname.
 func (e *Edge) routeFor(ds *dataset, client netip.Addr, navigation bool) status.Explanation {
 	snapshot := ds.topology.Snapshot()
-	explainer := Explainer{node: e.Node, m: snapshot.Map, router: snapshot.Router}
-	return explainer.Explain(client, e.Locator.Locate(client), "", navigation)
+	explainer := Explainer{node: e.id.Node, m: snapshot.Map, router: snapshot.Router}
+	return explainer.Explain(client, e.deps.Locator.Locate(client), "", navigation)
 }

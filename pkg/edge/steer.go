@@ -22,7 +22,7 @@ func (s *steering) present() bool { return s.redirect != "" || len(s.prefer) > 0
 // because any parameter may belong to the API.
 func (dp *dispatcher) steer(r *http.Request) (steering, string) {
 	s, rest := cutSteering(r.URL.RawQuery, r.Header)
-	if dp.mode() == None {
+	if dp.mode == None {
 		return s, r.URL.RawQuery
 	}
 	return s, rest

@@ -59,7 +59,7 @@ func (e *Edge) StoredFiles(ctx context.Context, dataset region.DatasetName, pref
 	}
 
 	// A request would wait for the purges that this node has missed.
-	e.Purges.Wait(ctx)
+	e.deps.Purges.Wait(ctx)
 
 	files, err := cache.StoredFiles(ctx, selected.requestFor)
 	if err != nil {

@@ -219,8 +219,8 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange,
 	if from != "" {
 		h.Set("Mirror-Region", from)
 	}
-	h.Add("Via", via(r, rs.node()))
-	h.Add("Cache-Status", rfc9111.CacheStatus{Cache: rs.node(), Fwd: fwd, FwdStatus: resp.StatusCode,
+	h.Add("Via", via(r, rs.node))
+	h.Add("Cache-Status", rfc9111.CacheStatus{Cache: rs.node, Fwd: fwd, FwdStatus: resp.StatusCode,
 		Stored: rec != nil}.String())
 	ex.outcome.Cache, ex.outcome.Source = fwd, a.Source.Name
 	ex.fetched = rs.now().Sub(ex.start)

@@ -8,10 +8,10 @@ import (
 
 // startSpan starts the request's span, unless tracing is off or the request is about this node.
 func (dp *dispatcher) startSpan(r *http.Request, ex *exchange) {
-	if dp.tracer() == nil || isNodePath(r.URL.Path) {
+	if dp.tracer == nil || isNodePath(r.URL.Path) {
 		return
 	}
-	ex.span = dp.tracer().StartServer(r, tracing.Sender{Addr: ex.client, Edge: ex.hop.Node != ""})
+	ex.span = dp.tracer.StartServer(r, tracing.Sender{Addr: ex.client, Edge: ex.hop.Node != ""})
 	if !ex.span.Recording() {
 		return
 	}

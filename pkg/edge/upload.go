@@ -29,7 +29,7 @@ func (dp *dispatcher) uploads(next http.Handler) http.Handler {
 		}
 		u := &upload{ReadCloser: r.Body, conn: http.NewResponseController(w)}
 		if r.ContentLength > 0 && r.ContentLength <= maxPost { // this body is buffered for a key or a retry
-			u.wait = dp.bodyTimeout()
+			u.wait = dp.settings.Load().BodyTimeout
 		}
 		if r.ProtoMajor == 1 {
 			u.conn.EnableFullDuplex() // otherwise net/http reads up to 256 KiB before it writes the header
@@ -58,7 +58,7 @@ func (dp *dispatcher) receive(r *http.Request, ex *exchange) (*http.Request, err
 	}
 
 	if u, ok := r.Body.(*upload); ok {
-		u.wait = dp.bodyTimeout()
+		u.wait = dp.settings.Load().BodyTimeout
 		defer u.endTimeout()
 	}
 	return dp.admission.receive(r, ex, true)
@@ -67,7 +67,7 @@ func (dp *dispatcher) receive(r *http.Request, ex *exchange) (*http.Request, err
 // keysByBody reports whether the body of r may become part of a cache key. Any other body may be a stream, whose client
 // waits for the response before it sends the rest.
 func (dp *dispatcher) keysByBody(r *http.Request, ex *exchange) bool {
-	if r.Method != http.MethodPost || dp.mode() != Auto {
+	if r.Method != http.MethodPost || dp.mode != Auto {
 		return false
 	}
 

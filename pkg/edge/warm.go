@@ -52,7 +52,7 @@ type warmer struct {
 
 // watchUse prepares warm starts, and returns a Store that counts the use of the keys in s.
 func (w *warmer) watchUse(e *Edge, s store.Store) store.Store {
-	w.WarmStart = e.WarmStart
+	w.WarmStart = e.deps.WarmStart
 	if w.Time <= 0 {
 		return s
 	}
@@ -61,8 +61,8 @@ func (w *warmer) watchUse(e *Edge, s store.Store) store.Store {
 		w.Keys = noKeys
 	}
 	e.aliases.usage = warm.NewUsage(int(min(w.Bytes/bytesPerKey, maxCountedKeys)))
-	w.server = warm.Server{Usage: e.aliases.usage, Token: rand.Text(), Keys: w.Keys, Bandwidth: w.Bandwidth, Now: e.Now,
-		Export: func() warm.Export { return e.cache.Export(s) }}
+	w.server = warm.Server{Usage: e.aliases.usage, Token: rand.Text(), Keys: w.Keys, Bandwidth: w.Bandwidth,
+		Now: e.deps.Now, Export: func() warm.Export { return e.cache.Export(s) }}
 	w.pending.Store(true)
 	return e.aliases.usage.Watch(s)
 }
@@ -102,18 +102,18 @@ func (e *Edge) WarmUp(ctx context.Context, old *Predecessor) {
 	if old != nil {
 		base, err := url.Parse(old.URL)
 		done = err == nil && job.pull(ctx, topology.Donor{Source: fetch.Source{Name: predecessorName, URL: base},
-			Region: e.Region, Token: old.Token}, localBandwidth, noKeys())
+			Region: e.id.Region, Token: old.Token}, localBandwidth, noKeys())
 	}
 	if !done {
 		donors := e.topology.Snapshot().Donors()
 		for _, d := range donors[:min(len(donors), maxDonors)] {
-			if (!done || d.Region == e.Region) && job.hasPurgesOf(ctx, d) { // each sibling owns other keys
+			if (!done || d.Region == e.id.Region) && job.hasPurgesOf(ctx, d) { // each sibling owns other keys
 				done = job.pull(ctx, d, e.warmer.Bandwidth, e.warmer.Keys()) || done
 			}
 		}
 	}
 	if len(job.from) > 0 {
-		e.Logger.Info("cache warmed", "from", strings.Join(job.from, ","), "entries", job.entries,
+		e.deps.Logger.Info("cache warmed", "from", strings.Join(job.from, ","), "entries", job.entries,
 			"bytes", e.warmer.Bytes-job.room, "took", time.Since(began).Round(time.Millisecond))
 	}
 }
@@ -134,9 +134,9 @@ func (j *warmJob) hasPurgesOf(ctx context.Context, d topology.Donor) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Until(j.end)/3)
 	defer cancel()
-	err := j.edge.Purges.CatchUpWith(ctx, d.Name)
+	err := j.edge.deps.Purges.CatchUpWith(ctx, d.Name)
 	if err != nil {
-		j.edge.Logger.Warn("cannot get a node's purges, so its cache is not copied", "from", d.Name, "error", err)
+		j.edge.deps.Logger.Warn("cannot get a node's purges, so its cache is not copied", "from", d.Name, "error", err)
 	}
 	return err == nil
 }
@@ -151,7 +151,7 @@ func (j *warmJob) pull(ctx context.Context, d topology.Donor, bandwidth int64, k
 	if limits.Time < w.Time/8 || j.room < w.Bytes/8 || ctx.Err() != nil {
 		return false // a short stream would only repeat the hottest entries
 	}
-	localKey := hostRenamer(e.Maps.Map(), d.Region, e.Region)
+	localKey := hostRenamer(e.deps.Maps.Map(), d.Region, e.id.Region)
 	receive := func(entry warm.Entry, size int64, began time.Time) {
 		received = true
 
@@ -173,13 +173,13 @@ func (j *warmJob) pull(ctx context.Context, d topology.Donor, bandwidth int64, k
 		} else if e.cache.Import(ctx, entry.Response, began) {
 			w.server.Usage.Add(entry.Key, entry.Uses/2) // halved, so that the ranking follows this node's clients soon
 			j.entries, j.room = j.entries+1, j.room-size
-			e.Metrics.Warmed(size)
+			e.deps.Metrics.Warmed(size)
 		}
 	}
-	err := warm.Pull{Limits: limits, URL: d.URL.String(), Host: d.Host, Token: d.Token, Keys: keys, Now: e.Now,
+	err := warm.Pull{Limits: limits, URL: d.URL.String(), Host: d.Host, Token: d.Token, Keys: keys, Now: e.deps.Now,
 		Transport: e.fetcher.ToNodes(), Receive: receive}.Run(ctx)
 	if err != nil && ctx.Err() == nil {
-		e.Logger.Warn("copying a node's cache ended early", "from", d.Name, "error", err)
+		e.deps.Logger.Warn("copying a node's cache ended early", "from", d.Name, "error", err)
 	}
 	if received {
 		j.from = append(j.from, d.Name)

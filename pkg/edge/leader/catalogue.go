@@ -15,19 +15,20 @@ import (
 	"mirrornet/pkg/transport/fetch"
 )
 
-// Settings are the fields of edge.Config that a [Keeper] reads.
+// Settings are the values that may change while a [Keeper] runs.
 type Settings struct {
-	Node   string
-	State  string // folder for the saved catalogue; may be empty
-	Copies Copies // may be nil
-	Logger *slog.Logger
-	Now    func() time.Time
+	Copies Copies // those of the present origins; may be nil
 	// Takeover is how long the leading origin may be away before a takeover. Zero means for ever.
 	Takeover time.Duration
 }
 
 // Config configures a [Keeper].
 type Config struct {
+	Node   string
+	State  string // folder for the saved catalogue; may be empty
+	Logger *slog.Logger
+	Now    func() time.Time
+
 	Settings func() Settings // called at each use
 	Fetcher  *fetch.Client
 	// Origins returns the origins in the configured order. Reachable returns those that pass their health checks.
@@ -147,11 +148,11 @@ func (k *Keeper) publish(e event, from string) {
 	switch {
 	case next == nil && current != nil:
 		current = nil
-		k.Settings().Logger.Warn("the sample is no longer served, because another origin has real data")
+		k.Logger.Warn("the sample is no longer served, because another origin has real data")
 	case next != nil && (current == nil || current.Hash != next.Hash):
 		current = new(*next)
 		current.since = e.now
-		k.Settings().Logger.Info("catalogue in use", "hash", next.Hash, "release", next.data.Release,
+		k.Logger.Info("catalogue in use", "hash", next.Hash, "release", next.data.Release,
 			"endpoints", apidoc.CountEndpoints(next.Index.Catalogue()), "fingerprint", next.data.Fingerprint, "from", from)
 	}
 

@@ -51,8 +51,6 @@ func (n *node) recorded() string    { return strings.TrimSuffix(n.events.String(
 func newNode(t *testing.T) *node {
 	state := t.TempDir()
 	n := &node{file: filepath.Join(state, "catalogue.json")}
-	settings := leader.Settings{State: state, Copies: n, Logger: slog.New(slog.NewTextHandler(&n.log, nil)),
-		Now: time.Now}
 	source := func(host string, kind fetch.Kind) func() []fetch.Source {
 		return func() []fetch.Source {
 			return []fetch.Source{{Kind: kind, Name: host, URL: &url.URL{Scheme: "http", Host: host}}}
@@ -64,7 +62,9 @@ func newNode(t *testing.T) *node {
 	network.Host("peer").Serve(n)
 
 	n.Keeper = leader.New(leader.Config{
-		Settings: func() leader.Settings { return settings },
+		State: state, Logger: slog.New(slog.NewTextHandler(&n.log, nil)),
+		Now:      time.Now,
+		Settings: func() leader.Settings { return leader.Settings{Copies: n} },
 		Fetcher:  fetch.New(fetch.Config{Node: "test", Transport: network.Host("edge").Transport()}),
 		Origins:  source("origin", fetch.Origin), Peers: source("peer", fetch.Region),
 		Reachable: source("origin", fetch.Origin), Promotion: func() []byte { return nil }, RolesChanged: func() {},

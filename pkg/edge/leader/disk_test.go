@@ -11,9 +11,7 @@ import (
 func TestHungStateDiskHoldsNoOldData(t *testing.T) {
 	simnet.Run(t, func(t *testing.T, network *simnet.Network) {
 		n := newPolledNode(t, network, r115)
-		settings := n.Settings()
-		settings.State = t.TempDir()
-		n.Settings = func() Settings { return settings }
+		n.State = t.TempDir()
 
 		diskIsBack := make(chan struct{})
 		n.disk.write = func(f savedFile) {

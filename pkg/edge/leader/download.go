@@ -29,7 +29,7 @@ func (k *Keeper) download(
 ) (got downloaded, err error) {
 	defer func() {
 		if err != nil {
-			k.Settings().Logger.Debug("no catalogue", "source", o.source.Name, "error", err)
+			k.Logger.Debug("no catalogue", "source", o.source.Name, "error", err)
 		}
 	}()
 	ctx, cancel := context.WithTimeout(ctx, timeout)

@@ -104,10 +104,10 @@ func sources(names string, kind fetch.Kind) (list []fetch.Source) {
 
 func (s *story) start() {
 	s.Keeper = leader.New(leader.Config{
+		State: s.state, Logger: slog.New(slog.DiscardHandler), Now: time.Now,
 		Settings: func() leader.Settings {
 			takeover, _ := time.ParseDuration(s.get("takeover"))
-			return leader.Settings{State: s.state, Logger: slog.New(slog.DiscardHandler), Now: time.Now,
-				Takeover: takeover}
+			return leader.Settings{Takeover: takeover}
 		},
 		Fetcher: fetch.New(fetch.Config{Node: "test", Transport: s.network.Host("edge").Transport()}),
 		Origins: func() []fetch.Source { return sources(s.get("origins"), fetch.Origin) },

@@ -96,7 +96,7 @@ func (k *Keeper) recordBackoff(o *origin, err error) {
 
 	warning := o.warning(k.Current())
 	if before.interval == 0 && warning != "" {
-		k.Settings().Logger.Warn(warning, "error", err)
+		k.Logger.Warn(warning, "error", err)
 	}
 }
 

@@ -62,12 +62,12 @@ func TestServerWithoutCatalogue(t *testing.T) {
 					api.Serve(&server)
 				}
 
-				settings := leader.Settings{Logger: slog.New(slog.NewTextHandler(&log, nil)), Now: time.Now}
 				origins := func() []fetch.Source {
 					return []fetch.Source{{Kind: fetch.Origin, Name: "api", URL: &url.URL{Scheme: "http", Host: "api"}}}
 				}
 				keeper := leader.New(leader.Config{
-					Settings: func() leader.Settings { return settings },
+					Logger: slog.New(slog.NewTextHandler(&log, nil)), Now: time.Now,
+					Settings: func() leader.Settings { return leader.Settings{} },
 					Fetcher:  fetch.New(fetch.Config{Node: "test", Transport: n.Host("edge").Transport()}),
 					Origins:  origins, Reachable: origins, Peers: func() []fetch.Source { return nil },
 					Promotion: func() []byte { return nil }, Changed: func() {}, RolesChanged: func() {},

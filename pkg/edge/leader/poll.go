@@ -84,8 +84,7 @@ func (o *origin) hasFailedPoll(now time.Time) bool {
 
 // observe updates the list of origins from the settings and the health checks, and returns it as an event.
 func (k *Keeper) observe(reachable []fetch.Source) event {
-	cfg := k.Settings()
-	e := event{now: cfg.Now(), takeover: cfg.Takeover}
+	e := event{now: k.Now(), takeover: k.Settings().Takeover}
 
 	known := k.origins
 	k.origins = nil
@@ -151,7 +150,7 @@ func (p *poller) openOtherConnection(o origin) {
 // recordPoll stores the result of a poll that began in a round.
 func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
 	o.pollBegan = time.Time{}
-	o.polled = p.Settings().Now()
+	o.polled = p.Now()
 	o.round = round
 	o.gotError = err != nil
 	o.keptRequestWaiting = false

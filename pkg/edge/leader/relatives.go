@@ -23,7 +23,7 @@ func (k *Keeper) isRelative(node fetch.Source) bool {
 // nameAt returns the name by which a sibling knows this process.
 func (k *Keeper) nameAt(sibling fetch.Source) string {
 	if !k.isRelative(sibling) {
-		return k.Settings().Node
+		return k.Node
 	}
 
 	self, _ := k.relatives()

@@ -208,6 +208,6 @@ func (p *poller) logNewLeader(next state, reason string) {
 		return
 	}
 
-	p.Settings().Logger.Warn("another origin leads", "origin", next.Leader, "before", p.state.Leader,
+	p.Logger.Warn("another origin leads", "origin", next.Leader, "before", p.state.Leader,
 		"reason", reason, "release", next.Data.Release)
 }

@@ -81,10 +81,8 @@ func (r *record) read(text []byte) error {
 
 // load passes the copies of a file to use until it accepts one. It returns where that copy was, or "".
 func (k *Keeper) load(name string, use func([]byte) error) (from string) {
-	cfg := k.Settings()
-
-	if cfg.State != "" {
-		path := filepath.Join(cfg.State, name)
+	if k.State != "" {
+		path := filepath.Join(k.State, name)
 		text, err := os.ReadFile(path)
 		if err == nil {
 			err = use(text)
@@ -93,22 +91,23 @@ func (k *Keeper) load(name string, use func([]byte) error) (from string) {
 			return "state folder"
 		}
 		if !os.IsNotExist(err) {
-			cfg.Logger.Warn("a saved file is invalid and will be replaced", "file", path, "error", err)
+			k.Logger.Warn("a saved file is invalid and will be replaced", "file", path, "error", err)
 		}
 	}
 
-	if cfg.Copies == nil {
+	copies := k.Settings().Copies
+	if copies == nil {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), overdueAfter)
 	defer cancel()
 
-	text, ok := cfg.Copies.GetBlob(ctx, name)
+	text, ok := copies.GetBlob(ctx, name)
 	if !ok {
 		return ""
 	}
 	if err := use(text); err != nil {
-		cfg.Logger.Warn("the copy of a file in the cache is invalid", "file", name, "error", err)
+		k.Logger.Warn("the copy of a file in the cache is invalid", "file", name, "error", err)
 		return ""
 	}
 	return "cache"
@@ -136,27 +135,25 @@ func (k *Keeper) saveState(ctx context.Context) {
 		changed = append(changed, savedFile{catalogueFile, current.Text})
 	}
 
-	cfg := k.Settings()
-	if cfg.Copies != nil {
+	if copies := k.Settings().Copies; copies != nil {
 		for _, f := range changed {
-			cfg.Copies.PutBlob(ctx, f.name, f.text)
+			copies.PutBlob(ctx, f.name, f.text)
 		}
 	}
-	if cfg.State != "" && len(changed) > 0 {
+	if k.State != "" && len(changed) > 0 {
 		k.disk.save(changed)
 	}
 }
 
 // writeFile replaces a file in the state folder, unless it has that text.
 func (k *Keeper) writeFile(f savedFile) {
-	cfg := k.Settings()
-	path := filepath.Join(cfg.State, f.name)
+	path := filepath.Join(k.State, f.name)
 
 	old, err := os.ReadFile(path)
 	if err == nil && bytes.Equal(old, f.text) {
 		return
 	}
 	if err := writefile.Replace(path, f.text, 0o644); err != nil {
-		cfg.Logger.Warn("cannot save a file", "file", path, "error", err)
+		k.Logger.Warn("cannot save a file", "file", path, "error", err)
 	}
 }

@@ -90,9 +90,9 @@ func newPolledNode(t *testing.T, network *simnet.Network, versions ...*Version) 
 		n.servers = append(n.servers, n.newServer(fetch.Origin, string(rune('a'+i)), v))
 	}
 
-	settings := Settings{Logger: slog.New(slog.NewTextHandler(&n.log, nil)), Now: time.Now}
 	n.Keeper = New(Config{
-		Settings: func() Settings { return settings },
+		Logger: slog.New(slog.NewTextHandler(&n.log, nil)), Now: time.Now,
+		Settings: func() Settings { return Settings{} },
 		Fetcher:  fetch.New(fetch.Config{Node: "test", Transport: network.Host("edge").Transport()}),
 		Origins:  listing(n.servers...), Reachable: listing(n.servers...), Peers: listing(),
 		Promotion: func() []byte { return nil }, Changed: func() {}, RolesChanged: func() {},

@@ -190,7 +190,7 @@ func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source, wait time.
 	if theirs != nil && !theirs.data().is(mine) {
 		_, err = p.ask(ctx, sibling, maxPause, http.Header{SwitchField: {p.nameAt(sibling)}})
 		if err != nil {
-			p.Settings().Logger.Warn("a sibling has not confirmed the switch to other data",
+			p.Logger.Warn("a sibling has not confirmed the switch to other data",
 				"sibling", sibling.Name, "release", mine.Release, "error", err)
 			return
 		}

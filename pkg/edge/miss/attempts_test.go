@@ -217,8 +217,7 @@ func TestOnlyAnOriginsDenialCountsAsHeld(t *testing.T) {
 	const held = `mirrornet_negative_answers_total{node="asia-1",region="asia",result="held"}`
 	denial, lost := refusedFor(errUnconfirmed), failing(errNoResponse)
 
-	scene{nodes: neighbour}.run(t, func(s *stage) {
-		s.metrics = observe.NewMetrics("asia-1", "asia")
+	scene{nodes: neighbour, ownMetrics: observe.NewMetrics("asia-1", "asia")}.run(t, func(s *stage) {
 		s.walkWith(s.t.Context(), httpcache.Lookup{}, denial, lost)
 		s.walkWith(s.t.Context(), httpcache.Lookup{}, lost, denial)
 

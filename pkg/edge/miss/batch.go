@@ -83,7 +83,7 @@ func (b *Batch) WantsElements() bool {
 // noteProvenance records where the elements have come from, for Cache-Status and for the metrics.
 func (m *miss) noteProvenance(s gather.Split) {
 	m.Batch.provenance.Store(&s)
-	m.Metrics().BatchElements(s.Store, s.Peer, s.Origin, s.Stale)
+	m.Metrics.BatchElements(s.Store, s.Peer, s.Origin, s.Stale)
 }
 
 // describe returns resp, or a copy whose Cache-Status tells the sources of the elements. b and resp may be nil.

@@ -48,7 +48,7 @@ func (m *miss) confirm(at attempt, a *fetch.Answer, resp *httpcache.Response) er
 			resp.Replaces = true
 		}
 		if secondOpinion {
-			m.Metrics().Negative("overruled")
+			m.Metrics.Negative("overruled")
 		}
 
 		m.unconfirmed.Delete(m.Key)
@@ -64,7 +64,7 @@ func (m *miss) confirm(at attempt, a *fetch.Answer, resp *httpcache.Response) er
 	repeated := seen && earlier.status == status
 	if repeated && (secondOpinion || now.Sub(earlier.since) >= confirmAfter) {
 		m.unconfirmed.Delete(m.Key)
-		m.Metrics().Negative("replaced")
+		m.Metrics.Negative("replaced")
 		resp.Replaces = true
 		return nil
 	}

@@ -39,8 +39,8 @@ type Config struct {
 	Network   *fetch.Client
 	Topology  *topology.View
 	Catalogue *leader.Keeper
-	Purges    func() *purge.Network
-	Metrics   func() *observe.Metrics
+	Purges    *purge.Network
+	Metrics   *observe.Metrics
 	// Patience returns the response header timeout for an origin that may take limit, or zero if limit is zero.
 	Patience func(limit time.Duration, repeatable bool) time.Duration
 }

@@ -18,7 +18,7 @@ func (f *Fetcher) Proxy(ctx context.Context, dataset string, nodes []fetch.Sourc
 		return a, err
 	}
 
-	f.Purges().Wait(ctx)
+	f.Purges.Wait(ctx)
 	asked := &httpcache.Request{Dataset: dataset, Method: out.Method, Target: out.Target, Header: out.Header, Body: body}
 	if f.purgeOf(asked, a.Response.Header) != purge.Valid {
 		a.Response.Body.Close()
@@ -29,7 +29,7 @@ func (f *Fetcher) Proxy(ctx context.Context, dataset string, nodes []fetch.Sourc
 
 // purgeOf returns the effect of this node's purges on another edge's response to a request that has bypassed the cache.
 func (f *Fetcher) purgeOf(asked *httpcache.Request, h http.Header) purge.Verdict {
-	log := f.Purges().Log()
+	log := f.Purges.Log()
 	stamp := log.Latest(h.Get(httpcache.PurgesField))
 
 	isPage := h.Get("Cache-Status") == "" // pages do not come from a cache

@@ -35,10 +35,11 @@ func (savedCatalogue) GetBlob(_ context.Context, name string) ([]byte, bool) {
 
 // newKeeper returns a keeper of the saved catalogue. The origin named leading leads.
 func newKeeper() *leader.Keeper {
-	settings := leader.Settings{Copies: savedCatalogue{}, Logger: slog.New(slog.DiscardHandler), Now: time.Now}
-	k := leader.New(leader.Config{Settings: func() leader.Settings { return settings },
-		Origins: func() []fetch.Source { return []fetch.Source{{Kind: fetch.Origin, Name: "leading"}} },
-		Changed: func() {}, RolesChanged: func() {}})
+	k := leader.New(leader.Config{
+		Logger: slog.New(slog.DiscardHandler), Now: time.Now,
+		Settings: func() leader.Settings { return leader.Settings{Copies: savedCatalogue{}} },
+		Origins:  func() []fetch.Source { return []fetch.Source{{Kind: fetch.Origin, Name: "leading"}} },
+		Changed:  func() {}, RolesChanged: func() {}})
 
 	k.Restore()
 	return k
@@ -67,7 +68,7 @@ func TestProxyRefusesWhatThisNodeHasPurged(t *testing.T) {
 			}))
 
 			f := New(Config{Network: fetch.New(fetch.Config{Transport: n.Host("edge").Transport()}), Catalogue: newKeeper(),
-				Cache: new(httpcache.Cache), Purges: func() *purge.Network { return purges }})
+				Cache: new(httpcache.Cache), Purges: purges})
 
 			out := fetch.Request{Method: "GET", Target: c.target, Header: http.Header{}, Repeatable: true}
 			if _, err := f.Proxy(t.Context(), "", nodes, out, nil); !errors.Is(err, c.want) {

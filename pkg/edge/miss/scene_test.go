@@ -1,6 +1,7 @@
 package miss
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"log/slog"
@@ -39,6 +40,8 @@ type scene struct {
 	parent           bool // europe is the parent of asia
 	shield           bool // the nodes of europe are next to the origins
 	nodesLackOrigins bool // they report that their origins are down
+
+	ownMetrics *observe.Metrics // for a test that reads them
 }
 
 // sceneOrigin is an origin of a scene. It is 200 ms away, unless it is near.
@@ -100,7 +103,7 @@ func (sc scene) run(t *testing.T, test func(*stage)) {
 	}
 
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
-		s := &stage{t: t, scene: sc, metrics: sharedMetrics, handler: http.NotFound}
+		s := &stage{t: t, scene: sc, metrics: cmp.Or(sc.ownMetrics, sharedMetrics), handler: http.NotFound}
 		s.startTracker()
 		for _, o := range sc.origins {
 			n.Host(o.host).Serve(s.server(o))
@@ -123,9 +126,7 @@ func (s *stage) startTracker() {
 			RTT: 100 * time.Millisecond, NoOrigin: s.scene.nodesLackOrigins}
 	}
 
-	settings := topology.Settings{Node: "asia-1", Region: "asia", Maps: s, Members: s, Health: stageHealth{s},
-		Statements: s, Metrics: s.metrics, Logger: slog.New(slog.DiscardHandler), Now: time.Now,
-		ShieldDetour: time.Second}
+	var settings topology.Settings
 	published := map[string]*apispec.Published{}
 
 	for _, o := range s.scene.origins {
@@ -145,11 +146,14 @@ func (s *stage) startTracker() {
 
 	s.regions = s.newMap()
 	s.tracker = topology.New(topology.Config{
-		Settings:    func() topology.Settings { return settings },
-		Updated:     func(*topology.Snapshot, bool) {},
-		OriginWorks: func(string) bool { return false },
-		Canaries:    func() []apispec.Canary { return []apispec.Canary{{Class: "lookup", Target: "/lookup/A"}} },
-		Published:   func(name string) (*apispec.Published, []apispec.Canary) { return published[name], nil },
+		Node: "asia-1", Region: "asia", Maps: s, Members: s, Health: stageHealth{s},
+		Statements: s, Metrics: s.metrics, Logger: slog.New(slog.DiscardHandler), Now: time.Now,
+		ShieldDetour: time.Second,
+		Settings:     func() topology.Settings { return settings },
+		Updated:      func(*topology.Snapshot, bool) {},
+		OriginWorks:  func(string) bool { return false },
+		Canaries:     func() []apispec.Canary { return []apispec.Canary{{Class: "lookup", Target: "/lookup/A"}} },
+		Published:    func(name string) (*apispec.Published, []apispec.Canary) { return published[name], nil },
 	})
 	s.tracker.Refresh()
 }
@@ -182,7 +186,9 @@ func (s *stage) newFetcher(network *fetch.Client) *Fetcher {
 	view, logger := s.tracker.Default(), slog.New(slog.DiscardHandler)
 
 	keeper := leader.New(leader.Config{
-		Settings:     func() leader.Settings { return leader.Settings{Logger: logger, Now: time.Now} },
+		Logger:       logger,
+		Now:          time.Now,
+		Settings:     func() leader.Settings { return leader.Settings{} },
 		Fetcher:      network,
 		Origins:      view.Sources,
 		Reachable:    func() []fetch.Source { return view.Snapshot().ReachableOrigins("") },
@@ -208,8 +214,8 @@ func (s *stage) newFetcher(network *fetch.Client) *Fetcher {
 	})
 
 	return New(Config{Cache: cache, Network: network, Topology: view, Catalogue: keeper,
-		Purges:   func() *purge.Network { return purges },
-		Metrics:  func() *observe.Metrics { return s.metrics },
+		Purges:   purges,
+		Metrics:  s.metrics,
 		Patience: func(limit time.Duration, _ bool) time.Duration { return limit },
 	})
 }
@@ -333,7 +339,7 @@ func publicFile(s *stage)     { s.Kind = httpcache.File }
 func classLost(s *stage)      { s.Snapshot.LostClasses = []string{s.class} }
 func viaMirror(s *stage)      { s.fromMirror = true }
 func overloaded(s *stage)     { s.Snapshot.Status["asia"] = route.Status{Overloaded: true} }
-func purged(s *stage)         { s.Purges().Purge(s.t.Context(), purge.Request{All: true}) }
+func purged(s *stage)         { s.Purges.Purge(s.t.Context(), purge.Request{All: true}) }
 
 // sending gives the request to the sources a header.
 func sending(name string) change { return func(s *stage) { s.Header.Set(name, "a=b") } }

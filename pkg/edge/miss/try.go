@@ -131,7 +131,7 @@ func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (R
 	}
 
 	if at.remote { // the response may name purges that this node is still getting
-		m.Purges().Wait(ctx)
+		m.Purges.Wait(ctx)
 	}
 	return m.acceptUnread(at, a)
 }

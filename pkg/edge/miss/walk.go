@@ -108,7 +108,7 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup, 
 
 		// An origin has denied a stored response, and no other has confirmed that. The metrics call that "held".
 		if at.isOriginsStep && errors.Is(err, errUnconfirmed) {
-			m.Metrics().Negative("held")
+			m.Metrics.Negative("held")
 		}
 		soFar.record(at, got, err)
 	}

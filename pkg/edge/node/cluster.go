@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/gossip/announce"
 	"mirrornet/pkg/gossip/roster"
@@ -80,26 +81,26 @@ func (s statements) Share(topic, subject string, value []byte) error {
 	return s.Gossip.Share(topic, subject, value, 0)
 }
 
-func (s statements) Statements(topic string) []edge.Statement {
+func (s statements) Statements(topic string) []topology.Statement {
 	list := s.Gossip.Statements(topic)
-	out := make([]edge.Statement, len(list))
+	out := make([]topology.Statement, len(list))
 	for i, st := range list {
-		out[i] = edge.Statement{Topic: st.Topic, Subject: st.Subject, Writer: st.Writer, Value: st.Value, Left: st.Left}
+		out[i] = topology.Statement{Topic: st.Topic, Subject: st.Subject, Writer: st.Writer, Value: st.Value, Left: st.Left}
 	}
 	return out
 }
 
 // Members returns the nodes known by gossip, or only this node if gossip is disabled.
-func (cl *cluster) Members() []edge.Member {
+func (cl *cluster) Members() []topology.Member {
 	if cl.gossip == nil {
-		return []edge.Member{{Node: cl.config.Node, Region: cl.config.Region, Advertise: cl.config.Advertise,
+		return []topology.Member{{Node: cl.config.Node, Region: cl.config.Region, Advertise: cl.config.Advertise,
 			Revision: cl.maps.Map().Revision(), State: string(gossip.Alive), Self: true}}
 	}
 
 	nodes := slices.DeleteFunc(cl.gossip.Nodes(), cl.forgotten)
-	members := make([]edge.Member, len(nodes))
+	members := make([]topology.Member, len(nodes))
 	for i, g := range nodes {
-		members[i] = edge.Member{Node: g.Name, Region: g.Region, Advertise: g.Advertise, Revision: g.Revision,
+		members[i] = topology.Member{Node: g.Name, Region: g.Region, Advertise: g.Advertise, Revision: g.Revision,
 			State: string(g.State),
 			Since: g.Since, RTT: g.RTT, Self: g.Self}
 	}

@@ -45,58 +45,68 @@ type edgeParts struct {
 }
 
 func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgeParts) (*edge.Edge, error) {
-	answer, unsafeAnswer := c.AnswerTimeouts()
+	id := edge.Identity{
+		Node: c.Node, Region: c.Region, Version: version, Addresses: c.Addresses, AnswersDNS: c.DNS.Listen != "",
+		Catalogue: c.Catalogue, State: c.State, SpillBytes: c.Spill, BudgetBytes: budgetBytes(c.Memory),
+		ShieldDetour: c.ShieldDetour, PrivateClients: privateNetwork(c.Advertise),
+	}
+
 	cache := parts.cache
-	cfg := edge.Config{
-		Node: c.Node, Region: c.Region, Version: version, Addresses: c.Addresses, State: c.State,
-		AnswersDNS:  c.DNS.Listen != "",
-		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom,
-		RefuseIncompleteFiles: c.RefuseIncompleteFiles,
-		ShieldDetour:          c.ShieldDetour, WarmStart: warmStart(c, cache, parts.keys),
-		Origins: c.Origins, OriginOptions: c.OriginOptions, Catalogue: c.Catalogue, Transport: parts.transport,
-		Timeout: answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: c.Timeouts.Body,
-		SpillBytes: c.Spill, BudgetBytes: budgetBytes(c.Memory), DatasetOrigins: c.DatasetOrigins,
-		TrustedProxies: c.TrustedProxies, PrivateClients: privateNetwork(c.Advertise), Locator: parts.locator,
-		Maps: parts.maps, Members: parts.cluster, Health: parts.health, Limits: c.Limits, Blocks: parts.blocks,
+	deps := edge.Deps{
+		Maps: parts.maps, Members: parts.cluster, Health: parts.health, Locator: parts.locator, Blocks: parts.blocks,
 		Drains:    func() map[string]string { return drainEnds(parts.drains) },
 		Announced: func() map[region.Name]bool { return announcedRegions(parts.maps) },
-		Store:     cache.store, Aliases: cache.fastPathTable(), AliasHeads: cache.memory == nil,
-		Home: parts.pages.Explorer, Network: parts.pages.Network, Assets: parts.pages.Assets(),
+
+		Store: cache.store, Aliases: cache.fastPathTable(), AliasHeads: cache.memory == nil,
+		Purges: parts.purgeLog.network, Relatives: parts.purgeLog.relatives.Processes,
+		WarmStart: warmStart(c, cache, parts.keys),
 		Files: edge.Files{Connections: c.Files.Connections, SiteConnections: c.Files.SiteConnections,
 			Default: c.Files.Default},
-		Documents: dashboard.Documents,
-		Events:    parts.hub.Events(), History: parts.history, Tracer: parts.tracer,
-		Metrics: parts.metrics, Logger: logs.Events, Access: logs.Access, Purges: parts.purgeLog.network,
-		TakeoverTimeout: c.Timeouts.Takeover,
-		Relatives:       parts.purgeLog.relatives.Processes,
-		Complete:        func(r status.Report) status.Report { return parts.hub.Complete(parts.cluster.withAbsent(r)) },
+
+		Home: parts.pages.Explorer, Network: parts.pages.Network, Assets: parts.pages.Assets(),
+		Documents: dashboard.Documents, Events: parts.hub.Events(), History: parts.history,
+		Complete: func(r status.Report) status.Report { return parts.hub.Complete(parts.cluster.withAbsent(r)) },
+
+		Metrics: parts.metrics, Logger: logs.Events, Access: logs.Access, Tracer: parts.tracer, Transport: parts.transport,
 	}
 
 	if cache.memcached != nil {
-		cfg.SharedCopies = cache.memcached
+		deps.SharedCopies = cache.memcached
 	}
 	if cache.disk != nil {
-		cfg.Copies = diskCopies{cache.disk, logs.Events}
-		cfg.AliasUsed = cache.disk.NoteUse
-		cfg.Files.Open = cache.files.open
-		cfg.Files.IsOpen = cache.files.isOpen
+		deps.Copies = diskCopies{cache.disk, logs.Events}
+		deps.AliasUsed = cache.disk.NoteUse
+		deps.Files.Open = cache.files.open
+		deps.Files.IsOpen = cache.files.isOpen
 	}
 	if g := parts.cluster.gossip; g != nil { // a standalone node trusts no other edge
-		cfg.HopKeys = parts.keys.hopKeys
-		cfg.Keys = parts.keys.fingerprints
-		cfg.Statements = statements{g}
+		deps.HopKeys = parts.keys.hopKeys
+		deps.Keys = parts.keys.fingerprints
+		deps.Statements = statements{g}
 	}
 	if parts.originKeys != nil {
-		cfg.ClientKeys = parts.originKeys.Keys
+		deps.ClientKeys = parts.originKeys.Keys
 	}
 
-	e, err := edge.New(cfg)
+	e, err := edge.New(id, deps, edgeSettings(c))
 	if err != nil {
 		return nil, err
 	}
 
 	parts.purgeLog.relatives.Handle(e.RelativeHandler())
 	return e, nil
+}
+
+// edgeSettings returns the edge's settings, for the start and for each reload.
+func edgeSettings(c settings.Config) edge.Settings {
+	answer, unsafeAnswer := c.AnswerTimeouts()
+
+	return edge.Settings{
+		Origins: c.Origins, OriginOptions: c.OriginOptions, DatasetOrigins: c.DatasetOrigins,
+		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, RefuseIncompleteFiles: c.RefuseIncompleteFiles,
+		PurgeFrom: c.PurgeFrom, Limits: c.Limits, TrustedProxies: c.TrustedProxies,
+		Timeout: answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: c.Timeouts.Body, TakeoverTimeout: c.Timeouts.Takeover,
+	}
 }
 
 // privateNetwork reports whether the host of a base URL is a private or loopback address.

@@ -3,7 +3,6 @@ package node
 import (
 	"errors"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/settings"
 )
 
@@ -69,14 +68,6 @@ func (r *reloader) reloadEdge(next settings.Config) (change, error) {
 	return change{apply: func() {
 		r.transport.SetConnectTimeout(next.Timeouts.Connect)
 		r.stalls.SetTimeout(next.Timeouts.Send)
-
-		answer, unsafeAnswer := next.AnswerTimeouts()
-		_ = r.edge.Reconfigure(edge.Settings{ // cannot fail: valid settings have an origin
-			Origins: next.Origins, OriginOptions: next.OriginOptions, TrustedProxies: next.TrustedProxies,
-			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject, PurgeFrom: next.PurgeFrom, Limits: next.Limits,
-			RefuseIncompleteFiles: next.RefuseIncompleteFiles,
-			Timeout:               answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: next.Timeouts.Body,
-			TakeoverTimeout: next.Timeouts.Takeover, DatasetOrigins: next.DatasetOrigins,
-		})
+		_ = r.edge.Reconfigure(edgeSettings(next)) // cannot fail: valid settings have an origin
 	}}, nil
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/geoip/geoupdate"
 	"mirrornet/pkg/util/cli"
@@ -39,7 +40,7 @@ type Config struct {
 	GuardReads      bool
 	Advertise       string
 	Origins         []*url.URL
-	OriginOptions   []edge.OriginOptions // by index in Origins
+	OriginOptions   []topology.OriginOptions // by index in Origins
 	Catalogue       edge.Mode
 	Memory          int64 // bytes; 0 disables the memory tier
 	MaxObject       int64 // bytes; 0 means the default

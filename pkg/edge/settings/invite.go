@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/route/geoip/geoupdate"
 )
 
@@ -42,7 +42,7 @@ func (c Config) Shared() map[string]string {
 	}
 
 	// An origin's own timeout is valid only within these two.
-	if slices.ContainsFunc(c.OriginOptions, func(o edge.OriginOptions) bool { return o.Timeout > 0 }) {
+	if slices.ContainsFunc(c.OriginOptions, func(o topology.OriginOptions) bool { return o.Timeout > 0 }) {
 		if c.answerSet {
 			shared["timeouts-answer"] = c.Timeouts.Answer.String()
 		}

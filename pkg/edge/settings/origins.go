@@ -8,6 +8,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/textfile"
 	"mirrornet/pkg/util/words"
@@ -111,7 +112,7 @@ func (c Config) timeoutProblems(o region.Origin) (problems []string) {
 // defaultOrigins returns the origins of the default dataset with their options.
 func (c Config) defaultOrigins() (list []region.Origin) {
 	for i, base := range c.Origins {
-		var o edge.OriginOptions
+		var o topology.OriginOptions
 		if i < len(c.OriginOptions) {
 			o = c.OriginOptions[i]
 		}

@@ -5,8 +5,8 @@ import (
 	"net"
 	"slices"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/admin/adminapi"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )
@@ -87,5 +87,5 @@ func ownerOf(o region.Origin, preferred region.Name, m *region.Map) (owner regio
 func (c *Config) addOrigin(o region.Origin) {
 	c.Origins = append(c.Origins, o.URL)
 	c.OriginOptions = append(c.OriginOptions,
-		edge.OriginOptions{Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout})
+		topology.OriginOptions{Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout})
 }

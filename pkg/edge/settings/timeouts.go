@@ -36,7 +36,7 @@ func (t *timeoutSettings) all() []setting {
 // Timeouts is the parsed timeouts section.
 type Timeouts struct{ Connect, Answer, UnsafeAnswer, Body, Send, Takeover time.Duration }
 
-// AnswerTimeouts returns the values for Timeout and UnsafeTimeout of edge.Config. They are zero if the edge is to
+// AnswerTimeouts returns the values for Timeout and UnsafeTimeout of edge.Settings. They are zero if the edge is to
 // choose, which lets it wait for a mirror.
 func (c Config) AnswerTimeouts() (answer, unsafe time.Duration) {
 	switch {

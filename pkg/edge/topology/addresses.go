@@ -32,11 +32,11 @@ type nodeFacts struct {
 
 // readFacts returns the facts of each node.
 func (tr *Tracker) readFacts() map[string]nodeFacts {
-	if tr.Settings().Statements == nil {
+	if tr.Statements == nil {
 		return nil
 	}
 
-	statements := tr.Settings().Statements.Statements(NodeTopic)
+	statements := tr.Statements.Statements(NodeTopic)
 	byNode := map[string]nodeFacts{}
 	for i, facts := range tr.parsedFacts.read(statements, parseNodeFacts) {
 		s := statements[i]
@@ -58,13 +58,12 @@ func parseNodeFacts(value []byte) *nodeFacts {
 
 // publishNode publishes this node's facts if they have changed.
 func (tr *Tracker) publishNode() {
-	cfg := tr.Settings()
-	if cfg.Statements == nil {
+	if tr.Statements == nil {
 		return
 	}
 
-	facts := nodeFacts{Addresses: cfg.Addresses, OriginRTT: tr.Snapshot().shield.originRTT,
-		Sites: tr.Snapshot().sites, AnswersDNS: cfg.AnswersDNS}
+	facts := nodeFacts{Addresses: tr.Addresses, OriginRTT: tr.Snapshot().shield.originRTT,
+		Sites: tr.Snapshot().sites, AnswersDNS: tr.AnswersDNS}
 	if further := tr.nonDefaultViews(); len(further) > 0 {
 		tr.publishDatasets(further)
 		facts.Datasets = true
@@ -72,16 +71,16 @@ func (tr *Tracker) publishNode() {
 	if tr.WarmToken != nil {
 		facts.WarmToken = tr.WarmToken()
 	}
-	if cfg.Keys != nil {
-		facts.Keys = cfg.Keys()
+	if tr.Keys != nil {
+		facts.Keys = tr.Keys()
 	}
 
 	value, err := json.Marshal(facts)
 	if err != nil || bytes.Equal(value, tr.published) {
 		return
 	}
-	if err := cfg.Statements.Share(NodeTopic, cfg.Node, value); err != nil {
-		cfg.Logger.Warn("cannot publish this node's public addresses", "error", err)
+	if err := tr.Statements.Share(NodeTopic, tr.Node, value); err != nil {
+		tr.Logger.Warn("cannot publish this node's public addresses", "error", err)
 		return
 	}
 	tr.published = value

@@ -34,11 +34,11 @@ type announcements map[string]datasetFacts
 
 // readAnnouncements returns the announcements of each dataset.
 func (tr *Tracker) readAnnouncements(nodes map[string]nodeFacts) map[region.DatasetName]announcements {
-	if tr.Settings().Statements == nil {
+	if tr.Statements == nil {
 		return nil
 	}
 
-	statements := tr.Settings().Statements.Statements(DatasetTopic)
+	statements := tr.Statements.Statements(DatasetTopic)
 	byDataset := map[region.DatasetName]announcements{}
 	for i, facts := range tr.parsedDatasets.read(statements, parseDatasetFacts) {
 		s := statements[i]
@@ -70,18 +70,16 @@ func parseDatasetFacts(value []byte) datasetFacts {
 // publishDatasets announces the further datasets, and withdraws what this node has announced besides them. That may
 // date from before a restart.
 func (tr *Tracker) publishDatasets(views []*View) {
-	cfg := tr.Settings()
-
 	wanted := map[string]datasetFacts{}
 	for _, v := range views {
 		snap := v.Snapshot()
-		wanted[cfg.Node+"/"+string(v.name)] = datasetFacts{Served: true, OriginRTT: snap.shield.originRTT, Sites: snap.sites,
+		wanted[tr.Node+"/"+string(v.name)] = datasetFacts{Served: true, OriginRTT: snap.shield.originRTT, Sites: snap.sites,
 			Without: snap.dampedLosses[:min(len(snap.dampedLosses), maxAnnouncedClasses)]}
 	}
 
 	published := map[string][]byte{}
-	for _, s := range cfg.Statements.Statements(DatasetTopic) {
-		if s.Writer != cfg.Node {
+	for _, s := range tr.Statements.Statements(DatasetTopic) {
+		if s.Writer != tr.Node {
 			continue
 		}
 
@@ -94,10 +92,10 @@ func (tr *Tracker) publishDatasets(views []*View) {
 	for subject, facts := range wanted {
 		value, err := json.Marshal(facts)
 		if err == nil && !bytes.Equal(value, published[subject]) {
-			err = cfg.Statements.Share(DatasetTopic, subject, value)
+			err = tr.Statements.Share(DatasetTopic, subject, value)
 		}
 		if err != nil {
-			cfg.Logger.Warn("cannot announce a dataset", "subject", subject, "error", err)
+			tr.Logger.Warn("cannot announce a dataset", "subject", subject, "error", err)
 		}
 	}
 }

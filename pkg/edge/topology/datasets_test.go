@@ -69,7 +69,7 @@ func regionOf(host string) region.Name {
 }
 
 // startNetwork starts the nodes and waits until they know each other. A name that ends in "-old" lacks grch37.
-func startNetwork(t *testing.T, change func(*topology.Settings), names ...string) *network {
+func startNetwork(t *testing.T, change func(*topology.Config), names ...string) *network {
 	n := &network{Network: simnet.New(t), nodes: map[string]*datasetNode{},
 		statements: map[string]topology.Statement{}, faults: map[string]fault{}}
 
@@ -113,20 +113,20 @@ func startNetwork(t *testing.T, change func(*topology.Settings), names ...string
 }
 
 // build returns the node's background tasks.
-func (n *datasetNode) build(address netip.Addr, change func(*topology.Settings)) []func(context.Context) {
+func (n *datasetNode) build(address netip.Addr, change func(*topology.Config)) []func(context.Context) {
 	probes := health.New(health.Config{Client: n.network.Host(n.name).Client(),
 		Targets: func() []health.Target { return n.Targets() }})
 
-	settings := topology.Settings{Node: n.name, Region: regionOf(n.name), Addresses: []netip.Addr{address},
-		Origins: []*url.URL{{Scheme: "http", Host: defaultOrigin}}, Timeout: 30 * time.Second,
+	settings := topology.Settings{Origins: []*url.URL{{Scheme: "http", Host: defaultOrigin}}, Timeout: 30 * time.Second}
+	config := topology.Config{Node: n.name, Region: regionOf(n.name), Addresses: []netip.Addr{address},
 		ShieldDetour: 50 * time.Millisecond, Maps: n, Members: n, Statements: n, Health: probes, Metrics: n.metrics,
-		Logger: slog.New(slog.DiscardHandler), Now: time.Now}
+		Logger: slog.New(slog.DiscardHandler), Now: time.Now, Settings: func() topology.Settings { return settings },
+		Canaries: twoCanaries, OriginWorks: func(string) bool { return false }, Updated: func(*topology.Snapshot, bool) {}}
 	if change != nil {
-		change(&settings)
+		change(&config)
 	}
 
-	n.Tracker = topology.New(topology.Config{Settings: func() topology.Settings { return settings },
-		Canaries: twoCanaries, OriginWorks: func(string) bool { return false }, Updated: func(*topology.Snapshot, bool) {}})
+	n.Tracker = topology.New(config)
 	n.Refresh()
 
 	if !strings.HasSuffix(n.name, "-old") {
@@ -243,8 +243,8 @@ func shieldOf(w *topology.Snapshot) string {
 }
 
 func TestDatasetUsesOnlyNodesThatServeIt(t *testing.T) {
-	withoutGossip := func(s *topology.Settings) { s.Statements = nil }
-	for _, change := range []func(*topology.Settings){nil, withoutGossip} {
+	withoutGossip := func(c *topology.Config) { c.Statements = nil }
+	for _, change := range []func(*topology.Config){nil, withoutGossip} {
 		synctest.Test(t, func(t *testing.T) {
 			n := startNetwork(t, change, "europe-1", "europe-old", "asia-1", "useast-old")
 			node := n.nodes["europe-1"]
@@ -272,7 +272,7 @@ func TestDatasetUsesOnlyNodesThatServeIt(t *testing.T) {
 
 func TestEachDatasetHasItsOwnShield(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		wideDetour := func(s *topology.Settings) { s.ShieldDetour = 150 * time.Millisecond }
+		wideDetour := func(c *topology.Config) { c.ShieldDetour = 150 * time.Millisecond }
 		n := startNetwork(t, wideDetour, "europe-1", "asia-1", "useast-1")
 		node := n.nodes["useast-1"]
 

@@ -13,7 +13,7 @@ var asia1V4, asia1V6 = entranceAt("asia-1", "10.0.1.1"), entranceAt("asia-1", "f
 // startWithoutRoute returns a scene with two regions that list both families. This node has no IPv6 route.
 func startWithoutRoute(t *testing.T) *scene {
 	s := newScene(t, "europe-1")
-	s.settings.Addresses = []netip.Addr{asia1V4.addr, asia1V6.addr}
+	s.config.Addresses = []netip.Addr{asia1V4.addr, asia1V6.addr}
 
 	noRoute := refused
 	noRoute.NoRoute = true

@@ -110,7 +110,7 @@ func TestDrainedNodeKeepsTheHostnamesThatOthersLack(t *testing.T) {
 	asia := entranceAt("asia-1", "10.0.1.1")
 	s := newScene(t, "europe-1")
 	together(listing("europe-1", europe1V4), withOwnAddress(asia.addr), drainedInFull("europe-1"))(s)
-	s.settings.AnswersDNS = true
+	s.config.AnswersDNS = true
 
 	snap := s.snapshot()
 	rest := snap.hostnames[0]

@@ -51,7 +51,7 @@ func reporting(node string, state findingState, entrances ...entrance) func(*sce
 }
 
 func withOwnAddress(a netip.Addr) func(*scene) {
-	return func(s *scene) { s.settings.Addresses = []netip.Addr{a} }
+	return func(s *scene) { s.config.Addresses = []netip.Addr{a} }
 }
 
 func TestEntrancesOfARegion(t *testing.T) {

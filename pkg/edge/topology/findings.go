@@ -95,18 +95,16 @@ func (e entrance) key() string { return fmt.Sprintf("%x ", rendezvous.Score(e.ID
 
 // findings returns the statements that hold the findings of all nodes.
 func (tr *Tracker) findings() []Statement {
-	if tr.Settings().Statements == nil {
+	if tr.Statements == nil {
 		return nil
 	}
-	return tr.Settings().Statements.Statements(EntranceTopic)
+	return tr.Statements.Statements(EntranceTopic)
 }
 
 // publishFindings gossips each finding of this node that has changed or is ageing.
 func (tr *Tracker) publishFindings(snap *Snapshot) {
-	cfg := tr.Settings()
-
 	for _, e := range snap.entrances {
-		next, ok := snap.nextFinding(e, cfg.Addresses)
+		next, ok := snap.nextFinding(e, tr.Addresses)
 		if !ok {
 			continue
 		}
@@ -117,7 +115,7 @@ func (tr *Tracker) publishFindings(snap *Snapshot) {
 			continue
 		}
 
-		tr.shareOnEntrance(e.key()+cfg.Node, next.encode(), e.own.exists())
+		tr.shareOnEntrance(e.key()+tr.Node, next.encode(), e.own.exists())
 	}
 }
 
@@ -127,12 +125,12 @@ func (tr *Tracker) shareOnEntrance(subject string, value []byte, exists bool) {
 	if !exists && tr.countOwnFindings() >= maxFindings {
 		return
 	}
-	_ = tr.Settings().Statements.Share(EntranceTopic, subject, value) // the next snapshot tries again
+	_ = tr.Statements.Share(EntranceTopic, subject, value) // the next snapshot tries again
 }
 
 func (tr *Tracker) countOwnFindings() (count int) {
 	for _, s := range tr.findings() {
-		if s.Writer == tr.Settings().Node {
+		if s.Writer == tr.Node {
 			count++
 		}
 	}
@@ -346,7 +344,7 @@ func (tr *Tracker) Reopen(name region.Name) (found bool, err error) {
 		value := finding{state: resumed, cause: e.combined.cause}.encode()
 		for _, s := range tr.findings() {
 			if strings.HasPrefix(s.Subject, e.key()) {
-				err = errors.Join(err, tr.Settings().Statements.Share(EntranceTopic, s.Subject, value))
+				err = errors.Join(err, tr.Statements.Share(EntranceTopic, s.Subject, value))
 			}
 		}
 	}

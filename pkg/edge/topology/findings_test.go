@@ -200,7 +200,7 @@ func TestUnchangedFindingIsNotPublishedAgain(t *testing.T) {
 	s := newScene(t, "europe-1")
 	together(listing("europe-1"), reporting("asia-1", works, europeURL), results(passing, europeURL.ID))(s)
 	counter := &countingStatements{scene: s}
-	s.settings.Statements = counter
+	s.config.Statements = counter
 
 	s.witness()
 	if counter.findings != 0 {
@@ -244,7 +244,7 @@ func TestWitnessDoesNotAbstainWhileItsProbesSucceed(t *testing.T) {
 	s.probe(func(p *health.TargetStatus) { p.Back = true }, europeURL.ID)
 	s.probe(unreachable, "node europe-1")
 	counter := &countingStatements{scene: s}
-	s.settings.Statements = counter
+	s.config.Statements = counter
 
 	s.witness()
 	if counter.findings != 0 {

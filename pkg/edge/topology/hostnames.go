@@ -43,7 +43,7 @@ type hostname struct {
 // hostnamesToCheck returns the shared hostnames, and then the regional ones.
 func (tr *Tracker) hostnamesToCheck(snap *Snapshot) (list []hostname) {
 	// Without a name server, no hostname ever moves. Its records are made elsewhere.
-	if !tr.Settings().AnswersDNS && !snap.knowsNameServer() {
+	if !tr.AnswersDNS && !snap.knowsNameServer() {
 		return nil
 	}
 
@@ -162,7 +162,7 @@ func (tr *Tracker) publishHostnameReports(snap *Snapshot) {
 		if bytes.Equal(value, last.Value) && !isAgeing(last) {
 			continue
 		}
-		tr.shareOnEntrance(reportSubject(e, tr.Settings().Node), value, last.Value != nil)
+		tr.shareOnEntrance(reportSubject(e, tr.Node), value, last.Value != nil)
 	}
 }
 

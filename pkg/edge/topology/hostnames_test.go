@@ -16,7 +16,7 @@ var asiaAtEurope = "hostname asia.test at " + europe1V4.ID
 // startChecker returns a scene in which this node answers DNS, and gets in at europe-1's address.
 func startChecker(t *testing.T) *scene {
 	s := newScene(t, "europe-1", "africa-1")
-	s.settings.AnswersDNS = true
+	s.config.AnswersDNS = true
 
 	entranceProbes := passing
 	entranceProbes.LastOK = secondsAgo(1)
@@ -94,7 +94,7 @@ func TestReportThatCounts(t *testing.T) {
 	checkSituations(t, startChecker, read, []situation[string]{
 		{"the checker's", together(older, own, newer), "own"},
 		{"the newest without a checker", together(noChecker, own, newer, older), "newer"},
-		{"none without a name server", together(own, func(s *scene) { s.settings.AnswersDNS = false }), ""},
+		{"none without a name server", together(own, func(s *scene) { s.config.AnswersDNS = false }), ""},
 	})
 }
 

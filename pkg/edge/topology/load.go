@@ -103,7 +103,6 @@ func smoothingWeight(elapsed, window time.Duration) float64 {
 
 // UpdateLoad samples and publishes this node's load and totals each region's. It reports whether routing is affected.
 func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
-	cfg := tr.Settings()
 	m := &tr.load
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -117,11 +116,11 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	totals := tr.totalLoads(snap, own)
 
 	// Shedding needs the limits in the region's file, and the time since an earlier sample.
-	if self, hasFile := snap.Map.Region(cfg.Region); hasFile && !lastSample.IsZero() {
-		total := totals[cfg.Region]
+	if self, hasFile := snap.Map.Region(tr.Region); hasFile && !lastSample.IsZero() {
+		total := totals[tr.Region]
 
-		if snap.decidesShedding(cfg.Node) {
-			room := totals.spareCapacity(snap, cfg.Region)
+		if snap.decidesShedding(tr.Node) {
+			room := totals.spareCapacity(snap, tr.Region)
 			m.shedFraction = nextShed(m.shedFraction, total.RPS, self.SoftRPS, room, now.Sub(lastSample))
 			total.Spill = roundToStep(m.shedFraction, own.Spill)
 			total.Over = exceedsHardLimit(total.RPS, self.HardRPS, own.Over)
@@ -130,19 +129,19 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 			m.shedFraction = float64(total.Spill) / 100
 		}
 
-		totals[cfg.Region] = total
+		totals[tr.Region] = total
 		own.Spill, own.Over = total.Spill, total.Over
 	}
-	m.publish(cfg, own, len(snap.members), now)
+	m.publish(&tr.Config, own, len(snap.members), now)
 
 	old := m.known.Swap(&totals)
 	return old == nil || !old.routesLike(totals)
 }
 
 // publish gossips this node's report if the other nodes need it. The caller holds m.mu.
-func (m *loadMeter) publish(cfg Settings, own loadReport, nodes int, now time.Time) {
+func (m *loadMeter) publish(c *Config, own loadReport, nodes int, now time.Time) {
 	// A node without gossip tells nobody, but its next decision starts from this one.
-	if cfg.Statements == nil {
+	if c.Statements == nil {
 		m.published = own
 		return
 	}
@@ -155,7 +154,7 @@ func (m *loadMeter) publish(cfg Settings, own loadReport, nodes int, now time.Ti
 	if err != nil {
 		return
 	}
-	err = cfg.Statements.Share(LoadTopic, cfg.Node, text)
+	err = c.Statements.Share(LoadTopic, c.Node, text)
 	if err != nil {
 		return
 	}
@@ -192,7 +191,7 @@ func publishInterval(nodes int) time.Duration {
 // totalLoads adds up the rates of each region's serving nodes. own is this node's report.
 func (tr *Tracker) totalLoads(snap *Snapshot, own loadReport) loads {
 	reports := tr.readLoadReports()
-	reports[tr.Settings().Node] = own
+	reports[tr.Node] = own
 
 	totals := loads{}
 	for _, r := range snap.Map.Regions() {
@@ -214,7 +213,7 @@ func (tr *Tracker) totalLoads(snap *Snapshot, own loadReport) loads {
 // readLoadReports returns the valid report of each node.
 func (tr *Tracker) readLoadReports() map[string]loadReport {
 	reports := map[string]loadReport{}
-	statements := tr.Settings().Statements
+	statements := tr.Statements
 	if statements == nil {
 		return reports
 	}
@@ -249,7 +248,7 @@ func (tr *Tracker) Load(r region.Name) (perSecond float64, spill int, over bool)
 // and requests from siblings.
 func (tr *Tracker) Served() uint64 {
 	fromSiblings := tr.load.siblings.Load() // read first, so that the difference cannot be negative
-	return tr.Settings().Metrics.Served() - fromSiblings
+	return tr.Metrics.Served() - fromSiblings
 }
 
 // CountForwarded notes a request from another node. A sibling's request already counts as that sibling's load.

@@ -26,31 +26,40 @@ func TestWhichLoadReportsArePublished(t *testing.T) {
 	} {
 		s := newScene(t)
 		var m loadMeter
-		m.publish(s.settings, c.was, 3, s.now)
+		m.publish(&s.config, c.was, 3, s.now)
 		if len(s.statements) != 1 {
 			t.Fatalf("%s: the first report is not published", c.name)
 		}
 
 		s.statements = nil
-		m.publish(s.settings, c.next, 3, s.now.Add(c.after))
+		m.publish(&s.config, c.next, 3, s.now.Add(c.after))
 		if published := len(s.statements) > 0; published != c.want {
 			t.Errorf("%s: published is %t", c.name, published)
 		}
 	}
 }
 
-// fullStatements refuses every statement.
-type fullStatements struct{ *scene }
+// fullStatements refuses every statement until it has room.
+type fullStatements struct {
+	*scene
+	hasRoom bool
+}
 
-func (fullStatements) Share(string, string, []byte) error { return errors.New("no room") }
+func (f *fullStatements) Share(topic, subject string, value []byte) error {
+	if !f.hasRoom {
+		return errors.New("no room")
+	}
+	return f.scene.Share(topic, subject, value)
+}
 
 func TestRefusedLoadReportIsPublishedAtTheNextSample(t *testing.T) {
 	s := newScene(t)
+	statements := &fullStatements{scene: s}
+	s.config.Statements = statements
 	tr := s.tracker()
 
-	s.settings.Statements = fullStatements{s}
 	tr.UpdateLoad(s.now)
-	s.settings.Statements = s
+	statements.hasRoom = true
 	tr.UpdateLoad(s.now.Add(loadEvery))
 
 	if len(s.Statements(LoadTopic)) != 1 {
@@ -115,7 +124,7 @@ func TestNodeTakesOverTheSpillOfItsSibling(t *testing.T) {
 
 func TestRegionWithoutAFileGetsNoLoad(t *testing.T) {
 	s := newScene(t)
-	s.settings.Region = "mars"
+	s.config.Region = "mars"
 	tr := s.tracker()
 	tr.UpdateLoad(s.now)
 	tr.UpdateLoad(s.now.Add(loadEvery))
@@ -127,7 +136,7 @@ func TestRegionWithoutAFileGetsNoLoad(t *testing.T) {
 
 func TestNodeWithoutGossipSamplesItsLoad(t *testing.T) {
 	s := newScene(t)
-	s.settings.Statements = nil
+	s.config.Statements = nil
 	tr := s.tracker()
 
 	tr.UpdateLoad(s.now)

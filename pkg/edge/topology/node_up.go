@@ -20,7 +20,7 @@ func (tr *Tracker) IsDown(s fetch.Source) bool {
 	if s.Kind.Edge() {
 		return tr.Default().NodeUp(s.Name) == nil
 	}
-	return tr.Settings().Health.View().Status["origin "+s.Name].State == health.Unreachable
+	return tr.Health.View().Status["origin "+s.Name].State == health.Unreachable
 }
 
 // markNodes tracks the other nodes of a new snapshot. A draining node keeps its requests, because it finishes them.

@@ -34,8 +34,9 @@ type origin struct {
 	ownCanaries []apispec.Canary   // of such an origin; the catalogue's may need a database that it lacks
 }
 
-// origins returns the default dataset's origins: the node's own, and then the replicas of its region.
-func (s Settings) origins() []region.Origin {
+// defaultOrigins returns the default dataset's origins: the node's own, and then the replicas of its region.
+func (tr *Tracker) defaultOrigins() []region.Origin {
+	s := tr.Settings()
 	own := make([]region.Origin, len(s.Origins))
 	for i, base := range s.Origins {
 		var o OriginOptions
@@ -45,15 +46,14 @@ func (s Settings) origins() []region.Origin {
 		own[i] = region.Origin{URL: base, Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout}
 	}
 
-	return append(own, s.Maps.Map().ReplicasAfter(own, s.Region)...)
+	return append(own, tr.Maps.Map().ReplicasAfter(own, tr.Region)...)
 }
 
 // origins returns the dataset's origins in order of preference.
 func (v *View) origins() []origin {
 	var replicas []region.Origin
 	if v.name == "" { // replicas serve only the default dataset
-		settings := v.tracker.Settings()
-		own, _ := settings.Maps.Map().Region(settings.Region)
+		own, _ := v.tracker.Maps.Map().Region(v.tracker.Region)
 		replicas = own.Replicas
 	}
 

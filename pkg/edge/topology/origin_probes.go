@@ -34,13 +34,13 @@ func ClassID(originID, class string) string { return originID + " " + class }
 
 // originTargets returns the probes of all origins.
 func (v *View) originTargets() (targets []health.Target) {
-	cfg, origins := v.tracker.Settings(), v.probedOrigins()
-	choosesShield := cfg.ShieldDetour > 0 && len(cfg.Maps.Map().Regions()) > 1
+	timeout, origins := v.tracker.Settings().Timeout, v.probedOrigins()
+	choosesShield := v.tracker.ShieldDetour > 0 && len(v.tracker.Maps.Map().Regions()) > 1
 
 	for _, o := range origins {
 		base := health.Target{
 			ID: OriginID(o.name()), Kind: health.Origin, URL: o.base.String(), Host: o.Host, Every: originEvery,
-			Patience: min(cfg.Timeout, cmp.Or(o.Timeout, cfg.Timeout)), // as long as a client's request would wait
+			Patience: min(timeout, cmp.Or(o.Timeout, timeout)), // as long as a client's request would wait
 			Proxied:  v.config.HoldsFiles && egress.Applies(o.base, o.Host),
 		}
 

@@ -244,7 +244,7 @@ func TestSiteIsProbedOnlyOnDemand(t *testing.T) {
 
 	checkSituations(t, startAlone, ofSite, []situation[schedule]{
 		{"the network chooses a shield", nil, schedule{onDemand: true, firstProbes: distanceProbes}},
-		{"it does not", func(s *scene) { s.settings.ShieldDetour = 0 }, schedule{onDemand: true}},
+		{"it does not", func(s *scene) { s.config.ShieldDetour = 0 }, schedule{onDemand: true}},
 		{"the site is a replica", writing("asia", "replicas: [http://origin]"), schedule{}},
 	})
 

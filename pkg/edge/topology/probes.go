@@ -32,8 +32,8 @@ func NodeID(node string) string { return "node " + node }
 // Targets returns the probe targets: the nodes and the entrances that this one observes, and the likely shields
 // and the origins of each dataset.
 func (tr *Tracker) Targets() []health.Target {
-	cfg, views := tr.Settings(), tr.views()
-	m, members := cfg.Maps.Map(), cfg.Members.Members()
+	views := tr.views()
+	m, members := tr.Maps.Map(), tr.Members.Members()
 	observed := tr.observed(m, members)
 
 	var targets []health.Target
@@ -73,7 +73,6 @@ func (tr *Tracker) canariesOf(s fetch.Source) []apispec.Canary {
 
 // Report passes the result of a real request to health checks and metrics.
 func (tr *Tracker) Report(a fetch.Attempt) {
-	cfg := tr.Settings()
 	id := NodeID(a.Source.Name)
 	if a.Source.Kind == fetch.Origin {
 		id = "origin " + a.Source.Name
@@ -83,30 +82,30 @@ func (tr *Tracker) Report(a fetch.Attempt) {
 	result := "error"
 	switch {
 	case isForeign:
-		cfg.Health.ReportFailure(id, foreign)
+		tr.Health.ReportFailure(id, foreign)
 		tr.logForeign(a.Source, foreign)
 	case a.Late() && a.Source.Kind == fetch.Origin: // it may be slow for this request only
 		late := fmt.Errorf("%w: %w", health.ErrLate, a.Err)
-		cfg.Health.ReportFailure(id, late)
+		tr.Health.ReportFailure(id, late)
 		if errors.Is(a.Err, fetch.ErrWaiting) {
 			// The origin has sent no response at all. It becomes unreachable once all of its canaries fail too.
 			for _, c := range tr.canariesOf(a.Source) {
-				cfg.Health.ReportFailure(id+" "+c.Class, late)
+				tr.Health.ReportFailure(id+" "+c.Class, late)
 			}
 			return // the attempt is counted when it ends
 		}
 	case a.Err != nil:
-		cfg.Health.ReportFailure(id, a.Err)
+		tr.Health.ReportFailure(id, a.Err)
 	default:
 		result = fmt.Sprintf("%dxx", a.Status/100)
 		if a.Status < 500 {
-			cfg.Health.ReportSuccess(id)
+			tr.Health.ReportSuccess(id)
 		} else if canaries := tr.canariesOf(a.Source); a.Source.Kind == fetch.Origin && len(canaries) > 1 {
-			cfg.Health.ReportFailure(ClassID(id, canaries[1].Class), health.ErrLate) // no failure, but wakes all classes
+			tr.Health.ReportFailure(ClassID(id, canaries[1].Class), health.ErrLate) // no failure, but wakes all classes
 		}
 	}
 
-	cfg.Metrics.Fetch(string(a.Source.Kind), a.Source.Name, result)
+	tr.Metrics.Fetch(string(a.Source.Kind), a.Source.Name, result)
 }
 
 // logForeign logs another program's response, once a minute for each source. The probes may never meet that program.
@@ -117,7 +116,7 @@ func (tr *Tracker) logForeign(source fetch.Source, foreign *provenance.Foreign) 
 	}
 
 	tr.loggedForeign.Add(source.Name, time.Minute, now)
-	tr.Settings().Logger.Warn("another server has answered in a source's place; its response is not used",
+	tr.Logger.Warn("another server has answered in a source's place; its response is not used",
 		"source", source.Name, "status", foreign.Status, "type", foreign.Type)
 }
 

@@ -30,7 +30,7 @@ func TestFailedProbeOfAnAddress(t *testing.T) {
 	}
 	start := func() *scene {
 		s := newScene(t, "europe-2", "europe-1")
-		s.settings.Addresses = []netip.Addr{netip.MustParseAddr("10.0.0.9"), netip.MustParseAddr("fd00::9")}
+		s.config.Addresses = []netip.Addr{netip.MustParseAddr("10.0.0.9"), netip.MustParseAddr("fd00::9")}
 		serves(s, "europe-1", "10.0.0.1", "fd00::1")
 		return s
 	}
@@ -51,7 +51,7 @@ func TestFailedProbeOfAnAddress(t *testing.T) {
 		{"the node has not responded since",
 			probing(func(p *health.TargetStatus) { failed(p); p.Since = p.LastOK }, v6), reached},
 		{"this node lacks IPv6",
-			together(probing(failed, v6), func(s *scene) { s.settings.Addresses = s.settings.Addresses[:1] }), reached},
+			together(probing(failed, v6), func(s *scene) { s.config.Addresses = s.config.Addresses[:1] }), reached},
 		{"neither ever responded", probing(failed, v4, v6), reached},
 		{"the node drains", probing(draining, "node europe-1"),
 			"[{10.0.0.1 false} {fd00::1 false}], no IPv4 false, no IPv6 false"},
@@ -93,7 +93,7 @@ func TestRequestsCountForTheHealthOfTheirSource(t *testing.T) {
 		"node b failed":            {Source: node, Err: errors.New("refused")},
 	} {
 		got := &reports{scene: newScene(t)}
-		got.settings.Health = got
+		got.config.Health = got
 
 		got.tracker().Report(attempt)
 		if got.text != want {

@@ -35,7 +35,6 @@ type roundTrips struct {
 // UpdateRTTs publishes this node's changed digests and merges those of all nodes. It reports whether routing may be
 // affected.
 func (tr *Tracker) UpdateRTTs(now time.Time) (changed bool) {
-	cfg := tr.Settings()
 	t := &tr.trips
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -52,8 +51,8 @@ func (tr *Tracker) UpdateRTTs(now time.Time) (changed bool) {
 				continue
 			}
 			t.published[i] = digest
-			if cfg.Statements != nil {
-				cfg.Statements.Share(RTTTopic, cfg.Node+"/"+strconv.Itoa(i), digest)
+			if tr.Statements != nil {
+				tr.Statements.Share(RTTTopic, tr.Node+"/"+strconv.Itoa(i), digest)
 			}
 		}
 	}
@@ -70,16 +69,16 @@ func (tr *Tracker) UpdateRTTs(now time.Time) (changed bool) {
 	}
 
 	for _, digest := range t.published {
-		add(cfg.Region, digest)
+		add(tr.Region, digest)
 	}
-	if cfg.Statements != nil {
+	if tr.Statements != nil {
 		of := map[string]region.Name{}
 		for _, m := range tr.Snapshot().members {
 			if m.present() && !m.Self {
 				of[m.Node] = m.Region
 			}
 		}
-		for _, s := range cfg.Statements.Statements(RTTTopic) {
+		for _, s := range tr.Statements.Statements(RTTTopic) {
 			if node, _, ok := strings.Cut(s.Subject, "/"); ok && node == s.Writer && of[node] != "" {
 				add(of[node], s.Value)
 			}
@@ -90,7 +89,7 @@ func (tr *Tracker) UpdateRTTs(now time.Time) (changed bool) {
 		t.hash = sum
 		m, bad := rtt.Merge(all)
 		if bad > 0 {
-			cfg.Logger.Warn("ignored malformed round-trip digests", "number", bad)
+			tr.Logger.Warn("ignored malformed round-trip digests", "number", bad)
 		}
 		t.known.Store(m)
 		return true

@@ -39,11 +39,11 @@ func newNode(t *testing.T, self region.Name, statements *[]topology.Statement) *
 	if n.regions, err = region.NewMap(network, regions...); err != nil {
 		t.Fatal(err)
 	}
-	settings := topology.Settings{Node: n.name, Region: self, Maps: n, Members: n, Statements: n,
-		Health: health.New(health.Config{}), Metrics: observe.NewMetrics(n.name, string(self)),
-		Logger: slog.New(slog.DiscardHandler), Now: time.Now}
 	n.Tracker = topology.New(topology.Config{
-		Settings: func() topology.Settings { return settings },
+		Node: n.name, Region: self, Maps: n, Members: n, Statements: n,
+		Health: health.New(health.Config{}), Metrics: observe.NewMetrics(n.name, string(self)),
+		Logger: slog.New(slog.DiscardHandler), Now: time.Now,
+		Settings: func() topology.Settings { return topology.Settings{} },
 		Canaries: func() []apispec.Canary { return nil },
 		Updated:  func(_ *topology.Snapshot, rerouted bool) { n.rerouted = n.rerouted || rerouted },
 	})

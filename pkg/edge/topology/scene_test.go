@@ -28,6 +28,7 @@ var sceneMetrics = observe.NewMetrics("asia-1", "asia")
 // A scene is all that the node asia-1 knows at one moment. At first every node serves, and the origin is 200 ms away.
 type scene struct {
 	t          *testing.T
+	config     Config
 	settings   Settings
 	now        time.Time
 	files      map[region.Name]string // further lines of region files
@@ -42,10 +43,11 @@ type scene struct {
 func newScene(t *testing.T, others ...string) *scene {
 	s := &scene{t: t, now: time.Unix(1e9, 0), files: map[region.Name]string{}, drains: map[string]string{},
 		probes: map[string]health.TargetStatus{}}
-	s.settings = Settings{Node: "asia-1", Region: "asia", Origins: []*url.URL{{Scheme: "http", Host: "origin"}},
+	s.settings = Settings{Origins: []*url.URL{{Scheme: "http", Host: "origin"}}, Timeout: 30 * time.Second}
+	s.config = Config{Node: "asia-1", Region: "asia",
 		Maps: s, Members: s, Health: s, Statements: s, Drains: func() map[string]string { return s.drains },
 		Metrics: sceneMetrics, Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return s.now },
-		ShieldDetour: 50 * ms, Timeout: 30 * time.Second}
+		ShieldDetour: 50 * ms}
 
 	for i, node := range append([]string{"asia-1"}, others...) {
 		name, _, _ := strings.Cut(node, "-")
@@ -127,11 +129,15 @@ func (s *scene) tracker() *Tracker {
 		s.t.Fatal(err)
 	}
 
-	tr := New(Config{Settings: func() Settings { return s.settings }, Updated: func(*Snapshot, bool) {},
-		OriginWorks: func(string) bool { return false },
-		Canaries: func() []apispec.Canary {
-			return []apispec.Canary{{Class: "lookup", Target: "/lookup"}, {Class: "vep", Target: "/vep"}}
-		}})
+	c := s.config
+	c.Settings = func() Settings { return s.settings }
+	c.Updated = func(*Snapshot, bool) {}
+	c.OriginWorks = func(string) bool { return false }
+	c.Canaries = func() []apispec.Canary {
+		return []apispec.Canary{{Class: "lookup", Target: "/lookup"}, {Class: "vep", Target: "/vep"}}
+	}
+
+	tr := New(c)
 	tr.Refresh()
 	return tr
 }

@@ -38,7 +38,7 @@ type shieldState struct {
 
 // observeShield chooses the shield. All nodes apply the same rule to the same published values, so they agree.
 func (v *View) observeShield(snap *Snapshot) {
-	detour, state := v.tracker.Settings().ShieldDetour, &v.shields
+	detour, state := v.tracker.ShieldDetour, &v.shields
 	if detour <= 0 {
 		return
 	}

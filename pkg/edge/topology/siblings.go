@@ -7,7 +7,7 @@ import "mirrornet/pkg/transport/fetch"
 func (v *View) Siblings() (sources []fetch.Source) {
 	snap := v.Snapshot()
 
-	for _, n := range v.tracker.Settings().Members.Members() {
+	for _, n := range v.tracker.Members.Members() {
 		if n.Self || n.Region != snap.Self || !n.present() {
 			continue
 		}

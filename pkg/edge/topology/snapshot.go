@@ -75,15 +75,14 @@ type observations struct {
 
 // observe reads the state of the network. The caller holds tr.observing.
 func (tr *Tracker) observe(withDatasets bool) *observations {
-	cfg := tr.Settings()
-	seen := &observations{now: cfg.Now(), regions: cfg.Maps.Map(), health: cfg.Health.View(),
-		members: cfg.Members.Members(), facts: tr.readFacts()}
+	seen := &observations{now: tr.Now(), regions: tr.Maps.Map(), health: tr.Health.View(),
+		members: tr.Members.Members(), facts: tr.readFacts()}
 
 	if withDatasets {
 		seen.announcements = tr.readAnnouncements(seen.facts)
 	}
-	if cfg.Drains != nil {
-		seen.drained = cfg.Drains()
+	if tr.Drains != nil {
+		seen.drained = tr.Drains()
 	}
 	return seen
 }
@@ -91,7 +90,7 @@ func (tr *Tracker) observe(withDatasets bool) *observations {
 func (v *View) newSnapshot(seen *observations) *Snapshot {
 	tr, now := v.tracker, seen.now
 	snap := &Snapshot{
-		World: route.World{Map: seen.regions, Self: tr.Settings().Region,
+		World: route.World{Map: seen.regions, Self: tr.Region,
 			Status: map[region.Name]route.Status{}, RTT: map[region.Name]time.Duration{}},
 		Dataset:      v.name,
 		Nodes:        map[region.Name][]Member{},

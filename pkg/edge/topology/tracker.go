@@ -64,12 +64,21 @@ type Statements interface {
 	Statements(topic string) []Statement
 }
 
-// Settings are the fields of edge.Config that a [Tracker] reads.
+// Settings are the values that may change while a [Tracker] runs.
 type Settings struct {
-	Node       string
-	Region     region.Name
-	Origins    []*url.URL
-	Addresses  []netip.Addr
+	Origins       []*url.URL
+	OriginOptions []OriginOptions // by index in Origins; may be shorter
+	Timeout       time.Duration   // for a response header
+}
+
+// Config configures a [Tracker] and the [View] of the default dataset.
+type Config struct {
+	Node         string
+	Region       region.Name
+	Addresses    []netip.Addr
+	AnswersDNS   bool
+	ShieldDetour time.Duration
+
 	Keys       func() []string
 	Maps       Maps
 	Members    Members
@@ -80,14 +89,6 @@ type Settings struct {
 	Logger     *slog.Logger
 	Now        func() time.Time
 
-	OriginOptions []OriginOptions // by index in Origins; may be shorter
-	ShieldDetour  time.Duration
-	Timeout       time.Duration // for a response header
-	AnswersDNS    bool
-}
-
-// Config configures a [Tracker] and the [View] of the default dataset.
-type Config struct {
 	Settings func() Settings // called at each use
 	// Canaries returns the catalogue's probe targets, one per endpoint class.
 	Canaries func() []apispec.Canary
@@ -139,13 +140,13 @@ type Tracker struct {
 // New returns a Tracker. It has no snapshot until the first Refresh.
 func New(c Config) *Tracker {
 	tr := &Tracker{Config: c, ClientRTTs: rtt.NewTable(rtt.Config{})}
-	tr.trips.seed, tr.trips.merged = maphash.MakeSeed(), c.Settings().Now()
+	tr.trips.seed, tr.trips.merged = maphash.MakeSeed(), c.Now()
 
 	tr.defaultView.tracker = tr
 	tr.defaultView.config = ViewConfig{Canaries: c.Canaries, Excluded: c.Excluded, Metered: c.Metered,
 		Published: c.Published, Updated: c.Updated, IsSite: c.IsSite,
 		HoldsFiles: c.HoldsFiles, HasOtherRelease: c.HasOtherRelease,
-		Origins: func() []region.Origin { return tr.Settings().origins() }}
+		Origins: tr.defaultOrigins}
 	return tr
 }
 
@@ -161,8 +162,8 @@ func (tr *Tracker) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		select {
 		case <-measure.C:
-			rttsChanged := tr.UpdateRTTs(tr.Settings().Now())
-			if tr.UpdateLoad(tr.Settings().Now()) || rttsChanged {
+			rttsChanged := tr.UpdateRTTs(tr.Now())
+			if tr.UpdateLoad(tr.Now()) || rttsChanged {
 				tr.Refresh()
 			}
 		case <-refresh.C:
@@ -208,6 +209,6 @@ func (tr *Tracker) Drain() { tr.draining.Store(true) }
 
 // Draining reports whether this node is shutting down or drained by an operator.
 func (tr *Tracker) Draining(snap *Snapshot) bool {
-	_, drained := snap.drained["node "+tr.Settings().Node]
+	_, drained := snap.drained["node "+tr.Node]
 	return drained || tr.draining.Load()
 }

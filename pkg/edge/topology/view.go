@@ -60,7 +60,7 @@ func (tr *Tracker) Remove(v *View) {
 	tr.observing.Lock()
 	defer tr.observing.Unlock()
 
-	tr.Settings().Metrics.NoDataset(string(v.name))
+	tr.Metrics.NoDataset(string(v.name))
 	tr.renew(slices.DeleteFunc(slices.Clone(tr.nonDefaultViews()), func(other *View) bool { return other == v }))
 }
 
@@ -110,5 +110,5 @@ func (v *View) replace(snap *Snapshot) {
 	v.contexts.cancelUnusable()
 	v.nodes.cancelUnusable()
 	v.config.Updated(snap, !same)
-	updateMetrics(v.tracker.Settings().Metrics, old, snap)
+	updateMetrics(v.tracker.Metrics, old, snap)
 }

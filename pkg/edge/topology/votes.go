@@ -31,7 +31,6 @@ type voteState struct {
 
 // observed returns the sorted names of the nodes that this one probes.
 func (tr *Tracker) observed(m *region.Map, members []Member) []string {
-	cfg := tr.Settings()
 	var nodes []health.Node
 	for _, n := range members {
 		if n.Self || (n.State != "left" && n.Advertise != "") {
@@ -43,7 +42,7 @@ func (tr *Tracker) observed(m *region.Map, members []Member) []string {
 	defer v.mu.Unlock()
 	if v.m != m || !slices.Equal(v.nodes, nodes) {
 		v.m, v.nodes = m, nodes
-		v.observed = health.Observed(health.Node{Name: cfg.Node, Region: cfg.Region}, nodes, likelySources(m, cfg.Region))
+		v.observed = health.Observed(health.Node{Name: tr.Node, Region: tr.Region}, nodes, likelySources(m, tr.Region))
 	}
 	return v.observed
 }
@@ -86,8 +85,7 @@ func ownVerdict(t health.TargetStatus, now time.Time) health.State {
 
 // countVotes returns this node's probe results, and those of all nodes combined. snap belongs to the default dataset.
 func (tr *Tracker) countVotes(snap *Snapshot, now time.Time) (map[string]health.State, map[string]health.Verdict) {
-	cfg := tr.Settings()
-	v := health.Electorate{Self: cfg.Node, Isolated: snap.Isolated, Own: map[string]health.State{},
+	v := health.Electorate{Self: tr.Node, Isolated: snap.Isolated, Own: map[string]health.State{},
 		OwnHeld: map[string]int64{}, Said: tr.readVotes()}
 
 	for _, n := range snap.members {
@@ -104,7 +102,7 @@ func (tr *Tracker) countVotes(snap *Snapshot, now time.Time) (map[string]health.
 	}
 
 	verdicts := health.Verdicts(v)
-	verdicts[cfg.Node] = health.Verdict{HeldUntil: v.SelfHeldUntil(cfg.Region)}
+	verdicts[tr.Node] = health.Verdict{HeldUntil: v.SelfHeldUntil(tr.Region)}
 	return v.Own, verdicts
 }
 
@@ -127,11 +125,11 @@ func describeHold(node string, until time.Time) string {
 
 // readVotes returns the probe results that each node has published.
 func (tr *Tracker) readVotes() map[string]health.Said {
-	if tr.Settings().Statements == nil {
+	if tr.Statements == nil {
 		return nil
 	}
 
-	statements := tr.Settings().Statements.Statements(HealthTopic)
+	statements := tr.Statements.Statements(HealthTopic)
 	byNode := map[string]health.Said{}
 	for i, said := range tr.parsedVotes.read(statements, parseVotes) {
 		s := statements[i]
@@ -153,8 +151,7 @@ func parseVotes(value []byte) *health.Said {
 
 // publishVotes publishes this node's probe results if they have changed.
 func (tr *Tracker) publishVotes(snap *Snapshot) {
-	cfg := tr.Settings()
-	if cfg.Statements == nil {
+	if tr.Statements == nil {
 		return
 	}
 	said := health.Said{Isolated: snap.Isolated, Not: map[string]health.State{}, Without: map[string][]string{},
@@ -186,7 +183,7 @@ func (tr *Tracker) publishVotes(snap *Snapshot) {
 
 	tr.publishFindings(tr.Snapshot())
 	tr.publishHostnameReports(tr.Snapshot())
-	if !bytes.Equal(text, v.published) && cfg.Statements.Share(HealthTopic, cfg.Node, text) == nil {
+	if !bytes.Equal(text, v.published) && tr.Statements.Share(HealthTopic, tr.Node, text) == nil {
 		v.published = text
 	}
 }

@@ -32,7 +32,6 @@ const (
 func (tr *Tracker) readEntrances(snap *Snapshot, verdicts map[string]health.Verdict, hostnames []hostname) (
 	list []entrance,
 ) {
-	cfg := tr.Settings()
 	live := snap.liveNodesByRegion()
 	candidates := snap.nodesAbleToProbe(verdicts)
 
@@ -48,15 +47,15 @@ func (tr *Tracker) readEntrances(snap *Snapshot, verdicts map[string]health.Verd
 			return cmp.Compare(rendezvous.Score(string(r.Name), a.Node), rendezvous.Score(string(r.Name), b.Node))
 		})
 
-		for _, e := range snap.entrancesOf(r, live[r.Name], cfg.Addresses) {
-			e.own = findings[e.key()+cfg.Node]
+		for _, e := range snap.entrancesOf(r, live[r.Name], tr.Addresses) {
+			e.own = findings[e.key()+tr.Node]
 			ranked := e.outsiders(candidates, len(live))
 			e.applyFindings(ranked, findings)
 
 			// DNS gives only addresses, so a URL gets no other hostname.
 			if len(hostnames) > 0 && !e.isURL() {
 				checker := snap.checkerOf(e, ranked, findings)
-				e.check = newHostnameCheck(reports[e.key()], checker, cfg.Node)
+				e.check = newHostnameCheck(reports[e.key()], checker, tr.Node)
 			}
 
 			// The votes already cover an entrance whose nodes are all unreachable. A node that is cut off from the
@@ -70,7 +69,7 @@ func (tr *Tracker) readEntrances(snap *Snapshot, verdicts map[string]health.Verd
 
 	closeDoubtfulIPv6(list, findings)
 	for i, e := range list {
-		list[i].Steady = snap.needsSteadyProbes(e, list, cfg.Addresses)
+		list[i].Steady = snap.needsSteadyProbes(e, list, tr.Addresses)
 	}
 	return list
 }

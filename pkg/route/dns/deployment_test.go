@@ -14,6 +14,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/test/sim/rig"
@@ -80,7 +81,7 @@ func (d *deployment) add(node string, addresses ...string) {
 		d.Server(address).Handle(d.proxy(node, address))
 	}
 
-	d.Edge(node, func(c *edge.Config) { c.Addresses, c.AnswersDNS, c.Drains = m.addresses, !d.noDNS, d.activeDrains })
+	d.Edge(node, func(c *rig.Config) { c.Addresses, c.AnswersDNS, c.Drains = m.addresses, !d.noDNS, d.activeDrains })
 	m.nameServer = newServer(Config{Node: node, TTL: 20 * time.Second, Limit: -1, Locator: places{d.Network},
 		Network: edgeView{d.Node(node).Edge}, Logger: slog.New(slog.DiscardHandler),
 		Dataset: func(name region.DatasetName) Network {
@@ -209,7 +210,7 @@ func (d *deployment) kill(node string) {
 
 // declareDead is gossip's verdict on a node that the others have lost, and that node's verdict on them.
 func (d *deployment) declareDead(node string) {
-	isDead := func(m *edge.Member) { m.State = "dead" }
+	isDead := func(m *topology.Member) { m.State = "dead" }
 
 	for other := range d.machines {
 		if other != node {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/util/geo"
@@ -309,7 +310,7 @@ func (tr *trial) playGossip() {
 				state = "alive"
 			}
 			if !s.has(nodeDies) {
-				tr.Node(s.node).ChangeMember(other.node, func(m *edge.Member) { m.State = state })
+				tr.Node(s.node).ChangeMember(other.node, func(m *topology.Member) { m.State = state })
 			}
 		}
 	}

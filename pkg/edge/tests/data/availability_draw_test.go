@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/sim/badday"
 	"mirrornet/pkg/test/sim/rig"
@@ -87,7 +86,7 @@ func drawNetwork(t *testing.T, n *rig.Network, seed uint64, counts *tally) *faul
 
 	m.note("nodes %v", m.nodes)
 	for _, node := range m.nodes {
-		n.Edge(node, rig.Probing, rig.Origins(listed[rig.RegionOf(node)]...), func(c *edge.Config) {
+		n.Edge(node, rig.Probing, rig.Origins(listed[rig.RegionOf(node)]...), func(c *rig.Config) {
 			c.ShieldDetour, c.Drains = shield, m.activeDrains
 			c.Store = watchedStore{c.Store, m, node}
 		})

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/region"
@@ -183,8 +183,8 @@ func (s *dayScene) useOrigins(healthPath string, names ...string) {
 		return
 	}
 
-	s.n.Configure(rig.Origins(names...), func(c *edge.Config) {
-		c.OriginOptions = slices.Repeat([]edge.OriginOptions{{HealthPath: healthPath}}, len(names))
+	s.n.Configure(rig.Origins(names...), func(c *rig.Config) {
+		c.OriginOptions = slices.Repeat([]topology.OriginOptions{{HealthPath: healthPath}}, len(names))
 	})
 }
 
@@ -219,7 +219,7 @@ func (s *dayScene) startMirror() {
 
 // startShield makes europe-1 the shield of the client's node, and gives it the bad days.
 func (s *dayScene) startShield() {
-	s.n.Configure(func(c *edge.Config) { c.ShieldDetour = 400 * time.Millisecond })
+	s.n.Configure(func(c *rig.Config) { c.ShieldDetour = 400 * time.Millisecond })
 	s.n.RoundTrip = func(a, b string) time.Duration {
 		if a == "asia-1" || b == "asia-1" {
 			return 100 * time.Millisecond

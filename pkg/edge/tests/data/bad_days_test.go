@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
@@ -367,7 +366,7 @@ func (s spoilingStore) Put(ctx context.Context, r *store.Response, keep time.Dur
 
 func TestStoredPagesAreMisses(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		n.Configure(func(c *edge.Config) { c.Store = spoilingStore{c.Store} })
+		n.Configure(func(c *rig.Config) { c.Store = spoilingStore{c.Store} })
 
 		s := newDayScene(t, n, dayVariant{})
 		s.source("origin", likeOrigin)

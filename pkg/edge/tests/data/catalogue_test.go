@@ -3,7 +3,6 @@ package data_test
 import (
 	"testing"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -11,7 +10,7 @@ import (
 func TestCatalogueIsKept(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		state := t.TempDir()
-		e := n.Edge("europe-1", edgetest.WithoutSavedFiles, func(c *edge.Config) { c.State = state })
+		e := n.Edge("europe-1", edgetest.WithoutSavedFiles, func(c *rig.Config) { c.State = state })
 		e.Origin.Kill()
 
 		e = e.Restart()

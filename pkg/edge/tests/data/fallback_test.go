@@ -10,7 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/clientsig"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -94,7 +93,7 @@ func TestRateLimitedClientStaysInItsRegion(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := startUnpublished(t, n, []string{"europe-origin"}, []string{"europe-1", "asia-1"}, func(c *edge.Config) {
+		s := startUnpublished(t, n, []string{"europe-origin"}, []string{"europe-1", "asia-1"}, func(c *rig.Config) {
 			c.ClientKeys = func() *clientsig.Keys { return keys }
 		})
 		s.Node("europe-1").Get("/id/human.1")

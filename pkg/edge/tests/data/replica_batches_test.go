@@ -11,7 +11,6 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -41,7 +40,7 @@ func startBatchScene(t *testing.T, n *rig.Network, replica speciesOrigin, tiers 
 	return batchScene{disks: disks, replicaScene: startReplicas(t, n, replica, func(s *replicaScene) {
 		s.setOrigin("europe-origin", leader)
 		s.members = append([]string{"europe-1"}, asia...)
-		s.change = func(c *edge.Config) {
+		s.change = func(c *rig.Config) {
 			if disk := disks[c.Node]; disk != nil {
 				c.Store = tiers(disk)
 			}

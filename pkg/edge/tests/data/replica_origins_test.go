@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/batch/elements"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -157,7 +156,7 @@ func startReplicas(t *testing.T, n *rig.Network, replica speciesOrigin, change .
 		f(s)
 	}
 
-	n.Configure(rig.Probing, rig.Origins(s.origins...), func(c *edge.Config) { c.ShieldDetour = time.Second }, s.change)
+	n.Configure(rig.Probing, rig.Origins(s.origins...), func(c *rig.Config) { c.ShieldDetour = time.Second }, s.change)
 	n.Edges(s.members...)
 	time.Sleep(edgetest.NoticeTime)
 	return s

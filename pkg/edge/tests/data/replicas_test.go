@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -117,7 +116,7 @@ func TestPartialReplicaServesWhatItHolds(t *testing.T) {
 func TestWhichOriginIsAskedFirst(t *testing.T) {
 	listed := func(hosts ...string) func(*replicaScene) {
 		return func(s *replicaScene) {
-			s.change = func(c *edge.Config) {
+			s.change = func(c *rig.Config) {
 				if c.Region == "asia" {
 					rig.Origins(hosts...)(c)
 				}
@@ -128,7 +127,7 @@ func TestWhichOriginIsAskedFirst(t *testing.T) {
 		s.setOrigin("useast-replica", leadingOrigin)
 		s.origins = []string{"europe-origin", "useast-replica", "asia-replica"}
 	}
-	noShield := func(s *replicaScene) { s.change = func(c *edge.Config) { c.ShieldDetour = 0 } }
+	noShield := func(s *replicaScene) { s.change = func(c *rig.Config) { c.ShieldDetour = 0 } }
 
 	type fetches struct {
 		request replicaRequest
@@ -264,7 +263,7 @@ func TestRegionWithReplicaIsCutOff(t *testing.T) {
 func TestPartialReplicaWithoutTheLeadingOrigin(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s := startReplicas(t, n, partialReplica, func(s *replicaScene) {
-			s.change = func(c *edge.Config) {
+			s.change = func(c *rig.Config) {
 				if c.Region == "europe" {
 					c.Origins = c.Origins[:1]
 				}

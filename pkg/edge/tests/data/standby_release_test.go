@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -135,7 +134,7 @@ func TestCorrectedStandbyAnswersWhatTheLeadingOriginFails(t *testing.T) {
 
 func TestCorrectedRegionAnswersWhatTheLeadingOriginFails(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		n.Configure(func(c *edge.Config) { rig.Origins(string(c.Region) + "-a")(c) })
+		n.Configure(func(c *rig.Config) { rig.Origins(string(c.Region) + "-a")(c) })
 
 		r := startChangeover(t, n, []string{"asia-1", "europe-1"}, []string{"asia-a", "europe-a"})
 		r.play(servesUnpublished("asia-a", 0, rig.Abort), servesUnpublished("europe-a", 1, nil), wait(time.Minute))

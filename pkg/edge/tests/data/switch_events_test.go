@@ -16,7 +16,7 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/rollout"
@@ -179,9 +179,9 @@ func starts(node string) event {
 	return func(r *changeover) {
 		purges := purge.New(purge.Config{Self: rollout.Peer{Node: node}, Peers: func() []rollout.Peer { return nil }})
 
-		e := r.Edge(node, rig.Probing, func(c *edge.Config) {
+		e := r.Edge(node, rig.Probing, func(c *rig.Config) {
 			c.Store, c.Purges = r.stores[c.Region], purges
-			c.OriginOptions = slices.Repeat([]edge.OriginOptions{{HealthPath: "/thing/a"}}, len(c.Origins))
+			c.OriginOptions = slices.Repeat([]topology.OriginOptions{{HealthPath: "/thing/a"}}, len(c.Origins))
 			c.Relatives = func() (string, []rollout.Peer) { return r.relatives(node, purges) }
 		})
 

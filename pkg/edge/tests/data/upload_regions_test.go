@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/race"
@@ -99,7 +100,7 @@ func startWithoutOrigin(n *rig.Network, mode edge.Mode, others ...string) (*rig.
 
 	asia := n.Edge("asia-1", rig.Origins("lost"))
 	for i, name := range others {
-		asia.ChangeMember(name, func(m *edge.Member) { m.RTT = time.Duration(1+i) * time.Millisecond })
+		asia.ChangeMember(name, func(m *topology.Member) { m.RTT = time.Duration(1+i) * time.Millisecond })
 	}
 	return asia, origin
 }

@@ -30,7 +30,7 @@ func TestGenomeViewersCanReadFiles(t *testing.T) {
 	for name, mode := range map[string]edge.Mode{"beside an API": edge.Auto, "without a catalogue": edge.None} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
 			s := edgetest.NewMirroredSite(t, n, edgetest.ShortFile)
-			n.Configure(func(c *edge.Config) { c.Catalogue = mode })
+			n.Configure(func(c *rig.Config) { c.Catalogue = mode })
 			europe, asia := s.TwoRegions()
 
 			for _, c := range []struct {

@@ -11,7 +11,6 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -248,7 +247,7 @@ func TestFilesSurviveDenialsDuringADownload(t *testing.T) {
 	for _, name := range []string{"403", "404", "a maintenance page"} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
 			s := edgetest.NewMirroredSite(t, n, 6<<20)
-			e := s.Edge("europe-1", func(c *edge.Config) { c.Files.Connections = 2 })
+			e := s.Edge("europe-1", func(c *rig.Config) { c.Files.Connections = 2 })
 
 			done := beginDownload(e, edgetest.MirroredFile)
 			s.Handle(siteOutages[name])
@@ -267,7 +266,7 @@ func TestFilesIgnoreDenialsOfRelease7(t *testing.T) {
 		disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
 		disk.Put(t.Context(), &store.Response{Key: httpcache.KeyIn("ftp", "file /pub/a.gz"), Status: 404,
 			Header: http.Header{"Cache-Control": {"max-age=60"}}, RequestTime: n.Now(), ResponseTime: n.Now()}, time.Hour)
-		e := n.Edge("europe-1", func(c *edge.Config) { c.Files.Open = func() *store.Disk { return disk } })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.Files.Open = func() *store.Disk { return disk } })
 
 		s.Kill()
 		if got := e.Get(edgetest.MirroredFile); got.Status != 503 {

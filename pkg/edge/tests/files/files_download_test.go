@@ -7,14 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
 
-func oneConnection(c *edge.Config) { c.Files.Connections = 1 }
+func oneConnection(c *rig.Config) { c.Files.Connections = 1 }
 
-func withoutFileStore(c *edge.Config) { c.Files.Open = nil }
+func withoutFileStore(c *rig.Config) { c.Files.Open = nil }
 
 func TestFilesComeOverSeveralConnections(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -25,7 +24,7 @@ func TestFilesComeOverSeveralConnections(t *testing.T) {
 		"whole":           {connections: 8},
 		"resumed":         {fields: []string{"Range", "bytes=1000-"}, connections: 8},
 		"without a store": {option: withoutFileStore, connections: 8},
-		"lowered":         {option: func(c *edge.Config) { c.Files.Connections = 2 }, connections: 2},
+		"lowered":         {option: func(c *rig.Config) { c.Files.Connections = 2 }, connections: 2},
 	} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
 			s := edgetest.NewMirroredSite(t, n, edgetest.MediumFile)

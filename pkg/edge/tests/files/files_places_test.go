@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -86,7 +85,7 @@ func (s *limitedSite) downloadAll(all *sync.WaitGroup, e *rig.Edge, clients int)
 }
 
 func siteConnections(limit int) rig.Option {
-	return func(c *edge.Config) { c.Files.SiteConnections = limit }
+	return func(c *rig.Config) { c.Files.SiteConnections = limit }
 }
 
 func TestFilesShareTheConnectionsOfASite(t *testing.T) {

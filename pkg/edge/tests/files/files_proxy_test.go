@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/fetch"
@@ -37,7 +36,7 @@ func TestOnlyFilesComeThroughTheProxy(t *testing.T) {
 	n.ChangeNetwork(func(network *region.Network) {
 		network.Datasets = []region.Dataset{{Name: "ftp", Files: true, Origins: []region.Origin{{URL: server}}}}
 	})
-	e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) {
+	e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) {
 		c.Origins = []*url.URL{server}
 		c.Transport = fetch.NewPool(nil, time.Minute)
 	})

@@ -10,7 +10,6 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -22,7 +21,7 @@ func TestFilesHaveOneKeyAndTheirOwnStore(t *testing.T) {
 		s := edgetest.NewMirroredSite(t, n, edgetest.ShortFile)
 		memory := store.NewMemory(store.MemoryConfig{})
 		disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
-		e := s.Edge("europe-1", func(c *edge.Config) { c.Store = store.NewTiered(memory, disk) })
+		e := s.Edge("europe-1", func(c *rig.Config) { c.Store = store.NewTiered(memory, disk) })
 
 		for _, request := range [][]string{
 			{edgetest.MirroredFile}, {edgetest.MirroredFile + "?a=1"}, {"/datasets/ftp//pub/./%61.gz"}, {"/pub/a.gz", "Host",
@@ -154,7 +153,7 @@ func TestFilesCanBePurged(t *testing.T) {
 func TestFilesAreSitesInTheStatus(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s := edgetest.NewMirroredSite(t, n, edgetest.ShortFile)
-		e := s.Edge("europe-1", func(c *edge.Config) {
+		e := s.Edge("europe-1", func(c *rig.Config) {
 			c.DatasetOrigins = map[region.DatasetName][]region.Origin{"ftp": {{URL: rig.URL("site/private")}}}
 		})
 

@@ -11,7 +11,7 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -41,7 +41,7 @@ func newChangingFleet(t *testing.T, n *rig.Network, size int, paths ...string) *
 		}
 		return 2 * time.Millisecond
 	}
-	n.Configure(rig.Probing, func(c *edge.Config) { c.ShieldDetour = 400 * time.Millisecond })
+	n.Configure(rig.Probing, func(c *rig.Config) { c.ShieldDetour = 400 * time.Millisecond })
 
 	f := &changingFleet{FolderSite: edgetest.NewFolderSite(t, n, size, paths...), saved: map[string]savedState{}}
 	n.ChangeNetwork(func(network *region.Network) { network.Datasets[0].Origins[0].HealthPath = "/" })
@@ -68,7 +68,7 @@ func (f *changingFleet) startProcess(name string) {
 	f.running = append(f.running, name)
 	f.mu.Unlock()
 
-	e := f.N.Edge(name, func(c *edge.Config) {
+	e := f.N.Edge(name, func(c *rig.Config) {
 		c.Files.Open = func() *store.Disk { return saved.files }
 		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: name, URL: "http://" + name}, Log: saved.purges,
 			Transport: c.Transport, Peers: func() []rollout.Peer { return f.peersOf(name) },
@@ -91,7 +91,7 @@ func (f *changingFleet) stop(name string) {
 func (f *changingFleet) gossip() {
 	for _, e := range f.nodes() {
 		for _, other := range f.N.Nodes() {
-			e.ChangeMember(other.Name, func(m *edge.Member) {
+			e.ChangeMember(other.Name, func(m *topology.Member) {
 				m.State = "alive"
 				if !other.IsAlive() {
 					m.State = "left"

@@ -12,7 +12,6 @@ import (
 
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -68,11 +67,11 @@ func (s *vcfSite) set(version, machines int) {
 // edge starts a node with a disk tier.
 func (s *vcfSite) edge(name string, options ...rig.Option) *rig.Edge {
 	disk := edgetest.OpenDisk(s.t, store.DiskConfig{Dir: s.t.TempDir(), Bytes: 64 << 20})
-	withDisk := func(c *edge.Config) { c.Store = store.NewTiered(c.Store, disk) }
+	withDisk := func(c *rig.Config) { c.Store = store.NewTiered(c.Store, disk) }
 	return s.n.Edge(name, append(options, rig.NoCatalogue, withDisk)...)
 }
 
-func refusingIncompleteFiles(c *edge.Config) { c.RefuseIncompleteFiles = true }
+func refusingIncompleteFiles(c *rig.Config) { c.RefuseIncompleteFiles = true }
 
 // htsRun is a run of a program that reads with htslib.
 type htsRun struct {

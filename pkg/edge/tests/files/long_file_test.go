@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -78,7 +77,7 @@ func TestLongBodyBeyondALimitIsStreamed(t *testing.T) {
 	} {
 		for _, declared := range []bool{true, false} {
 			rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-				s := edgetest.NewFileScene(t, n, tc.disk, func(c *edge.Config) { c.MaxObject = tc.maxObject })
+				s := edgetest.NewFileScene(t, n, tc.disk, func(c *rig.Config) { c.MaxObject = tc.maxObject })
 				s.Offer("max-age=60", declared, s.SendAll)
 
 				s.GetWhole(edgetest.LongThing)

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -172,7 +171,7 @@ func TestStalledGzipOfKnownLengthIsResumed(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		content, coded := longTable()
 		s := edgetest.NewFileScene(t, n, 64<<20, rig.NoCatalogue,
-			func(c *edge.Config) { c.BodyTimeout = 500 * time.Millisecond })
+			func(c *rig.Config) { c.BodyTimeout = 500 * time.Millisecond })
 		s.OfferGzip("text/plain", content, coded)
 
 		site := s.Origin.Handler()

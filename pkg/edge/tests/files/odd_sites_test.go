@@ -107,6 +107,8 @@ func TestSiteThatWeakensTheTagOfItsGzip(t *testing.T) {
 }
 
 func TestSiteThatStopsWithinAPassedBody(t *testing.T) {
+	const bodyTimeout = 30 * time.Second // the default
+
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		e := n.Edge("europe-1", rig.NoCatalogue)
 		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
@@ -116,8 +118,8 @@ func TestSiteThatStopsWithinAPassedBody(t *testing.T) {
 		})
 
 		for _, method := range []string{"GET", "POST"} {
-			if got := e.Do(method, "/a.bam", "", "Range", "bytes=0-"); got.Err == nil || got.Took != e.BodyTimeout {
-				t.Errorf("%s: ended after %v with %v, want an error after %v", method, got.Took, got.Err, e.BodyTimeout)
+			if got := e.Do(method, "/a.bam", "", "Range", "bytes=0-"); got.Err == nil || got.Took != bodyTimeout {
+				t.Errorf("%s: ended after %v with %v, want an error after %v", method, got.Took, got.Err, bodyTimeout)
 			}
 		}
 	})

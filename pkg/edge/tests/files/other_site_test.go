@@ -58,7 +58,7 @@ func (f *keptFolder) start(sites ...string) *rig.Edge {
 		f.running.Kill()
 	}
 
-	f.running = f.n.Edge("europe-1", rig.NoCatalogue, rig.Origins(sites...), func(c *edge.Config) {
+	f.running = f.n.Edge("europe-1", rig.NoCatalogue, rig.Origins(sites...), func(c *rig.Config) {
 		if f.isFiles {
 			c.Files = edge.Files{Default: true, Open: func() *store.Disk { return f.disk }}
 		} else {
@@ -224,7 +224,7 @@ func TestNeighboursInOneStore(t *testing.T) {
 		if !isDown {
 			serveSite(n, site, site, `"`+site+`"`)
 		}
-		withStore := func(c *edge.Config) { c.Store = store.NewTiered(shared, disk) }
+		withStore := func(c *rig.Config) { c.Store = store.NewTiered(shared, disk) }
 		return n.Edge("europe-1", rig.NoCatalogue, rig.Origins(site), withStore).Get("/a.bin")
 	}
 
@@ -240,7 +240,7 @@ func TestNeighboursInOneStore(t *testing.T) {
 
 func TestNeighboursCatalogueIsNotRestored(t *testing.T) {
 	responses, blobs := store.NewMemory(store.MemoryConfig{}), sharedBlobs{}
-	inMemcached := func(c *edge.Config) { c.Store, c.Copies, c.SharedCopies = responses, nil, blobs }
+	inMemcached := func(c *rig.Config) { c.Store, c.Copies, c.SharedCopies = responses, nil, blobs }
 
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Origin("one", rig.Echo)
@@ -281,7 +281,7 @@ func TestCacheFollowsAMirrorsServer(t *testing.T) {
 			n.Publish(catalogue)
 			n.Origin(c.mirror, rig.Echo)
 
-			e := n.Edge("europe-1", func(c *edge.Config) { c.Store = responses })
+			e := n.Edge("europe-1", func(c *rig.Config) { c.Store = responses })
 			if got := e.Get("/thing/x"); got.IsHit() != c.wantHit {
 				t.Errorf("%+v: got %s", c, got)
 			}

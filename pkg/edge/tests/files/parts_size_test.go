@@ -8,7 +8,6 @@ import (
 
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -52,7 +51,7 @@ func TestDownloadOfAHugeFileKeepsLittle(t *testing.T) {
 
 func TestReadersOfPartsShareTheMemory(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		s := edgetest.NewDownloadSite(t, n, 64<<20, func(c *edge.Config) { c.BudgetBytes = 4 << 20 })
+		s := edgetest.NewDownloadSite(t, n, 64<<20, func(c *rig.Config) { c.BudgetBytes = 4 << 20 })
 
 		open := func(client string, fields ...string) int {
 			c := s.From(client)
@@ -154,7 +153,7 @@ func TestFileOfRangesServesAWholeDownload(t *testing.T) {
 
 func TestFileBeyondMaxObjectHasNoParts(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		s := edgetest.NewDownloadSite(t, n, 64<<20, func(c *edge.Config) { c.MaxObject = store.MaxBody })
+		s := edgetest.NewDownloadSite(t, n, 64<<20, func(c *rig.Config) { c.MaxObject = store.MaxBody })
 
 		s.WantRange(edgetest.Versions()[0], 10, 20)
 		s.WantRange(edgetest.Versions()[0], 30, 40)

@@ -244,7 +244,7 @@ func TestDrainedSiblingGivesItsFiles(t *testing.T) {
 		s := edgetest.NewMirroredSite(t, n, edgetest.ShortFile)
 		s.Want("the first download", s.Edge("europe-1").Get(edgetest.MirroredFile))
 
-		other := s.Edge("europe-2", func(c *edge.Config) {
+		other := s.Edge("europe-2", func(c *rig.Config) {
 			c.Drains = func() map[string]string { return map[string]string{"node europe-1": "until noon"} }
 		})
 		s.Handle(rig.Respond(503, ""))
@@ -298,7 +298,7 @@ func TestSiblingsGiveHtslibOneVersion(t *testing.T) {
 			s := newVCFSite(t, n)
 			start := func(name string) *rig.Edge {
 				disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Bytes: 64 << 20, Synchronous: true})
-				return n.Edge(name, func(c *edge.Config) {
+				return n.Edge(name, func(c *rig.Config) {
 					c.Files = edge.Files{Default: true, Open: func() *store.Disk { return disk }}
 				})
 			}

@@ -12,7 +12,6 @@ import (
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -182,7 +181,7 @@ func TestFilesThatWereTooLargeToKeep(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s := edgetest.NewMirroredSite(t, n, edgetest.LargeFile)
 		disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Bytes: store.MinDiskBytes, Synchronous: true})
-		e := s.Edge("europe-1", func(c *edge.Config) { c.Files.Open = func() *store.Disk { return disk } })
+		e := s.Edge("europe-1", func(c *rig.Config) { c.Files.Open = func() *store.Disk { return disk } })
 
 		if got := s.Want("long", e.Get("/datasets/ftp/long")); !strings.Contains(got.CacheStatus(), "too long") {
 			t.Errorf("got %s, want the reason", got.CacheStatus())

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/route/replay"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -24,7 +23,7 @@ func TestFastPathAccessLog(t *testing.T) {
 	logs := observe.OpenLogs(io.Discard, &log, false, 0)
 	logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: observe.Combined})
 	c := rig.New(t).Edge("europe-1", rig.FastPath,
-		func(c *edge.Config) { c.Access = logs.Access }).DialFastPath("127.0.0.1")
+		func(c *rig.Config) { c.Access = logs.Access }).DialFastPath("127.0.0.1")
 	c.Warm("GET", "/thing/x?expand=1", "User-Agent: first", "Referer: http://first/")
 	hit := c.Do("GET", "/thing/x?expand=1", `user-AGENT:  a "b" `, "Referer: http://r/")
 	logs.Access.Log(&observe.Outcome{Forwarded: true, Status: 200})
@@ -49,7 +48,7 @@ func TestFastPathLogsEachClientOfABatch(t *testing.T) {
 	logs := observe.OpenLogs(io.Discard, &log, false, 0)
 	logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: observe.Combined})
 	c := rig.New(t).Edge("europe-1", rig.FastPath,
-		func(c *edge.Config) { c.Access = logs.Access }).DialFastPath("127.0.0.1")
+		func(c *rig.Config) { c.Access = logs.Access }).DialFastPath("127.0.0.1")
 	c.Warm("GET", "/thing/x", "X-Forwarded-For: 192.0.2.1")
 
 	logged := map[string]string{"192.0.2.2": "192.0.2.2", "192.0.2.3:5, 127.0.0.2": "192.0.2.3", "unknown": "127.0.0.1"}
@@ -75,7 +74,7 @@ func TestFastPathLogsEachClientOfABatch(t *testing.T) {
 func TestFastPathAccessLogDoesNotAllocate(t *testing.T) {
 	logs := observe.OpenLogs(io.Discard, io.Discard, false, 0)
 	defer logs.Close()
-	e := rig.New(t).Edge("europe-1", rig.FastPath, func(c *edge.Config) { c.Access = logs.Access })
+	e := rig.New(t).Edge("europe-1", rig.FastPath, func(c *rig.Config) { c.Access = logs.Access })
 	logs.Access.Configure(observe.AccessConfig{Enabled: true})
 
 	log := e.FastPath().Log

@@ -50,7 +50,7 @@ func cannedOrigin(n *rig.Network) string {
 
 func benchEdge(b testing.TB, change ...rig.Option) *rig.Edge {
 	n := rig.New(b)
-	n.Configure(rig.NoCatalogue, rig.Origins(cannedOrigin(n)), func(c *edge.Config) { c.Now = time.Now })
+	n.Configure(rig.NoCatalogue, rig.Origins(cannedOrigin(n)), func(c *rig.Config) { c.Now = time.Now })
 	return n.Edge("europe-1", change...)
 }
 

@@ -94,7 +94,7 @@ func TestLongHitsOnDiskShareTheBudget(t *testing.T) {
 		text := make([]byte, size)
 		rand.Read(text)
 		n.Origin("origin", serveAs("application/octet-stream", text, true))
-		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.Store, c.SpillBytes = disk, 1 })
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Store, c.SpillBytes = disk, 1 })
 
 		e.Get("/long")
 		synctest.Wait()

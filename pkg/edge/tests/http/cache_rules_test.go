@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/martquery"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -67,7 +67,7 @@ func TestRequestsThatBypassTheCatalogueCache(t *testing.T) {
 	})
 }
 
-func purgeFromLoopback(c *edge.Config) {
+func purgeFromLoopback(c *rig.Config) {
 	c.PurgeFrom = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 }
 
@@ -136,7 +136,7 @@ func TestWhichHitsBecomeAliases(t *testing.T) {
 	} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			n.Origin("a.test", edgetest.Cacheable)
-			e := n.Edge("europe-1", rig.NoCatalogue, func(config *edge.Config) {
+			e := n.Edge("europe-1", rig.NoCatalogue, func(config *rig.Config) {
 				config.Aliases,
 					config.AliasHeads = fastpath.NewTable(64<<10), c.heads
 			})
@@ -159,7 +159,7 @@ func TestWhichHitsBecomeAliases(t *testing.T) {
 func TestPartOfAnOldVersionIsNotCompleted(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Origin("a.test", edgetest.Cacheable)
-		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.IgnoreQuery = []string{"utm"} })
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.IgnoreQuery = []string{"utm"} })
 
 		e.Origin.Handle(rig.Respond(206, "ol", "Cache-Control", "max-age=60", "Etag", `"1"`, "Content-Range", "bytes 0-1/3"))
 		e.Get("/a?utm=1", "Range", "bytes=0-1")
@@ -203,7 +203,7 @@ func TestRefusedPurgeRequests(t *testing.T) {
 		}
 
 		n.Peer("asia-1", nil)
-		e.ChangeMember("asia-1", func(m *edge.Member) { m.Advertise = "http://Node.test:81" })
+		e.ChangeMember("asia-1", func(m *topology.Member) { m.Advertise = "http://Node.test:81" })
 
 		for host, valid := range map[string]bool{"node.test": true, "other.test": false} {
 			_, err := e.Purge(t.Context(), purge.Request{URLs: []string{"http://" + host + "/a"}})

@@ -10,7 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/clientsig"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -49,7 +48,7 @@ func TestRateLimitsArePerClient(t *testing.T) {
 		t.Fatal(err)
 	}
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		e := n.Edge("europe-1", func(c *edge.Config) { c.ClientKeys = func() *clientsig.Keys { return keys } })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.ClientKeys = func() *clientsig.Keys { return keys } })
 		e.Origin.Handle(limited(keys, 2))
 		// The client's own Mirror-Client header is dropped.
 		forged := keys.Sign(netip.MustParseAddr("203.0.113.1"), time.Now())
@@ -88,7 +87,7 @@ func TestRefusalIsNotShared(t *testing.T) {
 		t.Fatal(err)
 	}
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		e := n.Edge("europe-1", func(c *edge.Config) { c.ClientKeys = func() *clientsig.Keys { return keys } })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.ClientKeys = func() *clientsig.Keys { return keys } })
 		var first sync.Once
 		arrived, release := make(chan struct{}), make(chan struct{})
 		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {

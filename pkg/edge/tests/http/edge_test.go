@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/httpcache"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -258,7 +257,7 @@ func TestUnsafeRequestsPassThrough(t *testing.T) {
 
 func TestPanicFailsOneRequest(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		e := n.Edge("europe-1", func(c *edge.Config) {
+		e := n.Edge("europe-1", func(c *rig.Config) {
 			c.Home = func(http.ResponseWriter, *http.Request, status.Visit) { panic(errors.New("template")) }
 		})
 		if w := e.Get("/"); w.Status != 500 {

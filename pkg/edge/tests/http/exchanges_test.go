@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/martquery"
 	"mirrornet/pkg/protocol/region"
@@ -71,7 +71,7 @@ func TestExchanges(t *testing.T) {
 
 // startWith starts the node of a paragraph.
 func startWith(t *testing.T, n *rig.Network, options []string) *rig.Edge {
-	n.Configure(rig.Origins("a.test"), func(c *edge.Config) { c.HopKeys, c.Home, c.Network = nil, nil, nil })
+	n.Configure(rig.Origins("a.test"), func(c *rig.Config) { c.HopKeys, c.Home, c.Network = nil, nil, nil })
 
 	for _, option := range options {
 		switch option {
@@ -80,14 +80,14 @@ func startWith(t *testing.T, n *rig.Network, options []string) *rig.Edge {
 		case "purge-method":
 			n.Configure(purgeFromLoopback)
 		case "ignored-utm":
-			n.Configure(func(c *edge.Config) { c.IgnoreQuery = []string{"utm"} })
+			n.Configure(func(c *rig.Config) { c.IgnoreQuery = []string{"utm"} })
 		case "one-an-hour":
-			n.Configure(func(c *edge.Config) { c.Limits.PerHour = 1 })
+			n.Configure(func(c *rig.Config) { c.Limits.PerHour = 1 })
 		case "hop-keys":
 			n.Configure(withHopKeys(edgetest.GossipKeys(t, "k")))
 		case "pages":
 			page := func(http.ResponseWriter, *http.Request, status.Visit) {}
-			n.Configure(func(c *edge.Config) { c.Home, c.Network = page, page })
+			n.Configure(func(c *rig.Config) { c.Home, c.Network = page, page })
 		case "biomart":
 			spec := rig.Catalogue()
 			spec.Endpoints[1].Path, spec.Endpoints[1].Formats = martquery.QueryPath, []string{apispec.Plain}
@@ -107,7 +107,7 @@ func startWith(t *testing.T, n *rig.Network, options []string) *rig.Edge {
 	if slices.Contains(options, "asia") {
 		n.Peer("asia-1", nil)
 		e.See("asia-1", health.Serving) // without further datasets
-		e.ChangeMember("asia-1", func(m *edge.Member) { m.Advertise = "https://asia-1.test" })
+		e.ChangeMember("asia-1", func(m *topology.Member) { m.Advertise = "https://asia-1.test" })
 	}
 	return e
 }

@@ -126,7 +126,7 @@ func TestFastPathRoutesEachClientOfAConnection(t *testing.T) {
 	n := rig.New(t)
 	n.Peer("asia-1", nil)
 	bothSchemes(n)
-	e := n.Edge("europe-1", rig.FastPath, func(c *edge.Config) {
+	e := n.Edge("europe-1", rig.FastPath, func(c *rig.Config) {
 		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 	})
 	n.Place("127.0.0.2", rig.Tokyo)

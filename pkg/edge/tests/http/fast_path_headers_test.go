@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/fastpath"
 )
@@ -111,7 +110,7 @@ func TestHTTP2KeepsNoUnusableBodies(t *testing.T) {
 	} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			table := fastpath.NewTable(2 << 20)
-			e := n.Edge("europe-1", func(c *edge.Config) { c.Aliases, c.AliasHeads = table, k.headsOnly })
+			e := n.Edge("europe-1", func(c *rig.Config) { c.Aliases, c.AliasHeads = table, k.headsOnly })
 			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Content-Type", "application/json")
 				fmt.Fprintf(w, `"%s"`, strings.Repeat("a", fastpath.MaxHTTP2Body))

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/storetest"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -237,7 +236,7 @@ func TestFastPathAndVary(t *testing.T) {
 func TestFastPathReadsBodies(t *testing.T) {
 	daemon := storetest.Memcached(t)
 	m := newPatientMemcached(t, daemon.Socket)
-	e := rig.New(t).Edge("europe-1", rig.FastPath, func(c *edge.Config) { c.Store, c.AliasHeads = m, true })
+	e := rig.New(t).Edge("europe-1", rig.FastPath, func(c *rig.Config) { c.Store, c.AliasHeads = m, true })
 	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 		body := fmt.Sprintf(`{"n":%d,"long":%q}`, e.Origin.Count(), strings.Repeat("abc", 3000))
 		rig.Respond(200, body, "Content-Type", "application/json")(w, r)
@@ -294,7 +293,7 @@ func TestFastPathKnowsItsClients(t *testing.T) {
 func TestFastPathLogs(t *testing.T) {
 	var log bytes.Buffer
 	e := rig.New(t).Edge("europe-1", rig.FastPath,
-		func(c *edge.Config) { c.AccessLog = slog.New(slog.NewTextHandler(&log, nil)) })
+		func(c *rig.Config) { c.AccessLog = slog.New(slog.NewTextHandler(&log, nil)) })
 	c := e.DialFastPath("127.0.0.1")
 	c.Warm("GET", "/thing/x?expand=1")
 	if _, byFastPath := edgetest.CountedRequests(e, "serve"); byFastPath != 1 {

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/fetch"
@@ -105,7 +104,7 @@ func TestHopNamesTheClient(t *testing.T) {
 	}
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Origin("origin", echoClient)
-		n.Configure(func(c *edge.Config) {
+		n.Configure(func(c *rig.Config) {
 			c.HopKeys = func() *fetch.HopKeys { return keys[c.Node].Load() }
 			c.Now = func() time.Time { return time.Now().Add(time.Duration(skew[c.Node].Load())) }
 		})
@@ -182,8 +181,8 @@ func TestHopsOnLoopback(t *testing.T) {
 				t.Errorf("from %s: %s", remote, w.Body)
 			}
 		}
-		n.Node("europe-1").HopKeys = nil // a standalone node trusts no hop
-		if w := client.From("127.0.0.1").Do("POST", edgetest.Unkeyed, "", fetch.HopField,
+		alone := n.Edge("europe-1", func(c *rig.Config) { c.HopKeys = nil }) // a standalone node trusts no hop
+		if w := alone.From("127.0.0.1").Do("POST", edgetest.Unkeyed, "", fetch.HopField,
 			hop); !strings.HasPrefix(w.Body, "for=127.0.0.1 ") {
 			t.Errorf("alone: %s", w.Body)
 		}

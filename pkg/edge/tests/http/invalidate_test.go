@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -188,7 +187,7 @@ func TestSafePostDoesNotInvalidate(t *testing.T) {
 func TestChangeInvalidatesEveryFormOfItsTargets(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Origin("a.test", edgetest.Cacheable)
-		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.IgnoreQuery = []string{"utm"} })
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.IgnoreQuery = []string{"utm"} })
 
 		e.Origin.Handle(rig.Respond(200, "", "Cache-Control", "max-age=60", "Location", "/b?utm=1", "Content-Location",
 			"c?x=1"))
@@ -213,7 +212,7 @@ func TestPurgeFindsTheStoredFormOfAURL(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Publish(wideCatalogue())
 		n.Origin("a.test", edgetest.Cacheable)
-		e := n.Edge("europe-1", func(c *edge.Config) { c.IgnoreQuery = []string{"utm"} })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.IgnoreQuery = []string{"utm"} })
 
 		for written, stored := range map[string]string{
 			"/a?utm=1&x=1": "/a?x=1", "/b?redirect=no": "/b", "/thing/x?expand=0&utm=1": "/thing/x",

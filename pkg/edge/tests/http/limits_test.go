@@ -17,7 +17,7 @@ import (
 )
 
 func withClientLimits(limits edge.Limits) rig.Option {
-	return func(c *edge.Config) { c.Limits = limits }
+	return func(c *rig.Config) { c.Limits = limits }
 }
 
 // One client keeps 200 requests open at an origin with four workers. Another client must not queue behind them.

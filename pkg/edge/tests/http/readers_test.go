@@ -139,7 +139,7 @@ func TestStoredCookieIsNotServed(t *testing.T) {
 	for vary, wantHit := range map[string]bool{"Accept": true, "Cookie": false} {
 		rig.RunCase(t, vary, func(t *testing.T, n *rig.Network) {
 			n.Origin("origin", rig.Respond(200, "page", "Cache-Control", "max-age=60", "Vary", vary))
-			e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.Store = cookieKeeper{c.Store} })
+			e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Store = cookieKeeper{c.Store} })
 			e.Get("/page")
 
 			if got := e.Get("/page"); got.Header["Set-Cookie"] != nil || got.IsHit() != wantHit {
@@ -202,7 +202,7 @@ func TestAccessLogOmitsSuccessfulProbes(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		var log bytes.Buffer
 		n.Origin("origin", rig.Echo)
-		e := n.Edge("europe-1", rig.Probing, func(c *edge.Config) { c.AccessLog = slog.New(slog.NewTextHandler(&log, nil)) })
+		e := n.Edge("europe-1", rig.Probing, func(c *rig.Config) { c.AccessLog = slog.New(slog.NewTextHandler(&log, nil)) })
 		n.Edge("asia-1", rig.Probing)
 
 		time.Sleep(time.Minute)

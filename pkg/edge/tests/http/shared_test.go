@@ -6,7 +6,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/fetch"
 )
@@ -26,5 +25,5 @@ func wantRequests(t *testing.T, server *rig.Server, want ...string) {
 }
 
 func withHopKeys(keys *fetch.HopKeys) rig.Option {
-	return func(c *edge.Config) { c.HopKeys = func() *fetch.HopKeys { return keys } }
+	return func(c *rig.Config) { c.HopKeys = func() *fetch.HopKeys { return keys } }
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/sim/rig"
@@ -17,7 +16,7 @@ import (
 // The event stream is served locally for every host. It can be flushed and is excluded from latency histograms.
 func TestEventsAreServedLocally(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		e := n.Edge("europe-1", func(c *edge.Config) {
+		e := n.Edge("europe-1", func(c *rig.Config) {
 			c.Events = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 				fmt.Fprint(w, "event: report\n")
 				if err := http.NewResponseController(w).Flush(); err != nil {

@@ -16,7 +16,6 @@ import (
 
 	"mirrornet/pkg/cache/respond"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/kit/pools"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -79,7 +78,7 @@ func serveAs(mediaType string, text []byte, declared bool) http.HandlerFunc {
 	}
 }
 
-func withSpill(bytes int64) rig.Option { return func(c *edge.Config) { c.SpillBytes = bytes } }
+func withSpill(bytes int64) rig.Option { return func(c *rig.Config) { c.SpillBytes = bytes } }
 
 func TestPausedClientsDoNotStopCaching(t *testing.T) {
 	text := edgetest.Content(11 << 20)
@@ -132,7 +131,7 @@ func TestPausedClientDoesNotSetThePace(t *testing.T) {
 		"the response changed":  {spill: -1, again: changed, want: nil, requests: 2},
 	} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-			e := n.Edge("europe-1", rig.NoCatalogue, withSpill(tt.spill), func(c *edge.Config) { c.MaxObject = 1 << 20 })
+			e := n.Edge("europe-1", rig.NoCatalogue, withSpill(tt.spill), func(c *rig.Config) { c.MaxObject = 1 << 20 })
 
 			var requests atomic.Int32
 			joined := make(chan struct{})
@@ -193,7 +192,7 @@ func TestPausedClientsHoldLittleMemory(t *testing.T) {
 	} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
 			memory := store.NewMemory(store.MemoryConfig{})
-			e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.Store = memory })
+			e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Store = memory })
 
 			var sending atomic.Int32
 			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {

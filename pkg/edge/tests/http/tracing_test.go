@@ -14,7 +14,6 @@ import (
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -29,7 +28,7 @@ func newTracedEdge(n *rig.Network, ratio float64) (*rig.Edge, *tracetest.SpanRec
 	spans := tracetest.NewSpanRecorder()
 	provider := sdk.NewTracerProvider(sdk.WithSpanProcessor(spans),
 		sdk.WithSampler(sdk.ParentBased(sdk.TraceIDRatioBased(ratio))))
-	return n.Edge("europe-1", func(c *edge.Config) {
+	return n.Edge("europe-1", func(c *rig.Config) {
 		c.Tracer = tracing.New(provider, []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")})
 	}), spans
 }
@@ -181,7 +180,10 @@ func TestTracingOffAllocatesNothingOnAHit(t *testing.T) {
 		if count := tracingAllocations(hit); count != 0 {
 			t.Errorf("%d allocations for tracing while it is off", count)
 		}
-		e.Tracer = tracing.New(sdk.NewTracerProvider(), nil)
+
+		e = n.Edge("europe-1", func(c *rig.Config) {
+			c.Store, c.Tracer = e.Store, tracing.New(sdk.NewTracerProvider(), nil)
+		})
 		if tracingAllocations(hit) == 0 {
 			t.Error("the measurement misses the allocations of tracing while it is on")
 		}

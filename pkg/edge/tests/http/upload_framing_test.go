@@ -10,7 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -121,7 +120,7 @@ func TestStreamedUploadIsNotBuffered(t *testing.T) {
 
 func TestStalledChunkedBatchTimesOut(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		n.Configure(func(c *edge.Config) { c.BodyTimeout = 100 * time.Millisecond })
+		n.Configure(func(c *rig.Config) { c.BodyTimeout = 100 * time.Millisecond })
 		n.Edges("europe-1")
 
 		c, in := n.Node("europe-1").Connect()

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -58,7 +57,7 @@ func TestResponseDuringUpload(t *testing.T) {
 func TestBodyTimeoutEndsWithTheBody(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		origin := n.Origin("origin", rig.Echo)
-		n.Configure(func(c *edge.Config) { c.BodyTimeout = 200 * time.Millisecond })
+		n.Configure(func(c *rig.Config) { c.BodyTimeout = 200 * time.Millisecond })
 		n.Edges("europe-1", "asia-1")
 
 		n.Node("asia-1").Kill()
@@ -90,7 +89,7 @@ func TestBodyTimeoutEndsWithTheBody(t *testing.T) {
 // A stalled upload times out.
 func TestBodyTimeout(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		n.Configure(func(c *edge.Config) { c.BodyTimeout = 100 * time.Millisecond })
+		n.Configure(func(c *rig.Config) { c.BodyTimeout = 100 * time.Millisecond })
 		n.Edges("europe-1")
 
 		c, in := n.Node("europe-1").Connect()
@@ -123,7 +122,7 @@ func TestUnsafeRequestWithoutResponse(t *testing.T) {
 	} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			e := n.Edge("europe-1", rig.NoCatalogue, edgetest.WithTimeout(100*time.Millisecond),
-				func(c *edge.Config) { c.UnsafeTimeout = 150 * time.Millisecond })
+				func(c *rig.Config) { c.UnsafeTimeout = 150 * time.Millisecond })
 			e.Origin.Handle(tt.origin)
 			w := e.Do(tt.method, "/other", "", "Content-Type", "text/plain")
 			if retry := w.Header.Get("Retry-After") != ""; w.Status != tt.want || retry != tt.retry {

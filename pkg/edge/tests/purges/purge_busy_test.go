@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -32,7 +31,7 @@ func countingAPI(fetches *atomic.Int32) http.HandlerFunc {
 // edgeWithShortLog returns an edge without a catalogue that remembers about 60 purges.
 func edgeWithShortLog(n *rig.Network, origin http.HandlerFunc) *rig.Edge {
 	n.Origin("origin", origin)
-	return n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) {
+	return n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) {
 		c.Purges = purge.New(purge.Config{Log: purge.NewLog(purge.LogConfig{Bytes: 10_000})})
 	})
 }
@@ -106,7 +105,7 @@ func TestPurgeReachesTheCacheOfAnUpstreamOrigin(t *testing.T) {
 
 func TestSingleEdgeRefusesToPurgeAForeignURL(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.Maps = fixedMap{region.Standalone("europe")} })
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Maps = fixedMap{region.Standalone("europe")} })
 		e.Send(httptest.NewRequest("GET", "http://API.test:8080/a", nil))
 		edgetest.MustPurge(t, e, purge.Request{URLs: []string{"https://api.test/b", "http://localhost/a", "/a"}})
 		_, err := e.Purge(t.Context(), purge.Request{URLs: []string{"https://one.test/a", "https://two.test/a"}})

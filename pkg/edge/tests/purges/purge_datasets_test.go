@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -100,7 +99,7 @@ func TestPurgeOfADatasetCoversItsBatches(t *testing.T) {
 func TestPurgeMethodStaysInItsDataset(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		edgetest.DeclareDatasets(n, http.Header{"Cache-Tag": {"red"}})
-		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) {
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) {
 			c.PurgeFrom = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 		})
 		refetched(e, "GET", "/page", "")

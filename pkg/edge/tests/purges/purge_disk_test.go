@@ -15,7 +15,6 @@ import (
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -32,7 +31,7 @@ func newCacheFolder(t *testing.T) cacheFolder {
 	return cacheFolder{edgetest.OpenDisk(t, store.DiskConfig{Dir: dir, Synchronous: true}), t, dir}
 }
 
-func (f cacheFolder) belowMemory(c *edge.Config) {
+func (f cacheFolder) belowMemory(c *rig.Config) {
 	c.Store = store.NewTiered(store.NewMemory(store.MemoryConfig{}), f.Disk)
 }
 
@@ -116,7 +115,7 @@ func TestHardPurgeClearsTheDisk(t *testing.T) {
 func TestLongBatchOutlastsThePurgeOfOtherItems(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		origin, folder := n.Origin("origin", rig.Echo), newCacheFolder(t)
-		e := n.Edge("europe-1", func(c *edge.Config) { c.Store = folder.Disk })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.Store = folder.Disk })
 
 		body := `{"ids":["LONG` + strings.Repeat("G", 70<<10) + `"]}`
 		post := func() *rig.Response { return e.Post("/thing", body, "Content-Type", "application/json") }
@@ -141,7 +140,7 @@ func TestLongBatchOutlastsThePurgeOfOtherItems(t *testing.T) {
 func TestOnePassServesThePurgesOfAnEarlierProcess(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		folder := newCacheFolder(t)
-		withSavedLog := func(c *edge.Config) {
+		withSavedLog := func(c *rig.Config) {
 			log := purge.NewLog(purge.LogConfig{Node: c.Node})
 			archive := purge.OpenArchive(t.Context(), purge.ArchiveConfig{Log: log, Disk: folder.Disk, Logger: c.Logger})
 			c.Purges = purge.New(purge.Config{Log: log, Archive: archive})
@@ -182,13 +181,13 @@ func TestWarmStartBringsNoPurgedResponseToTheDisk(t *testing.T) {
 		donor.Get("/thing/KEPT")
 		edgetest.MustPurge(t, donor, purge.Request{URLs: []string{"/thing/PURGED"}})
 
-		withoutPass := func(c *edge.Config) {
+		withoutPass := func(c *rig.Config) {
 			c.Purges = donor.Purges
 			if err := folder.SaveBlob(t.Context(), "purges-erased", []byte(c.Purges.Log().LastHard())); err != nil {
 				t.Fatal(err)
 			}
 		}
-		edgetest.JoinLater(t, n, "asia-2", withoutPass, func(c *edge.Config) {
+		edgetest.JoinLater(t, n, "asia-2", withoutPass, func(c *rig.Config) {
 			c.Store = store.NewTiered(c.Store, folder.Disk)
 		})
 
@@ -202,7 +201,7 @@ func TestHardPurgeClearsFilesAndTheirParts(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		const size, pub = 2*fileparts.Size + 100, edgetest.SiteListing
 		site, folder := edgetest.NewMirroredSite(t, n, size), newCacheFolder(t)
-		e := site.Edge("europe-1", func(c *edge.Config) { c.Files.Open = func() *store.Disk { return folder.Disk } })
+		e := site.Edge("europe-1", func(c *rig.Config) { c.Files.Open = func() *store.Disk { return folder.Disk } })
 
 		allParts := fmt.Sprint("bytes=0-", size-1)
 		e.Get(pub+"KEPT", "Range", allParts)

@@ -15,7 +15,6 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -150,7 +149,7 @@ func (g *purgingNodes) startProcess(node *purgeNode) {
 		}
 	}
 
-	e := g.Edge(node.name, func(c *edge.Config) {
+	e := g.Edge(node.name, func(c *rig.Config) {
 		c.Store = store.NewTiered(c.Store, lower)
 		c.Now = func() time.Time { return time.Now().Add(node.skew) }
 		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: node.name, URL: "http://" + node.name},

@@ -17,7 +17,6 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/rollout"
@@ -63,7 +62,7 @@ func startGeneMirror(t *testing.T, n *rig.Network, nodes ...string) *geneMirror 
 	archive := purge.OpenArchive(t.Context(),
 		purge.ArchiveConfig{Log: log, Folder: purge.Folder(t.TempDir()), Logger: slog.New(slog.DiscardHandler)})
 
-	n.Configure(func(c *edge.Config) {
+	n.Configure(func(c *rig.Config) {
 		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: c.Node}, Log: log, Archive: archive})
 	})
 	n.Edges(nodes...)

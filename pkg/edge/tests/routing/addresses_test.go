@@ -5,7 +5,6 @@ import (
 	"net/netip"
 	"testing"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/sim/rig"
@@ -15,7 +14,7 @@ import (
 func TestAddresses(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) {
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) {
 			c.Addresses = []netip.Addr{netip.MustParseAddr("198.51.100.1"), netip.MustParseAddr("2001:db8::1")}
 			c.Keys = func() []string { return []string{"0011aabb"} }
 		})
@@ -37,7 +36,7 @@ func TestAddresses(t *testing.T) {
 		}
 
 		e.Hear("asia-1", topology.NodeTopic, `{"addresses":["203.0.113.1"]}`)
-		e.HearStatement(edge.Statement{Topic: topology.NodeTopic, Subject: "europe-1", Writer: "asia-1",
+		e.HearStatement(topology.Statement{Topic: topology.NodeTopic, Subject: "europe-1", Writer: "asia-1",
 			Value: []byte(`{"addresses":["203.0.113.9"]}`)})
 		e.See("asia-1", health.Unreachable)
 		e.Drain()

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -84,13 +83,19 @@ func TestChoice(t *testing.T) {
 	})
 }
 
+// recordingVisits keeps what the network page would show.
+func recordingVisits(last *status.Visit) rig.Option {
+	return func(c *rig.Config) {
+		c.Network = func(_ http.ResponseWriter, _ *http.Request, v status.Visit) { *last = v }
+	}
+}
+
 // A region's host states a choice until the user makes another one there.
 func TestRegionStatesAChoice(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1")
 		var shown status.Visit
-		e.Config.Network = func(_ http.ResponseWriter, _ *http.Request, v status.Visit) { shown = v }
+		e := n.Edge("europe-1", recordingVisits(&shown))
 		v := &visitor{Edge: e, address: rig.Japan.String(), cookies: map[string]string{}}
 
 		for _, step := range []struct{ host, target, want string }{
@@ -131,9 +136,8 @@ func TestChoiceWithoutCookies(t *testing.T) {
 func TestChoiceOfUnavailableRegion(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1")
 		var shown status.Visit
-		e.Config.Network = func(w http.ResponseWriter, _ *http.Request, v status.Visit) { shown = v }
+		e := n.Edge("europe-1", recordingVisits(&shown))
 		v := &visitor{Edge: e, address: "193.62.192.10", cookies: map[string]string{"rest.test": "to-asia"}}
 		e.See("asia-1", health.Unreachable)
 		if way := v.open(t, "rest.test", "/network"); way[len(way)-1] != "rest.test/network" || shown.Chosen != "asia" {
@@ -222,7 +226,7 @@ func TestOwnCookiesAreNotCredentials(t *testing.T) {
 func TestForwardedPagesKnowTheChoice(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1", func(c *edge.Config) { c.Network = nil })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.Network = nil })
 		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.Header.Get("Cookie")) })
 		for path, want := range map[string]string{"/network": "a=b; redirect_mirror=to-asia", "/other": "a=b"} {
 			if got := e.Get(path, "Cookie", "a=b; redirect_mirror=to-asia").Body; got != want {
@@ -236,9 +240,8 @@ func TestForwardedPagesKnowTheChoice(t *testing.T) {
 func TestPageKnowsTheRegionThatWasOpened(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1")
 		var shown status.Visit
-		e.Config.Network = func(_ http.ResponseWriter, _ *http.Request, v status.Visit) { shown = v }
+		e := n.Edge("europe-1", recordingVisits(&shown))
 		e.See("asia-1", health.Unreachable)
 
 		for host, want := range map[string]string{"asia.test:80": "asia", "europe.test": "europe", "rest.test": ""} {

@@ -103,5 +103,5 @@ func TestClientAddress(t *testing.T) {
 }
 
 func trusting(t testing.TB, proxies []netip.Prefix) *edge.Edge {
-	return rig.New(t).Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.TrustedProxies = proxies }).Edge
+	return rig.New(t).Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.TrustedProxies = proxies }).Edge
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -18,14 +19,14 @@ import (
 func echoed(body string) string { return strings.Trim(body, `"`) }
 
 // withoutDatasets gives an edge the map of a new network.
-func withoutDatasets(t *testing.T) rig.Option { return func(c *edge.Config) { c.Maps = rig.New(t) } }
+func withoutDatasets(t *testing.T) rig.Option { return func(c *rig.Config) { c.Maps = rig.New(t) } }
 
 func TestDatasetChoice(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		const known = "/datasets/default/, /datasets/e115/, /datasets/grch37/"
 		edgetest.DeclareDatasets(n, nil)
 		e := n.Edge("europe-1")
-		e.ChangeMember("europe-1", func(m *edge.Member) { m.Advertise = "http://europe-1.rest.test:8080" })
+		e.ChangeMember("europe-1", func(m *topology.Member) { m.Advertise = "http://europe-1.rest.test:8080" })
 
 		for _, c := range []struct {
 			host, target string
@@ -174,7 +175,7 @@ func TestDefaultDatasetKeepsItsKeys(t *testing.T) {
 		e.Get("/thing/x")
 		e.Get("/datasets/e115/thing/y")
 
-		plain := n.Edge("europe-1", withoutDatasets(t), func(c *edge.Config) { c.Store = e.Store })
+		plain := n.Edge("europe-1", withoutDatasets(t), func(c *rig.Config) { c.Store = e.Store })
 		for target, status := range map[string]int{"/thing/x": 200, "/thing/y": 504} {
 			if w := plain.Get(target, "Cache-Control", "only-if-cached"); w.Status != status {
 				t.Errorf("%s: %d %s", target, w.Status, w.Body)

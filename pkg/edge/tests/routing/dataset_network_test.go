@@ -63,7 +63,7 @@ func TestRoutingAmongRegionsOfADataset(t *testing.T) {
 func TestSiblingsKeepTheDataset(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		edgetest.DeclareDatasets(n, http.Header{"Content-Location": {"/there"}})
-		n.Configure(func(c *edge.Config) { c.Statements = nil }) // only the probes tell of datasets
+		n.Configure(func(c *rig.Config) { c.Statements = nil }) // only the probes tell of datasets
 		n.Edges("europe-1", "europe-2")
 		announceDatasets(n.Node("europe-1"), "europe-2", "grch37")
 
@@ -234,7 +234,7 @@ func TestDatasetsFollowTheMap(t *testing.T) {
 		}
 
 		maps, state := rig.New(t), t.TempDir() // a change of that network's map does not call the edge's Refresh
-		e := n.Edge("europe-1", edgetest.WithoutSavedFiles, func(c *edge.Config) { c.Maps, c.State = maps, state })
+		e := n.Edge("europe-1", edgetest.WithoutSavedFiles, func(c *rig.Config) { c.Maps, c.State = maps, state })
 
 		declare := func(datasets ...region.Dataset) {
 			maps.ChangeNetwork(func(network *region.Network) { network.Datasets = datasets })

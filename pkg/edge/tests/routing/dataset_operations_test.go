@@ -83,7 +83,7 @@ func TestLogAndMetricsNameTheDataset(t *testing.T) {
 		var log bytes.Buffer
 		n.Peer("asia-1", nil)
 		edgetest.DeclareDatasets(n, nil)
-		e := n.Edge("europe-1", func(c *edge.Config) {
+		e := n.Edge("europe-1", func(c *rig.Config) {
 			c.AccessLog = slog.New(slog.NewJSONHandler(&log, nil))
 		})
 		announceDatasets(e, "asia-1", "e115")

@@ -131,7 +131,7 @@ func (d deployment) startAt(node string, addresses ...string) {
 		d.Server(a).Handle(d.proxyTo(node))
 		list = append(list, netip.MustParseAddr(a))
 	}
-	d.Edge(node, func(c *edge.Config) { c.Addresses = list })
+	d.Edge(node, func(c *rig.Config) { c.Addresses = list })
 }
 
 // offers checks the addresses of asia that every node gives to its name server.

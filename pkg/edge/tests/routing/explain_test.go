@@ -11,7 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
@@ -26,7 +25,7 @@ import (
 func TestOneVocabulary(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		var log bytes.Buffer
-		e := n.Edge("europe-1", func(c *edge.Config) { c.AccessLog = observe.NewLogger(&log, false, slog.LevelInfo) })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.AccessLog = observe.NewLogger(&log, false, slog.LevelInfo) })
 		n.Peer("asia-1", rig.Respond(200, "from asia"))
 		seen := map[string]bool{}
 		check := func(client, host string, navigate bool) {

@@ -13,7 +13,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/logtest"
@@ -39,7 +38,7 @@ func TestFastPathRedirects(t *testing.T) {
 	n := rig.New(t)
 	n.Peer("asia-1", nil)
 	homeInAsia(n)
-	e := n.Edge("europe-1", rig.FastPath, func(c *edge.Config) {
+	e := n.Edge("europe-1", rig.FastPath, func(c *rig.Config) {
 		c.AccessLog = slog.New(slog.NewJSONHandler(lines, nil))
 	})
 	c := e.DialFastPath("127.0.0.1")

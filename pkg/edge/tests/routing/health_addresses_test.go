@@ -29,11 +29,16 @@ func TestFamilies(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		e := fiveRegions(n)
 		states := func(node, text string) { e.Hear(node, topology.NodeTopic, text) }
-		states("asia-1", `{"addresses":["193.62.2.7","2a00:db8::7","0.0.0.0","fe80::1%eth0","x","193.62.2.7"],"keys":["00"]}`)
-		states("useast-1", `{"addresses":["193.62.2.8"]}`)
-		states("africa-1", `[1]`)
-		// documentation addresses are not probed
-		states("oceania-1", `{"addresses":["198.51.100.7","203.0.113.7","192.0.2.7","2001:db8::7","3fff:fff::7"]}`)
+		hearAddresses := func() {
+			states("asia-1",
+				`{"addresses":["193.62.2.7","2a00:db8::7","0.0.0.0","fe80::1%eth0","x","193.62.2.7"],"keys":["00"]}`)
+			states("useast-1", `{"addresses":["193.62.2.8"]}`)
+			states("africa-1", `[1]`)
+			// documentation addresses are not probed
+			states("oceania-1", `{"addresses":["198.51.100.7","203.0.113.7","192.0.2.7","2001:db8::7","3fff:fff::7"]}`)
+		}
+		hearAddresses()
+
 		var got []string
 		for _, target := range e.Targets() {
 			if strings.HasPrefix(target.ID, "address ") {
@@ -71,9 +76,14 @@ func TestFamilies(t *testing.T) {
 			{"nobody there", `["193.62.2.1"]`, health.Unreachable, health.Unreachable, health.Unreachable,
 				"[{193.62.2.7 false} {2a00:db8::7 false}] false false"},
 		} {
-			if err := json.Unmarshal([]byte(tc.own), &e.Config.Addresses); err != nil {
+			var own []netip.Addr
+			if err := json.Unmarshal([]byte(tc.own), &own); err != nil {
 				t.Fatal(err)
 			}
+			e.Kill()
+			e = n.Edge("europe-1", func(c *rig.Config) { c.Addresses = own })
+			hearAddresses()
+
 			seeAddress(e, v4, health.TargetStatus{})
 			seeAddress(e, v6, health.TargetStatus{})
 			for _, s := range e.Statements.Statements(topology.EntranceTopic) { // each case starts without proofs
@@ -108,8 +118,7 @@ func TestFamilies(t *testing.T) {
 
 func TestAddressThatFailsBeforeItsNode(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		e := fiveRegions(n)
-		e.Config.Addresses = []netip.Addr{netip.MustParseAddr("193.62.2.1")}
+		e := fiveRegions(n, func(c *rig.Config) { c.Addresses = []netip.Addr{netip.MustParseAddr("193.62.2.1")} })
 		e.Hear("asia-1", topology.NodeTopic, `{"addresses":["193.62.2.7"]}`)
 		failed := time.Now().Add(time.Hour)
 		address := netip.MustParseAddr("193.62.2.7")

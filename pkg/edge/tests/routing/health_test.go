@@ -90,7 +90,7 @@ func TestVotesDecide(t *testing.T) {
 		}
 
 		// Invalid JSON and votes written by another node do not count.
-		e.HearStatement(edge.Statement{Topic: topology.HealthTopic, Subject: "useast-1", Writer: "asia-1",
+		e.HearStatement(topology.Statement{Topic: topology.HealthTopic, Subject: "useast-1", Writer: "asia-1",
 			Value: []byte(`{"seen":null}`)})
 		e.Hear("africa-1", topology.HealthTopic, `}`)
 		if st := regionStatus(e, "asia"); st.Serving {
@@ -121,12 +121,12 @@ func TestGoneNodes(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		e := fiveRegions(n)
 		for _, c := range [][2]string{{"dead", "asia-1 is dead"}, {"left", "asia-1 has left"}} {
-			e.ChangeMember("asia-1", func(m *edge.Member) { m.State = c[0] })
+			e.ChangeMember("asia-1", func(m *topology.Member) { m.State = c[0] })
 			if st := regionStatus(e, "asia"); st.Serving || st.Why != c[1] {
 				t.Errorf("%s: %+v", c[0], st)
 			}
 		}
-		e.ChangeMember("asia-1", func(m *edge.Member) { m.Region = "africa" })
+		e.ChangeMember("asia-1", func(m *topology.Member) { m.Region = "africa" })
 		if st := regionStatus(e, "asia"); st.Serving || st.Why != "no node of it is known" {
 			t.Errorf("%+v", st)
 		}
@@ -183,7 +183,7 @@ func TestIsolationIsPublished(t *testing.T) {
 func TestDrainStatements(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		drains := map[string]string{}
-		e := fiveRegions(n, func(c *edge.Config) { c.Drains = func() map[string]string { return drains } })
+		e := fiveRegions(n, func(c *rig.Config) { c.Drains = func() map[string]string { return drains } })
 		generation := e.FastPath().Generation.Load()
 		drains = map[string]string{"region asia": "until 14:05 UTC, by europe-1: disks", "node useast-1": "by x"}
 		if st := regionStatus(e, "asia"); st.Draining != "until 14:05 UTC, by europe-1: disks" || !st.Serving {

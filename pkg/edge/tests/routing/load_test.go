@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/sim/rig"
@@ -124,7 +123,7 @@ func TestLoadOfRegion(t *testing.T) {
 		share := func(node, text string) { e.Hear(node, topology.LoadTopic, text) }
 		share("europe-0", `{"rps":150,"spill":35}`)
 		share("asia-1", `{"rps":7}`)
-		e.HearStatement(edge.Statement{Topic: topology.LoadTopic, Subject: "asia-2", Writer: "evil",
+		e.HearStatement(topology.Statement{Topic: topology.LoadTopic, Subject: "asia-2", Writer: "evil",
 			Value: []byte(`{"rps":1e300,"spill":-5}`)})
 		sampleLoad()
 		sampleLoad()

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -76,7 +75,7 @@ func TestDocumentationIsAPageOnlyWhereSelected(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		const page, document = "home of europe", "the API's document"
 
-		e := n.Edge("europe-1", func(c *edge.Config) {
+		e := n.Edge("europe-1", func(c *rig.Config) {
 			c.Documents = func(r *http.Request, c *apispec.Catalogue) bool {
 				return c != nil && r.Header.Get("Accept") == apispec.HTML
 			}

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/test/kit/logtest"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -77,7 +77,7 @@ func TestLogTellsThatAnotherRegionHasFailed(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		lines := new(logtest.Buffer)
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1", func(c *edge.Config) { c.AccessLog = slog.New(slog.NewJSONHandler(lines, nil)) })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.AccessLog = slog.New(slog.NewJSONHandler(lines, nil)) })
 
 		e.Get("/thing/x", "Host", "asia.test")
 		if last := lastLogLine(t, lines); last["region"] != "europe" || !strings.Contains(lines.String(), "no answer") {
@@ -120,7 +120,7 @@ func TestRegionWithoutAddressesIsNotAsked(t *testing.T) {
 		n.Peer("asia-1", nil)
 		e := n.Edge("europe-1")
 		e.Get("/thing/x")
-		e.ChangeMember("asia-1", func(m *edge.Member) { m.Advertise = "no-url" })
+		e.ChangeMember("asia-1", func(m *topology.Member) { m.Advertise = "no-url" })
 
 		before := e.Costs().Endpoints["thing"].Misses
 		got := e.Get("/thing/x", "Host", "asia.test")

@@ -11,7 +11,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/race"
@@ -205,7 +204,7 @@ func TestProxyFallsBack(t *testing.T) {
 			})
 			for i, h := range []http.HandlerFunc{tt.asia1, tt.asia2} {
 				peer := n.Peer(fmt.Sprint("asia-", 1+i), nil)
-				e.ChangeMember(peer.Name, func(m *edge.Member) { m.RTT = time.Duration(1+i) * time.Millisecond })
+				e.ChangeMember(peer.Name, func(m *topology.Member) { m.RTT = time.Duration(1+i) * time.Millisecond })
 				if h != nil {
 					peer.Handle(func(w http.ResponseWriter, r *http.Request) {
 						w.Header().Set("Node", peer.Name)
@@ -258,7 +257,7 @@ func TestSlowUpload(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		// 300 ms for the header
 		origin := n.Origin("origin", rig.Echo)
-		n.Configure(func(c *edge.Config) { c.Timeout = 600 * time.Millisecond })
+		n.Configure(func(c *rig.Config) { c.Timeout = 600 * time.Millisecond })
 		n.Edges("europe-1", "asia-1")
 
 		origin.Handle(func(w http.ResponseWriter, r *http.Request) {

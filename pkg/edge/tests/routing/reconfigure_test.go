@@ -14,7 +14,7 @@ func TestIgnoredParameters(t *testing.T) {
 	for _, mode := range []edge.Mode{edge.Auto, edge.None} {
 		for _, path := range []string{"/thing/x", "/unlisted"} {
 			rig.Run(t, func(t *testing.T, n *rig.Network) {
-				e := n.Edge("europe-1", func(c *edge.Config) { c.Catalogue, c.IgnoreQuery = mode, []string{"utm_*"} })
+				e := n.Edge("europe-1", func(c *rig.Config) { c.Catalogue, c.IgnoreQuery = mode, []string{"utm_*"} })
 				e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 					w.Header().Set("Cache-Control", "max-age=60")
 					fmt.Fprint(w, r.URL.RawQuery)
@@ -44,7 +44,7 @@ func TestIgnoredParameters(t *testing.T) {
 func TestCallbackAboveMaxObject(t *testing.T) {
 	for _, size := range []int{2 << 10, 1 << 20} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
-			e := n.Edge("europe-1", func(c *edge.Config) { c.MaxObject = 1 << 10 })
+			e := n.Edge("europe-1", func(c *rig.Config) { c.MaxObject = 1 << 10 })
 			body := strings.Repeat("1", size)
 			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Content-Type", "application/json")

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -14,7 +13,7 @@ import (
 func TestEdgeAnswersRobotsItself(t *testing.T) {
 	const rules = "User-agent: *\nAllow: /$\nAllow: /?page=api$\nAllow: /network$\nAllow: /-/assets/\nDisallow: /\n"
 
-	drained := func(c *edge.Config) {
+	drained := func(c *rig.Config) {
 		c.Drains = func() map[string]string { return map[string]string{"region europe": "repairs"} }
 	}
 

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
@@ -80,7 +79,7 @@ func TestRedirectsAndLinksKeepTheClientsScheme(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		var visit status.Visit
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1", func(c *edge.Config) {
+		e := n.Edge("europe-1", func(c *rig.Config) {
 			c.Home = func(_ http.ResponseWriter, _ *http.Request, v status.Visit) { visit = v }
 		})
 		n.ChangeRegion("asia", func(asia *region.Region) {
@@ -197,7 +196,7 @@ func TestDirectoryListsTheBestRegionFirst(t *testing.T) {
 
 func TestSamplesAreServedAtTheStatusPath(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		e := n.Edge("europe-1", func(c *edge.Config) {
+		e := n.Edge("europe-1", func(c *rig.Config) {
 			c.History = http.HandlerFunc(rig.Respond(200, "history"))
 		})
 
@@ -238,7 +237,7 @@ func TestRedirectsThatTheFastPathMustNotRepeat(t *testing.T) {
 func TestRedirectsDoNotCountAgainstARateLimit(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1", func(c *edge.Config) { c.Limits.PerHour = 1 })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.Limits.PerHour = 1 })
 
 		for i, want := range []int{307, 307, 200, 429, 307} {
 			mode := "cors"
@@ -269,7 +268,7 @@ func TestDatasetIsListedOnlyInRegionsThatTakeClients(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		drains := map[string]string{}
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1", func(c *edge.Config) { c.Drains = func() map[string]string { return drains } })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.Drains = func() map[string]string { return drains } })
 
 		n.ChangeNetwork(func(network *region.Network) {
 			network.Datasets = []region.Dataset{{Name: "old", Title: "Old", Origins: []region.Origin{{URL: e.Origins[0]}}}}

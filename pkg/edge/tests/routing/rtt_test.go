@@ -8,7 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -22,7 +21,7 @@ func TestConnectionsAreMeasured(t *testing.T) {
 	}{{"loopback", false, false, 0}, {"a private network", false, true, 1}, {"a proxy", true, true, 0}} {
 		t.Run(c.name, func(t *testing.T) {
 			n := rig.New(t)
-			e := n.Edge("europe-1", rig.FastPath, rig.NoCatalogue, func(cfg *edge.Config) {
+			e := n.Edge("europe-1", rig.FastPath, rig.NoCatalogue, func(cfg *rig.Config) {
 				cfg.PrivateClients = c.private
 				if !c.trusted {
 					cfg.TrustedProxies = nil

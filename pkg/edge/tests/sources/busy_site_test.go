@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/sim/rig"
@@ -20,8 +20,8 @@ func runWithSiteProbes(t *testing.T, name string, test func(*testing.T, *rig.Net
 	for probes, path := range map[string]string{"on demand": "", "health path": "/ok"} {
 		rig.RunCase(t, name+"/"+probes, func(t *testing.T, n *rig.Network) {
 			n.Publish(nil)
-			n.Configure(rig.NoCatalogue, rig.Probing, func(c *edge.Config) {
-				c.OriginOptions = []edge.OriginOptions{{HealthPath: path}}
+			n.Configure(rig.NoCatalogue, rig.Probing, func(c *rig.Config) {
+				c.OriginOptions = []topology.OriginOptions{{HealthPath: path}}
 			})
 			test(t, n)
 		})

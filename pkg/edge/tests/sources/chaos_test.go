@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/kit/storetest"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -27,7 +26,7 @@ func withMemcached(t *testing.T, d *storetest.Daemon, memory bool, timeout time.
 	done := make(chan error)
 	go func() { done <- m.Run(ctx) }()
 	t.Cleanup(func() { cancel(); <-done })
-	return func(c *edge.Config) {
+	return func(c *rig.Config) {
 		if c.Store = store.Store(m); memory {
 			c.Store = store.NewTiered(store.NewMemory(store.MemoryConfig{}), m)
 		}

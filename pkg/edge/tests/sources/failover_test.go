@@ -6,7 +6,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/kit/race"
@@ -102,7 +101,7 @@ func TestDeadByGossipIsNotServing(t *testing.T) {
 			n.Node("asia").Kill()
 			time.Sleep(5 * time.Second)
 			for _, node := range []string{"africa", "oceania", "useast"} {
-				n.Node(node).ChangeMember("asia", func(m *edge.Member) { m.State = state })
+				n.Node(node).ChangeMember("asia", func(m *topology.Member) { m.State = state })
 			}
 			watchFor(5*time.Second, func(at time.Duration) {
 				if routesTo(n, "europe", "asia") {

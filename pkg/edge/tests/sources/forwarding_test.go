@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -67,7 +66,7 @@ func TestSchemesHaveSeparateKeys(t *testing.T) {
 func TestAbortedResponseIsLogged(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		var log bytes.Buffer
-		e := n.Edge("europe-1", func(c *edge.Config) { c.AccessLog = slog.New(slog.NewTextHandler(&log, nil)) })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.AccessLog = slog.New(slog.NewTextHandler(&log, nil)) })
 		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 			io.WriteString(w, "part")
 			http.NewResponseController(w).Flush()
@@ -211,7 +210,7 @@ func (s *lateStore) Get(ctx context.Context, key string) (*store.Response, store
 func TestMissThenFlightEnded(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		late := &lateStore{gate: make(chan struct{}), in: make(chan struct{})}
-		e := n.Edge("europe-1", func(c *edge.Config) { late.Store = c.Store; c.Store = late })
+		e := n.Edge("europe-1", func(c *rig.Config) { late.Store = c.Store; c.Store = late })
 		var wg sync.WaitGroup
 		wg.Go(func() { e.Get("/thing/x") })
 		<-late.in

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -116,8 +117,8 @@ func startWithLostOrigins(n *rig.Network) (working, lost *rig.Server) {
 	n.Edge("asia-1", rig.Origins("lost"))
 	europe := n.Edge("europe-1", rig.Origins("lost"))
 
-	europe.ChangeMember("asia-1", func(m *edge.Member) { m.RTT = time.Millisecond })
-	europe.ChangeMember("useast-1", func(m *edge.Member) { m.RTT = 100 * time.Millisecond })
+	europe.ChangeMember("asia-1", func(m *topology.Member) { m.RTT = time.Millisecond })
+	europe.ChangeMember("useast-1", func(m *topology.Member) { m.RTT = 100 * time.Millisecond })
 	return working, lost
 }
 
@@ -133,7 +134,7 @@ func markDown(n *rig.Network) {
 
 func TestMissWhileOriginsAreLostOneByOne(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		edgetest.StartLine(t, n, func(c *edge.Config) {
+		edgetest.StartLine(t, n, func(c *rig.Config) {
 			if c.ShieldDetour = 0; c.Region == "asia" {
 				c.Origins = []*url.URL{{Scheme: "http", Host: "first"}, {Scheme: "http", Host: "second"}}
 			}
@@ -229,7 +230,7 @@ func TestBurstOfMissesInAnOutage(t *testing.T) {
 
 	for hasOrigin, want := range map[bool]int32{true: misses, false: searches} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
-			edgetest.StartLine(t, n, func(c *edge.Config) { c.ShieldDetour = 0 }, "europe-1", "asia-1")
+			edgetest.StartLine(t, n, func(c *rig.Config) { c.ShieldDetour = 0 }, "europe-1", "asia-1")
 
 			var asked atomic.Int32
 			n.Server("europe-1").Handle(func(w http.ResponseWriter, _ *http.Request) {

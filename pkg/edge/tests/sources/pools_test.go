@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/martquery"
 	"mirrornet/pkg/test/sim/rig"
@@ -36,7 +35,7 @@ func TestLongResponsesHaveConnectionsOfTheirOwn(t *testing.T) {
 	t.Cleanup(origin.Close)
 
 	n := rig.New(t)
-	e := n.Edge("europe-1", func(c *edge.Config) {
+	e := n.Edge("europe-1", func(c *rig.Config) {
 		c.Origins = []*url.URL{{Scheme: "https", Host: origin.Listener.Addr().String()}}
 		c.Transport = fetch.NewPool(origin.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs, time.Minute)
 	})

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/kit/storetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -227,7 +226,7 @@ func TestNoUserGetsAnothersPage(t *testing.T) {
 		{"beside a catalogue", nil, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			f := newFront(t, tt.mode, func(c *edge.Config) {
+			f := newFront(t, tt.mode, func(c *rig.Config) {
 				if tt.stored != nil {
 					c.Store = tt.stored(t)
 				}

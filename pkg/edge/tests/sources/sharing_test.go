@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -279,7 +278,7 @@ func TestErrorOfAVariant(t *testing.T) {
 func TestStoredByAnEarlierVersion(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
-		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.Store = disk })
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Store = disk })
 		e.Origin.Handle(rig.Respond(200, "new"))
 		const old = "Mon, 02 Jan 1995 15:04:05 GMT"
 		for target, tt := range map[string]struct {

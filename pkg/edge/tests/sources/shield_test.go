@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/clientsig"
 	"mirrornet/pkg/protocol/region"
@@ -40,15 +39,15 @@ func TestShieldChoice(t *testing.T) {
 		want    string
 	}{
 		"one origin":                {[]int{85}, nil, "useast"},
-		"a tie goes to home":        {[]int{43}, func(c *edge.Config) { c.ShieldDetour = time.Second }, "europe"},
+		"a tie goes to home":        {[]int{43}, func(c *rig.Config) { c.ShieldDetour = time.Second }, "europe"},
 		"origins far apart":         {[]int{1, 81}, nil, "europe useast"},
-		"a long detour is accepted": {[]int{1, 81}, func(c *edge.Config) { c.ShieldDetour = time.Second }, "europe"},
-		"off":                       {[]int{1}, func(c *edge.Config) { c.ShieldDetour = 0 }, "asia europe useast"},
+		"a long detour is accepted": {[]int{1, 81}, func(c *rig.Config) { c.ShieldDetour = time.Second }, "europe"},
+		"off":                       {[]int{1}, func(c *rig.Config) { c.ShieldDetour = 0 }, "asia europe useast"},
 		"without a catalogue":       {[]int{1}, rig.NoCatalogue, "europe"},
-		"drained": {[]int{1}, func(c *edge.Config) {
+		"drained": {[]int{1}, func(c *rig.Config) {
 			c.Drains = func() map[string]string { return map[string]string{"region europe": "until noon"} }
 		}, "useast"},
-		"the nearest region has an old version": {[]int{1}, func(c *edge.Config) {
+		"the nearest region has an old version": {[]int{1}, func(c *rig.Config) {
 			if c.Region == "europe" {
 				c.ShieldDetour = 0
 			}
@@ -69,7 +68,7 @@ func TestShieldChoice(t *testing.T) {
 func TestShieldAfterSiblingAndParent(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		keys, _ := clientsig.New([][]byte{make([]byte, 32)})
-		edgetest.StartLine(t, n, func(c *edge.Config) { c.ClientKeys = func() *clientsig.Keys { return keys } },
+		edgetest.StartLine(t, n, func(c *rig.Config) { c.ClientKeys = func() *clientsig.Keys { return keys } },
 			"europe-1", "asia-1", "oceania-1", "oceania-2")
 		placeOrigins(n, 1)
 		w := getPath(t, n.Node("oceania-1"), edgetest.OwnedBy(t, n, "oceania-2")())
@@ -104,7 +103,7 @@ func TestShieldMovesOnlyForLastingChanges(t *testing.T) {
 
 func TestRegionsThatChooseEachOtherDoNotWait(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		edgetest.StartLine(t, n, func(c *edge.Config) { c.ShieldDetour = time.Second }, "europe-1", "useast-1")
+		edgetest.StartLine(t, n, func(c *rig.Config) { c.ShieldDetour = time.Second }, "europe-1", "useast-1")
 		placeOrigins(n, 300)
 		for _, e := range n.Nodes() {
 			e.Statements.Share(topology.NodeTopic, e.Name, []byte(`{"origin_rtt":1000}`))

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -106,7 +105,7 @@ func TestSiblingIsSilent(t *testing.T) {
 		// 102 is sent even if the signature is invalid
 		keys := map[string]*fetch.HopKeys{"asia-1": edgetest.GossipKeys(t, "a"), "asia-2": edgetest.GossipKeys(t, "b")}
 		origin := n.Origin("origin", rig.Echo)
-		n.Configure(func(c *edge.Config) { c.HopKeys = func() *fetch.HopKeys { return keys[c.Node] } })
+		n.Configure(func(c *rig.Config) { c.HopKeys = func() *fetch.HopKeys { return keys[c.Node] } })
 		n.Edges("asia-1", "asia-2")
 
 		theirs := edgetest.OwnedBy(t, n, "asia-2")
@@ -201,7 +200,7 @@ func TestAgeThroughSiblings(t *testing.T) {
 func TestSiblingsPlain(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		stores := map[string]*store.Memory{}
-		n.Configure(rig.NoCatalogue, func(c *edge.Config) { stores[c.Node] = c.Store.(*store.Memory) })
+		n.Configure(rig.NoCatalogue, func(c *rig.Config) { stores[c.Node] = c.Store.(*store.Memory) })
 		origin := n.Origin("origin", rig.Echo)
 		n.Edges("asia-1", "asia-2")
 

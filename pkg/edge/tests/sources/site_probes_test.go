@@ -4,13 +4,13 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/test/sim/rig"
 )
 
 func TestSiteIsProbedOnDemand(t *testing.T) {
-	healthPath := func(c *edge.Config) { c.OriginOptions = []edge.OriginOptions{{HealthPath: "/ok"}} }
-	shielded := func(c *edge.Config) { c.ShieldDetour = time.Second }
+	healthPath := func(c *rig.Config) { c.OriginOptions = []topology.OriginOptions{{HealthPath: "/ok"}} }
+	shielded := func(c *rig.Config) { c.ShieldDetour = time.Second }
 
 	for name, c := range map[string]struct {
 		options  []rig.Option

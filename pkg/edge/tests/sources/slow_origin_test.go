@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -209,8 +210,8 @@ func TestFasterOriginIsPreferred(t *testing.T) {
 
 func TestStaleCopyIsPreferredToSlowOrigin(t *testing.T) {
 	const delay = 10 * time.Second
-	withoutCatalogue := func(c *edge.Config) {
-		c.Catalogue, c.OriginOptions = edge.None, []edge.OriginOptions{{HealthPath: "/health"}}
+	withoutCatalogue := func(c *rig.Config) {
+		c.Catalogue, c.OriginOptions = edge.None, []topology.OriginOptions{{HealthPath: "/health"}}
 	}
 
 	for name, tt := range map[string]struct {
@@ -277,8 +278,8 @@ func TestCatalogueFromSlowOrigin(t *testing.T) {
 	const delay = 25 * time.Second
 
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		startDelayedOrigins(n, delay, func(c *edge.Config) {
-			c.Copies, c.OriginOptions = nil, []edge.OriginOptions{{HealthPath: "/health"}}
+		startDelayedOrigins(n, delay, func(c *rig.Config) {
+			c.Copies, c.OriginOptions = nil, []topology.OriginOptions{{HealthPath: "/health"}}
 		}, nodeOf("europe-1", "a"))
 		time.Sleep(delay + edgetest.NoticeTime)
 

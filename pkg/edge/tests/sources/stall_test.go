@@ -14,7 +14,6 @@ import (
 
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -45,7 +44,7 @@ type stallScene struct {
 }
 
 func (n *stallScene) start(t *testing.T, nodes []string) {
-	edgetest.StartLine(t, n.Network, func(c *edge.Config) {
+	edgetest.StartLine(t, n.Network, func(c *rig.Config) {
 		c.BodyTimeout = stallTimeout
 		c.Origins = append(c.Origins, rig.URL("standby"))
 		if !n.catalogued {

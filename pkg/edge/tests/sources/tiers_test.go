@@ -13,7 +13,6 @@ import (
 	"github.com/bradfitz/gomemcache/memcache"
 
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/kit/storetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -27,7 +26,7 @@ func edgeOverMemcached(t *testing.T, n *rig.Network, d *storetest.Daemon) (*rig.
 		t.Fatal(err)
 	}
 	lower := &recordingStore{Memcached: shared}
-	return n.Edge("europe-1", func(c *edge.Config) { c.Store = store.NewTiered(c.Store, lower) }), lower
+	return n.Edge("europe-1", func(c *rig.Config) { c.Store = store.NewTiered(c.Store, lower) }), lower
 }
 
 // recordingStore records the keys that are stored.
@@ -140,7 +139,7 @@ func TestInvalidatedWhileMemcachedHangs(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := rig.New(t)
-	e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) {
+	e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) {
 		c.Store = store.NewTiered(store.NewMemory(store.MemoryConfig{}), shared)
 	})
 	version := "1"
@@ -191,7 +190,7 @@ func TestStoreIsReadAgainWhenOriginsFail(t *testing.T) {
 	for name, age := range map[string]time.Duration{"fresh": 0, "stale": 2 * time.Minute} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
 			tier := &timingOutStore{Store: store.NewMemory(store.MemoryConfig{})}
-			e := n.Edge("europe-1", func(c *edge.Config) { c.Store = tier })
+			e := n.Edge("europe-1", func(c *rig.Config) { c.Store = tier })
 			want := e.Get("/thing/x").Body
 			n.Skip(age)
 			tier.late.Store(true)

@@ -64,7 +64,7 @@ func TestWarmStartKeepsAges(t *testing.T) {
 			edgetest.StartLine(t, n, nil, "asia-1")
 			getPath(t, n.Node("asia-1"), "/thing/a")
 			time.Sleep(39 * time.Second)
-			n.Configure(func(c *edge.Config) { c.Now = func() time.Time { return time.Now().Add(skew) } })
+			n.Configure(func(c *rig.Config) { c.Now = func() time.Time { return time.Now().Add(skew) } })
 			edgetest.JoinLater(t, n, "asia-2")
 			if h := getPath(t, n.Node("asia-2"), "/thing/a", "Cache-Control", "only-if-cached").Header; h.Get("Age") != "40" {
 				t.Errorf("skew %s: %v", skew, h)
@@ -99,7 +99,7 @@ func TestWarmStartWithinLimits(t *testing.T) {
 				getPath(t, n.Node("asia-1"), fmt.Sprint("/large", i))
 			}
 		}
-		n.Configure(func(c *edge.Config) {
+		n.Configure(func(c *rig.Config) {
 			c.Catalogue, c.WarmStart.Time, c.WarmStart.Bandwidth = edge.None, 3*time.Second, 64<<10
 		})
 		took := make(chan time.Duration)
@@ -124,7 +124,7 @@ func TestWarmStartWithinLimits(t *testing.T) {
 }
 
 func TestFastPathHitsCountForWarmStart(t *testing.T) {
-	old := rig.New(t).Edge("europe-1", rig.FastPath, func(c *edge.Config) {
+	old := rig.New(t).Edge("europe-1", rig.FastPath, func(c *rig.Config) {
 		c.WarmStart = edge.WarmStart{Time: time.Minute,
 			Bytes: 1 << 20}
 	})
@@ -151,7 +151,7 @@ func takeOverOneEntry(t *testing.T, old *rig.Edge) {
 			handler.ServeHTTP(w, r)
 		})
 
-		next := n.Edge("europe-1", func(c *edge.Config) { c.WarmStart = edge.WarmStart{Time: time.Minute, Bytes: 600} })
+		next := n.Edge("europe-1", func(c *rig.Config) { c.WarmStart = edge.WarmStart{Time: time.Minute, Bytes: 600} })
 		next.WarmUp(t.Context(), &edge.Predecessor{URL: "http://old", Token: token})
 
 		for target, want := range map[string]bool{"/thing/a": true, "/thing/b": false} {
@@ -166,7 +166,7 @@ func TestWarmStartDoesNotRevivePurgedEntries(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		edgetest.StartLine(t, n, nil, "asia-1")
 		donor := n.Node("asia-1")
-		n.Configure(func(c *edge.Config) { c.Purges = donor.Purges }) // as after the new node has caught up
+		n.Configure(func(c *rig.Config) { c.Purges = donor.Purges }) // as after the new node has caught up
 		want := map[string]bool{"/thing/before": false, "/thing/after": false, "/thing/kept": true}
 		for target := range want {
 			getPath(t, n.Node("asia-1"), target)
@@ -187,7 +187,7 @@ func TestWarmStartNeedsTheDonorsPurges(t *testing.T) {
 		edgetest.StartLine(t, n, nil, "asia-1")
 		getPath(t, n.Node("asia-1"), "/thing/a")
 		edgetest.MustPurge(t, n.Node("asia-1"), purge.Request{All: true})
-		n.Configure(func(c *edge.Config) { // without keys, every exchange of purges fails
+		n.Configure(func(c *rig.Config) { // without keys, every exchange of purges fails
 			c.Purges = purge.New(purge.Config{Peers: func() []rollout.Peer { return []rollout.Peer{{Node: "asia-1"}} }})
 		})
 		if edgetest.JoinLater(t, n, "asia-2"); holds(n.Node("asia-2"), "/thing/a") {

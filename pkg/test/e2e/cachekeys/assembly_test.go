@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/origin"
@@ -128,7 +128,7 @@ func TestNoFailureChangesTheAssembly(t *testing.T) {
 	}
 	regions := func(n *rig.Network, drains func() map[string]string) *rig.Edge {
 		n.Edge("europe-1", rig.Probing, rig.Origins("other"))
-		e := n.Edge("asia-1", rig.Probing, rig.Origins("own"), func(c *edge.Config) { c.Drains = drains })
+		e := n.Edge("asia-1", rig.Probing, rig.Origins("own"), func(c *rig.Config) { c.Drains = drains })
 		time.Sleep(8 * time.Second)
 		return e
 	}
@@ -249,7 +249,7 @@ func TestHostnameBelowTheCanonicalOneGetsItsData(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		addOrigin(t, n, inUse.origin(t))
 		e := n.Edge("europe-1")
-		e.ChangeMember("europe-1", func(m *edge.Member) { m.Advertise = "http://e12.rest.test:8080" })
+		e.ChangeMember("europe-1", func(m *topology.Member) { m.Advertise = "http://e12.rest.test:8080" })
 
 		for host, want := range map[string]int{
 			"grch37.rest.test": http.StatusMisdirectedRequest, "E99.rest.test.:8080": http.StatusMisdirectedRequest,

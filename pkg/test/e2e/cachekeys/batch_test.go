@@ -14,7 +14,6 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/route/health"
@@ -347,7 +346,7 @@ func batchPurged(t *testing.T, n *rig.Network, _ []string) {
 
 // The sibling misses the purges.
 func batchPurgedBesideASibling(t *testing.T, n *rig.Network, ids []string) {
-	n.Edge("europe-2", func(c *edge.Config) { c.Statements = nil })
+	n.Edge("europe-2", func(c *rig.Config) { c.Statements = nil })
 	batchPurged(t, n, ids)
 }
 

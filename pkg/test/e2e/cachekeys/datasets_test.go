@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/fastpath"
 )
@@ -61,7 +60,7 @@ func (w *oracle) checkDatasets(t *testing.T, v *values, seed uint64, first, end 
 		memory := store.NewMemory(store.MemoryConfig{Bytes: 512 << 20})
 		go memory.Run(t.Context())
 
-		e := n.Edge(name, withStore(memory), func(c *edge.Config) { c.Aliases = fastpath.NewTable(64 << 20) })
+		e := n.Edge(name, withStore(memory), func(c *rig.Config) { c.Aliases = fastpath.NewTable(64 << 20) })
 		conns[e] = e.DialFastPath("127.0.0.1")
 	}
 

@@ -10,7 +10,6 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl/all"
@@ -78,7 +77,7 @@ func switchGenome(t *testing.T, n *rig.Network, h *origin.Handler, genome *genom
 }
 
 func withStore(s store.Store) rig.Option {
-	return func(c *edge.Config) { c.Store = s }
+	return func(c *rig.Config) { c.Store = s }
 }
 
 // call sends JSON by POST, or a GET if text is empty.

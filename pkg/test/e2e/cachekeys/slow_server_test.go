@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/upstream"
@@ -156,7 +156,7 @@ func TestSlowMirrorWithoutACatalogue(t *testing.T) {
 			}
 		})
 
-		probeByHTTP := func(c *edge.Config) { c.OriginOptions = []edge.OriginOptions{{HealthPath: "/info/ping"}} }
+		probeByHTTP := func(c *rig.Config) { c.OriginOptions = []topology.OriginOptions{{HealthPath: "/info/ping"}} }
 		e := n.Edge("europe-1", rig.Probing, probeByHTTP)
 		time.Sleep(firstVerdicts)
 

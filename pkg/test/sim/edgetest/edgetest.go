@@ -72,7 +72,7 @@ func MustPurge(t *testing.T, e *rig.Edge, r purge.Request) {
 // HasAge reports whether Age is the given number of seconds.
 func HasAge(h http.Header, seconds int) bool { return h.Get("Age") == strconv.Itoa(seconds) }
 
-func WithMode(mode edge.Mode) rig.Option { return func(c *edge.Config) { c.Catalogue = mode } }
+func WithMode(mode edge.Mode) rig.Option { return func(c *rig.Config) { c.Catalogue = mode } }
 
 var Cacheable = rig.Respond(200, "body", "Cache-Control", "max-age=60")
 

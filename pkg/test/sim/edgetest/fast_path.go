@@ -16,7 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/fastpath"
 )
@@ -38,7 +37,7 @@ func NewBothPaths(t testing.TB, n *rig.Network, options ...rig.Option) *BothPath
 
 	b := &BothPaths{LogLines: &bytes.Buffer{}, Connections: map[string]*fastpath.Client{}}
 	n.Peer("asia-1", nil)
-	b.Edge = n.Edge("europe-1", append(options, func(c *edge.Config) {
+	b.Edge = n.Edge("europe-1", append(options, func(c *rig.Config) {
 		c.Aliases, c.AccessLog = fastpath.NewTable(16<<20), slog.New(slog.NewJSONHandler(b.LogLines, nil))
 	})...)
 

@@ -30,14 +30,14 @@ func MapLine(n *rig.Network) {
 	}
 
 	n.ChangeRegion("oceania", func(r *region.Region) { r.Parent = "asia" })
-	n.Configure(func(c *edge.Config) { c.ShieldDetour = 50 * time.Millisecond })
+	n.Configure(func(c *rig.Config) { c.ShieldDetour = 50 * time.Millisecond })
 }
 
 // StartLine starts nodes that believe in those distances, although their links take no time.
 func StartLine(t *testing.T, n *rig.Network, option rig.Option, names ...string) {
 	MapLine(n)
 	n.Origin("origin", rig.After(PathLatency, ServePath))
-	n.Configure(func(c *edge.Config) { c.WarmStart = edge.WarmStart{Time: 10 * time.Second, Bytes: 8 << 20} }, option)
+	n.Configure(func(c *rig.Config) { c.WarmStart = edge.WarmStart{Time: 10 * time.Second, Bytes: 8 << 20} }, option)
 
 	for _, name := range names {
 		addToLine(n, name).WarmUp(t.Context(), nil)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/route/drain"
 	"mirrornet/pkg/test/sim/rig"
@@ -26,7 +25,7 @@ func WithBlocks(t *testing.T, perSecond int) rig.Option {
 			t.Fatal(err)
 		}
 	}
-	return func(c *edge.Config) { c.Blocks = blocks }
+	return func(c *rig.Config) { c.Blocks = blocks }
 }
 
 func WantBlocked(t *testing.T, what string, got *rig.Response, want bool) {
@@ -55,13 +54,13 @@ func GossipKeys(t testing.TB, keys ...string) *fetch.HopKeys {
 
 const Unkeyed = "/other" // not in the catalogue, so the client's address is forwarded
 
-func TrustingNoProxy(c *edge.Config) { c.TrustedProxies = nil }
+func TrustingNoProxy(c *rig.Config) { c.TrustedProxies = nil }
 
-func WithTimeout(d time.Duration) rig.Option { return func(c *edge.Config) { c.Timeout = d } }
+func WithTimeout(d time.Duration) rig.Option { return func(c *rig.Config) { c.Timeout = d } }
 
 // SavingPurges gives a node a state folder for its purges, which a purge of a mirror's answers needs.
 func SavingPurges(t *testing.T) rig.Option {
-	return func(c *edge.Config) {
+	return func(c *rig.Config) {
 		log := purge.NewLog(purge.LogConfig{Node: c.Node})
 		archive := purge.OpenArchive(t.Context(),
 			purge.ArchiveConfig{Log: log, Folder: purge.Folder(t.TempDir()), Logger: c.Logger})
@@ -71,7 +70,7 @@ func SavingPurges(t *testing.T) rig.Option {
 	}
 }
 
-func WithoutSavedFiles(c *edge.Config) { c.Copies = nil }
+func WithoutSavedFiles(c *rig.Config) { c.Copies = nil }
 
 // WithOnlyAPeer starts an edge without a catalogue. Its origin is down, and a handler plays the node of asia.
 func WithOnlyAPeer(n *rig.Network, asia http.HandlerFunc) *rig.Edge {

@@ -19,7 +19,6 @@ import (
 
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/gzipbody"
 )
@@ -48,7 +47,7 @@ type FileScene struct {
 func NewFileScene(t *testing.T, n *rig.Network, diskBytes int64, options ...rig.Option) *FileScene {
 	s := &FileScene{t: t, n: n, Dir: t.TempDir(), Text: LongText()}
 	s.Disk = OpenDisk(t, store.DiskConfig{Dir: s.Dir, Bytes: diskBytes})
-	s.Edge = n.Edge("europe-1", append(options, func(c *edge.Config) { c.Store = store.NewTiered(c.Store, s.Disk) })...)
+	s.Edge = n.Edge("europe-1", append(options, func(c *rig.Config) { c.Store = store.NewTiered(c.Store, s.Disk) })...)
 	return s
 }
 

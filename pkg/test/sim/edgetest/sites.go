@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -150,7 +149,7 @@ func (f pacedFile) Read(p []byte) (int, error) {
 // Edge starts a node with a store for files.
 func (s *MirroredSite) Edge(name string, options ...rig.Option) *rig.Edge {
 	disk := OpenDisk(s.T, store.DiskConfig{Dir: s.T.TempDir(), Bytes: 128 << 20, Synchronous: true})
-	withStore := func(c *edge.Config) {
+	withStore := func(c *rig.Config) {
 		c.Files.Open = func() *store.Disk { return disk }
 		c.Files.IsOpen = func() bool { return true }
 	}
@@ -159,7 +158,7 @@ func (s *MirroredSite) Edge(name string, options ...rig.Option) *rig.Edge {
 
 // TwoRegions starts the shield and a distant node.
 func (s *MirroredSite) TwoRegions() (europe, asia *rig.Edge) {
-	s.N.Configure(rig.Probing, func(c *edge.Config) { c.ShieldDetour = 400 * time.Millisecond })
+	s.N.Configure(rig.Probing, func(c *rig.Config) { c.ShieldDetour = 400 * time.Millisecond })
 	s.N.RoundTrip = func(a, b string) time.Duration {
 		if a == "asia-1" || b == "asia-1" {
 			return 100 * time.Millisecond

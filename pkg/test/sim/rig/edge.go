@@ -12,8 +12,10 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/logtest"
@@ -21,22 +23,29 @@ import (
 	"mirrornet/pkg/util/observe"
 )
 
-// Option changes the settings of an edge. Nil changes nothing.
-type Option = func(*edge.Config)
+// Config holds the arguments of [edge.New].
+type Config struct {
+	edge.Identity
+	edge.Deps
+	edge.Settings
+}
+
+// Option changes them before an edge is built. Nil changes nothing.
+type Option = func(*Config)
 
 // Configure adds options for each further edge. They apply before its own.
 func (n *Network) Configure(options ...Option) { n.options = append(n.options, options...) }
 
 // NoCatalogue makes an edge a plain RFC 9111 cache.
-func NoCatalogue(c *edge.Config) { c.Catalogue = edge.None }
+func NoCatalogue(c *Config) { c.Catalogue = edge.None }
 
 // Probing gives an edge real health checks. They need some seconds for their first verdicts. An origin is probed only
 // if it has a canary or a health path, or is a site.
-func Probing(c *edge.Config) { c.Health = nil }
+func Probing(c *Config) { c.Health = nil }
 
 // Origins replaces the origins of an edge with these servers.
 func Origins(names ...string) Option {
-	return func(c *edge.Config) {
+	return func(c *Config) {
 		c.Origins = nil
 		for _, name := range names {
 			c.Origins = append(c.Origins, URL(name))
@@ -49,6 +58,7 @@ type Edge struct {
 	*edge.Edge
 	*Server // what other nodes reach
 	Caller  // it asks for the host of the node's region
+	Config  // what it was built from, only to be read: a change needs an [Option], or Reconfigure
 
 	Origin *Server        // the first one
 	Log    logtest.Buffer // warnings and errors
@@ -134,27 +144,34 @@ func (e *Edge) build() (probes *health.Health) {
 		c.Health = shiftedProbes{probes, n}
 	}
 
+	if c.Purges == nil {
+		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: c.Node, Region: string(c.Region)}})
+	}
+	e.Config = c
+
 	var err error
-	e.Edge, err = edge.New(c)
+	e.Edge, err = edge.New(c.Identity, c.Deps, c.Settings)
 	n.must(err)
 	return probes
 }
 
-func (e *Edge) defaults() edge.Config {
+func (e *Edge) defaults() Config {
 	n, home := e.network, RegionOf(e.Name)
 
 	keys, err := fetch.NewHopKeys([][]byte{make([]byte, 32)})
 	n.must(err)
 
-	c := edge.Config{
-		Node: e.Name, Region: home, Maps: n, Locator: n, Now: n.Now, Transport: n.transport(e.alive, e.Host),
+	var c Config
+	c.Identity = edge.Identity{Node: e.Name, Region: home}
+	c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+	c.Deps = edge.Deps{
+		Maps: n, Locator: n, Now: n.Now, Transport: n.transport(e.alive, e.Host),
 		Members: e.view, Health: e.view, Statements: e.view, Copies: savedFiles{e.Server},
 
-		TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")},
-		HopKeys:        func() *fetch.HopKeys { return keys },
-		Store:          store.NewMemory(store.MemoryConfig{}),
-		Metrics:        observe.NewMetrics(e.Name, string(home)),
-		Logger:         slog.New(slog.NewTextHandler(&e.Log, &slog.HandlerOptions{Level: slog.LevelWarn})),
+		HopKeys: func() *fetch.HopKeys { return keys },
+		Store:   store.NewMemory(store.MemoryConfig{}),
+		Metrics: observe.NewMetrics(e.Name, string(home)),
+		Logger:  slog.New(slog.NewTextHandler(&e.Log, &slog.HandlerOptions{Level: slog.LevelWarn})),
 
 		Home: func(w http.ResponseWriter, _ *http.Request, v status.Visit) {
 			fmt.Fprintf(w, "home of %s", v.Report.Region)

@@ -13,13 +13,12 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/kit/testconn"
 	"mirrornet/pkg/transport/fastpath"
 )
 
 // FastPath gives an edge the table of the fast path.
-func FastPath(c *edge.Config) { c.Aliases = fastpath.NewTable(1 << 20) }
+func FastPath(c *Config) { c.Aliases = fastpath.NewTable(1 << 20) }
 
 // fastPathListener is a real socket, because the fast path serves no other connection.
 type fastPathListener struct {

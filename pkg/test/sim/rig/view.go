@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/health"
 )
@@ -19,9 +19,9 @@ type view struct {
 	owner *Edge
 
 	mu         sync.Mutex // guards the fields below; they are replaced, because readers keep them
-	members    []edge.Member
+	members    []topology.Member
 	health     *health.View
-	statements map[string][]edge.Statement // by topic
+	statements map[string][]topology.Statement // by topic
 	failures   []string
 }
 
@@ -43,7 +43,7 @@ func (n *Network) join(name string) {
 
 func (n *Network) newView(e *Edge) *view {
 	v := &view{owner: e, health: &health.View{Status: map[string]health.TargetStatus{}},
-		statements: map[string][]edge.Statement{}}
+		statements: map[string][]topology.Statement{}}
 
 	for _, name := range n.members {
 		v.add(name)
@@ -62,7 +62,7 @@ func (v *view) add(name string) {
 	}
 
 	v.mu.Lock()
-	v.members = append(v.members, edge.Member{Node: name, Region: RegionOf(name), State: "alive",
+	v.members = append(v.members, topology.Member{Node: name, Region: RegionOf(name), State: "alive",
 		Advertise: "http://" + name, RTT: distance, Self: name == self})
 	v.mu.Unlock()
 
@@ -104,11 +104,11 @@ func (v *view) set(name string, status health.TargetStatus) {
 }
 
 func (v *view) index(node string) int {
-	return slices.IndexFunc(v.members, func(m edge.Member) bool { return m.Node == node })
+	return slices.IndexFunc(v.members, func(m topology.Member) bool { return m.Node == node })
 }
 
 // ChangeMember changes what gossip has told the edge about a node.
-func (e *Edge) ChangeMember(name string, change func(*edge.Member)) {
+func (e *Edge) ChangeMember(name string, change func(*topology.Member)) {
 	e.view.mu.Lock()
 	e.view.members = slices.Clone(e.view.members)
 	change(&e.view.members[e.view.index(name)])
@@ -126,11 +126,11 @@ func (e *Edge) Failures() []string {
 
 // Hear gives the edge a node's statement about itself.
 func (e *Edge) Hear(node, topic, value string) {
-	e.HearStatement(edge.Statement{Topic: topic, Subject: node, Writer: node, Value: []byte(value)})
+	e.HearStatement(topology.Statement{Topic: topic, Subject: node, Writer: node, Value: []byte(value)})
 }
 
 // HearStatement gives the edge any statement.
-func (e *Edge) HearStatement(s edge.Statement) {
+func (e *Edge) HearStatement(s topology.Statement) {
 	e.view.note(s)
 	e.Refresh()
 }
@@ -154,11 +154,11 @@ func (e *Edge) Says(topic string) string {
 	return ""
 }
 
-func (v *view) note(s edge.Statement) {
+func (v *view) note(s topology.Statement) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
-	isReplaced := func(old edge.Statement) bool { return old.Subject == s.Subject }
+	isReplaced := func(old topology.Statement) bool { return old.Subject == s.Subject }
 	v.statements[s.Topic] = append(slices.DeleteFunc(slices.Clone(v.statements[s.Topic]), isReplaced), s)
 }
 
@@ -179,7 +179,7 @@ func (v *view) tell(other *view) {
 }
 
 func (v *view) Share(topic, subject string, value []byte) error {
-	v.note(edge.Statement{Topic: topic, Subject: subject, Writer: v.owner.Name, Value: value})
+	v.note(topology.Statement{Topic: topic, Subject: subject, Writer: v.owner.Name, Value: value})
 
 	for _, other := range v.owner.network.Nodes() {
 		if other.Name != v.owner.Name {
@@ -199,13 +199,13 @@ func (v *view) gossipTo(other *Edge) {
 	}
 }
 
-func (v *view) Statements(topic string) []edge.Statement {
+func (v *view) Statements(topic string) []topology.Statement {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.statements[topic]
 }
 
-func (v *view) Members() []edge.Member {
+func (v *view) Members() []topology.Member {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.members
