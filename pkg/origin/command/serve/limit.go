@@ -73,7 +73,7 @@ func (l *limitFlags) config(logger *slog.Logger) (c origin.LimitConfig, err erro
 		}
 		rc.Shared = counters
 		if c.EdgeKeyFile != nil { // origins that started before and after a new key must agree on the counters' names
-			rc.CurrentSecret = c.EdgeKeyFile.Secret
+			rc.Secret = c.EdgeKeyFile.Secret
 		}
 	}
 

@@ -34,7 +34,7 @@ func TestLocalCounterExpires(t *testing.T) {
 
 func TestNewSecretStartsTheCountsAgain(t *testing.T) {
 	secret := "old"
-	l := limiter(t, Config{Windows: Ensembl(1, 0), CurrentSecret: func() []byte { return []byte(secret) },
+	l := limiter(t, Config{Windows: Ensembl(1, 0), Secret: func() []byte { return []byte(secret) },
 		Now: func() time.Time { return time.Unix(1e9, 0) }})
 
 	first, second := l.Take(t.Context(), one), l.Take(t.Context(), one)

@@ -72,11 +72,10 @@ type Config struct {
 	Windows []Window
 	// Shared counts across processes. If it is nil, each process counts separately.
 	Shared Counter
-	// Secret is the key for hashing addresses. Processes that share a counter need the same secret. It may be empty.
-	Secret []byte
-	// CurrentSecret, if not nil, replaces Secret. After a change, all counts start again.
-	CurrentSecret func() []byte
-	Now           func() time.Time // nil: time.Now
+	// Secret, if not nil, returns the key for hashing addresses. Processes that share a counter need the same one. After
+	// a change, all counts start again.
+	Secret func() []byte
+	Now    func() time.Time // nil: time.Now
 }
 
 // Limiter enforces rate limits. It is safe for concurrent use.
@@ -161,9 +160,9 @@ func (l *Limiter) count(ctx context.Context, name string, w Window) int {
 
 // name returns the client's hashed identifier.
 func (l *Limiter) name(client netip.Addr) string {
-	secret := l.Secret
-	if l.CurrentSecret != nil {
-		secret = l.CurrentSecret()
+	var secret []byte
+	if l.Secret != nil {
+		secret = l.Secret()
 	}
 
 	m := hmac.New(sha256.New, secret)
