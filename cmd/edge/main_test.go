@@ -160,10 +160,10 @@ func nodeScript(ts *testscript.TestScript, _ bool, _ []string) {
 	drains, err := drain.New(drain.Config{Node: "asia-1"})
 	ts.Check(err)
 	token := func() (string, error) { return "a long random text", nil }
-	mux.Handle("/drains/", admin.New(admin.Config{Guard: reqguard.Guard{Token: token, TokenFile: "its.token"},
-		Drains: drains}))
-	mux.Handle("/drains", admin.New(admin.Config{Guard: reqguard.Guard{Token: token, TokenFile: "its.token"},
-		Drains: drains}))
+	drainRoutes := admin.New(reqguard.Guard{Token: token, TokenFile: "its.token"})
+	drainRoutes.Drains(drains, nil, nil)
+	mux.Handle("/drains/", drainRoutes)
+	mux.Handle("/drains", drainRoutes)
 	report := status.Report{
 		Node:     "asia-1",
 		Revision: "r1",
@@ -183,9 +183,9 @@ func nodeScript(ts *testscript.TestScript, _ bool, _ []string) {
 				{Node: "europe-1", NodeInfo: adminapi.NodeInfo{Keys: []string{"bbbbbbbb", "aaaaaaaa"}}}},
 		})
 	})
-	mux.Handle("/guarded/", http.StripPrefix("/guarded",
-		admin.New(admin.Config{Guard: reqguard.Guard{Token: token, TokenFile: "its.token", Reads: true},
-			Status: func() any { return report }})))
+	guarded := admin.New(reqguard.Guard{Token: token, TokenFile: "its.token", Reads: true})
+	guarded.Status(func() any { return report }, func(context.Context) {})
+	mux.Handle("/guarded/", http.StripPrefix("/guarded", guarded))
 	serveJSON := func(path string, v any) {
 		mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { json.NewEncoder(w).Encode(v) })
 	}

@@ -1,5 +1,5 @@
 // Package admin serves a node's admin listener: metrics, liveness, readiness, the private status, the network page,
-// drains, purges and profiles. It is separate from the public listener. [Config.Guard] protects every route.
+// drains, purges and profiles. It is separate from the public listener. One guard protects every route.
 package admin
 
 import (
@@ -13,114 +13,87 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/protocol/rollout"
-	"mirrornet/pkg/protocol/status"
-	"mirrornet/pkg/route/drain"
 	"mirrornet/pkg/transport/reqguard"
 	"mirrornet/pkg/util/redact"
 )
 
-// Config configures [New]. A route whose field is nil is not served, unless noted otherwise.
-type Config struct {
-	Guard   reqguard.Guard
-	Metrics http.Handler // at /metrics
-	Ready   func() error // at /readyz; nil means always ready
-	// Warnings, if not nil, returns the warnings shown at /readyz?verbose.
-	Warnings func() []string
-	Status   func() any                           // at /status.json
-	Refresh  func(context.Context)                // asks the other nodes, before /status.json?fresh
-	Explain  http.HandlerFunc                     // at /route
-	Network  http.HandlerFunc                     // at /network; / redirects there
-	Assets   http.Handler                         // under /-/assets/
-	Events   http.Handler                         // at /-/events
-	History  http.Handler                         // at /-/history.json
-	Reload   func() error                         // at POST /reload: re-reads the region files
-	Map      func() any                           // at /map
-	Drains   *drain.Drains                        // at /drains
-	Extra    map[string]func(*http.Request) error // further POST actions, by path
-	// ReloadReport, if not nil, replaces Reload. Its result is the body of a successful response.
-	ReloadReport func() (any, error)
-	// DrainsFrozen, if not nil, is called before a drain is changed. An error refuses the change with status 503.
-	DrainsFrozen func() error
-	// Reopen, if not nil, resumes a region that has no drain. It reports whether the region had closed entrances.
-	Reopen func(region string) (bool, error)
-	// Purge executes a valid request to POST /purge.
-	Purge func(*http.Request, purge.Request) (rollout.Receipt, error)
-	// Promote executes a valid request to POST /promote.
-	Promote func(r *http.Request, origin int) (status.Promotion, error)
-	// PromoteDataset replaces Promote for a request that names a dataset. If it is nil, such a request is refused.
-	PromoteDataset func(r *http.Request, dataset string, origin int) (status.Promotion, error)
+// Routes is the admin listener's handler. Add all routes before it serves.
+type Routes struct {
+	router chi.Router
 }
 
-// New returns the admin listener's handler.
-func New(c Config) http.Handler {
-	r := chi.NewRouter()
-	r.Use(c.Guard.Wrap)
+// New returns the routes that need nothing of a node: /livez and the profiles.
+func New(guard reqguard.Guard) *Routes {
+	rs := &Routes{router: chi.NewRouter()}
+	rs.router.Use(guard.Wrap)
 
-	get := func(path string, h http.HandlerFunc) {
-		r.Get(path, h)
-		r.Head(path, h)
-	}
+	rs.Get("/livez", func(w http.ResponseWriter, _ *http.Request) { w.Write([]byte("ok\n")) })
+	rs.Get("/debug/pprof/cmdline", serveCommandLine)
+	rs.Get("/debug/pprof/profile", pprof.Profile)
+	rs.Get("/debug/pprof/symbol", pprof.Symbol)
+	rs.Get("/debug/pprof/trace", pprof.Trace)
+	rs.Get("/debug/pprof/*", pprof.Index)
+	return rs
+}
 
-	get("/livez", func(w http.ResponseWriter, _ *http.Request) { w.Write([]byte("ok\n")) })
-	get("/readyz", func(w http.ResponseWriter, r *http.Request) {
-		if c.Ready != nil {
-			if err := c.Ready(); err != nil {
-				http.Error(w, err.Error(), http.StatusServiceUnavailable)
-				return
-			}
+func (rs *Routes) ServeHTTP(w http.ResponseWriter, r *http.Request) { rs.router.ServeHTTP(w, r) }
+
+// Get adds a route for GET and HEAD. A final "*" in the path matches any rest.
+func (rs *Routes) Get(path string, h http.HandlerFunc) {
+	rs.router.Get(path, h)
+	rs.router.Head(path, h)
+}
+
+// Action adds a route for POST. It responds with the result of act, or with its error and status 422.
+func (rs *Routes) Action(path string, act func() (any, error)) {
+	rs.router.Post(path, func(w http.ResponseWriter, _ *http.Request) {
+		result, err := act()
+		writeResult(w, result, err)
+	})
+}
+
+// Done is the result of an action that has nothing to report.
+var Done = map[string]bool{"ok": true}
+
+// JSON returns a handler that responds with the present result of value.
+func JSON(value func() any) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, value()) }
+}
+
+// Readiness adds /readyz, which shows the warnings if it is asked with ?verbose.
+func (rs *Routes) Readiness(ready func() error, warnings func() []string) {
+	rs.Get("/readyz", func(w http.ResponseWriter, r *http.Request) {
+		if err := ready(); err != nil {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			return
 		}
+
 		w.Write([]byte("ok\n"))
-		if c.Warnings != nil && r.URL.Query().Has("verbose") {
-			for _, text := range c.Warnings() {
+		if r.URL.Query().Has("verbose") {
+			for _, text := range warnings() {
 				fmt.Fprintln(w, "warning:", text)
 			}
 		}
 	})
+}
 
-	if c.Metrics != nil {
-		get("/metrics", c.Metrics.ServeHTTP)
-	}
-	if c.Status != nil {
-		show := func(w http.ResponseWriter, q *http.Request) {
-			if c.Refresh != nil && q.URL.Query().Has("fresh") {
-				c.Refresh(q.Context())
-			}
-			writeJSON(w, http.StatusOK, c.Status())
+// Status adds /status.json. If it is asked with ?fresh, refresh first asks the other nodes.
+func (rs *Routes) Status(status func() any, refresh func(context.Context)) {
+	show := func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Query().Has("fresh") {
+			refresh(r.Context())
 		}
-		get("/status.json", show)
-		get("/-/status.json", show) // the path that the pages use
-	}
-	if c.Map != nil {
-		get("/map", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, c.Map()) })
-	}
-	if c.Explain != nil {
-		get("/route", c.Explain)
-		get("/-/route", c.Explain)
+		writeJSON(w, http.StatusOK, status())
 	}
 
-	if c.Network != nil {
-		get("/network", c.Network)
-		get("/", func(w http.ResponseWriter, q *http.Request) { http.Redirect(w, q, "/network", http.StatusSeeOther) })
-	}
-	if c.Assets != nil {
-		get("/-/assets/*", c.Assets.ServeHTTP)
-	}
-	if c.History != nil {
-		get("/-/history.json", c.History.ServeHTTP)
-	}
-	if c.Events != nil {
-		get("/-/events", c.Events.ServeHTTP)
-	}
+	rs.Get("/status.json", show)
+	rs.Get("/-/status.json", show) // the path that the pages use
+}
 
-	c.addActions(r)
-	get("/debug/pprof/cmdline", serveCommandLine)
-	get("/debug/pprof/profile", pprof.Profile)
-	get("/debug/pprof/symbol", pprof.Symbol)
-	get("/debug/pprof/trace", pprof.Trace)
-	get("/debug/pprof/*", pprof.Index)
-	return r
+// Home adds a page, and makes / redirect to it.
+func (rs *Routes) Home(path string, page http.HandlerFunc) {
+	rs.Get(path, page)
+	rs.Get("/", http.RedirectHandler(path, http.StatusSeeOther).ServeHTTP)
 }
 
 // serveCommandLine is pprof.Cmdline without the secrets that a URL in a flag may hold.
@@ -137,54 +110,12 @@ func serveCommandLine(w http.ResponseWriter, _ *http.Request) {
 	fmt.Fprint(w, strings.Join(args, "\x00"))
 }
 
-// addActions adds the routes that change something.
-func (c Config) addActions(r chi.Router) {
-	if c.ReloadReport != nil {
-		r.Post("/reload", c.reloadAndReport)
-	} else if c.Reload != nil {
-		r.Post("/reload", func(w http.ResponseWriter, _ *http.Request) { writeResult(w, c.Reload()) })
-	}
-	if c.Purge != nil {
-		r.Post("/purge", c.servePurge)
-	}
-	if c.Promote != nil {
-		r.Post("/promote", c.servePromote)
-	}
-	if c.Drains != nil {
-		addDrainRoutes(r.With(c.refuseFrozenDrains), c.Drains, c.Reopen)
-	}
-	for path, act := range c.Extra {
-		r.Post(path, func(w http.ResponseWriter, q *http.Request) { writeResult(w, act(q)) })
-	}
-}
-
-func (c Config) refuseFrozenDrains(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if c.DrainsFrozen != nil && r.Method != http.MethodGet && r.Method != http.MethodHead {
-			if err := c.DrainsFrozen(); err != nil {
-				writeError(w, http.StatusServiceUnavailable, err)
-				return
-			}
-		}
-		next.ServeHTTP(w, r)
-	})
-}
-
-func (c Config) reloadAndReport(w http.ResponseWriter, _ *http.Request) {
-	report, err := c.ReloadReport()
-	if err != nil {
-		writeResult(w, err)
-		return
-	}
-	writeJSON(w, http.StatusOK, report)
-}
-
-func writeResult(w http.ResponseWriter, err error) {
+func writeResult(w http.ResponseWriter, result any, err error) {
 	if err != nil {
 		writeError(w, http.StatusUnprocessableEntity, err)
 		return
 	}
-	writeJSON(w, http.StatusOK, map[string]bool{"ok": true})
+	writeJSON(w, http.StatusOK, result)
 }
 
 func writeJSON(w http.ResponseWriter, status int, v any) {

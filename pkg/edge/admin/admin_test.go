@@ -20,9 +20,11 @@ func fixed(token string) func() (string, error) {
 func TestGuard(t *testing.T) {
 	reloads := 0
 	h := func(token string) http.Handler {
-		return New(Config{Guard: reqguard.Guard{Hosts: []string{"198.51.100.7"}, Token: fixed(token)},
-			Reload: func() error { reloads++; return nil },
-			Ready:  func() error { return errors.New("draining") }, Status: func() any { return map[string]int{"nodes": 3} }})
+		routes := New(reqguard.Guard{Hosts: []string{"198.51.100.7"}, Token: fixed(token)})
+		routes.Action("/reload", func() (any, error) { reloads++; return Done, nil })
+		routes.Readiness(func() error { return errors.New("draining") }, nil)
+		routes.Status(func() any { return map[string]int{"nodes": 3} }, nil)
+		return routes
 	}
 	tests := []struct {
 		name, token, method, path, host, remote string
@@ -78,7 +80,8 @@ func TestGuard(t *testing.T) {
 
 // A listener on 0.0.0.0 accepts the connection's local address as Host, but no other address.
 func TestOwnAddress(t *testing.T) {
-	h := New(Config{Guard: reqguard.Guard{Hosts: []string{"0.0.0.0"}}, Status: func() any { return "fine" }})
+	h := New(reqguard.Guard{Hosts: []string{"0.0.0.0"}})
+	h.Status(func() any { return "fine" }, nil)
 	for _, c := range []struct {
 		local  net.Addr
 		host   string
@@ -115,14 +118,14 @@ func TestPages(t *testing.T) {
 	respondWith := func(what string) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, what) }
 	}
-	h := New(Config{
-		Guard:   reqguard.Guard{Token: fixed("a long random text")},
-		Status:  func() any { return "the status" },
-		Explain: respondWith("an explanation"),
-		Network: respondWith("the page"),
-		Assets:  respondWith("an asset"),
-		Events:  respondWith("events"),
-	})
+	h := New(reqguard.Guard{Token: fixed("a long random text")})
+	h.Status(func() any { return "the status" }, nil)
+	h.Home("/network", respondWith("the page"))
+	h.Get("/route", respondWith("an explanation"))
+	h.Get("/-/route", respondWith("an explanation"))
+	h.Get("/-/assets/*", respondWith("an asset"))
+	h.Get("/-/events", respondWith("events"))
+
 	for path, want := range map[string]string{
 		"/network": "the page", "/network?region=asia": "the page", "/-/assets/abc/base.css": "an asset",
 		"/-/events":      "events",
@@ -158,15 +161,12 @@ func TestPages(t *testing.T) {
 }
 
 func TestRefusalNamesTheFile(t *testing.T) {
-	for name, c := range map[string]Config{
-		"a missing token": {Guard: reqguard.Guard{Token: fixed("s3cret"), TokenFile: "/state/admin.token"}},
-		"a deleted file": {Guard: reqguard.Guard{Token: func() (string, error) {
-			return "",
-				errors.New("/state/admin.token is gone")
-		}}},
+	for name, guard := range map[string]reqguard.Guard{
+		"a missing token": {Token: fixed("s3cret"), TokenFile: "/state/admin.token"},
+		"a deleted file":  {Token: func() (string, error) { return "", errors.New("/state/admin.token is gone") }},
 	} {
 		w := httptest.NewRecorder()
-		New(c).ServeHTTP(w, httptest.NewRequest("POST", "http://localhost/reload", nil))
+		New(guard).ServeHTTP(w, httptest.NewRequest("POST", "http://localhost/reload", nil))
 		if w.Code != http.StatusForbidden || !strings.Contains(w.Body.String(), "/state/admin.token") {
 			t.Errorf("%s: %d %s", name, w.Code, w.Body)
 		}

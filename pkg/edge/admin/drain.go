@@ -21,8 +21,13 @@ type DrainRequest struct {
 	Why  string     `json:"why,omitempty"`
 }
 
-// addDrainRoutes registers GET /drains, POST /drains and DELETE /drains/KIND/NAME.
-func addDrainRoutes(r chi.Router, d *drain.Drains, reopen func(string) (bool, error)) {
+// Drains adds GET /drains, POST /drains and DELETE /drains/KIND/NAME.
+//
+// An error of frozen refuses a change with status 503. reopen resumes a region that has no drain, and reports whether
+// it had closed entrances. Either may be nil.
+func (rs *Routes) Drains(d *drain.Drains, frozen func() error, reopen func(region string) (bool, error)) {
+	r := rs.router.With(refuseChangesWhile(frozen))
+
 	r.Get("/drains", func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusOK, append([]drain.Drain{}, d.List()...))
 	})
@@ -71,9 +76,23 @@ func addDrainRoutes(r chi.Router, d *drain.Drains, reopen func(string) (bool, er
 		case errors.Is(err, drain.ErrNone):
 			writeError(w, http.StatusNotFound, err)
 		default:
-			writeResult(w, err)
+			writeResult(w, Done, err)
 		}
 	})
+}
+
+func refuseChangesWhile(frozen func() error) func(http.Handler) http.Handler {
+	return func(next http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if frozen != nil && r.Method != http.MethodGet && r.Method != http.MethodHead {
+				if err := frozen(); err != nil {
+					writeError(w, http.StatusServiceUnavailable, err)
+					return
+				}
+			}
+			next.ServeHTTP(w, r)
+		})
+	}
 }
 
 func writeError(w http.ResponseWriter, status int, err error) {

@@ -16,7 +16,8 @@ func TestDrains(t *testing.T) {
 		t.Fatal(err)
 	}
 	const token = "a long random text"
-	h := New(Config{Guard: reqguard.Guard{Token: fixed(token)}, Drains: d})
+	h := New(reqguard.Guard{Token: fixed(token)})
+	h.Drains(d, nil, nil)
 	for _, step := range []struct {
 		method, path, body, token, site string
 		status                          int
@@ -71,7 +72,7 @@ func TestDrains(t *testing.T) {
 	w := httptest.NewRecorder()
 	r := httptest.NewRequest(http.MethodGet, "/drains", nil)
 	r.Host = "localhost"
-	New(Config{}).ServeHTTP(w, r)
+	New(reqguard.Guard{}).ServeHTTP(w, r)
 	if w.Code != 404 {
 		t.Errorf("without drains: %d", w.Code)
 	}

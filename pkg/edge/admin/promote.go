@@ -18,35 +18,23 @@ type PromoteRequest struct {
 	Dataset string `json:"dataset,omitempty"`
 }
 
-// servePromote handles POST /promote.
-func (c Config) servePromote(w http.ResponseWriter, r *http.Request) {
-	var request PromoteRequest
-	body := json.NewDecoder(http.MaxBytesReader(w, r.Body, 4<<10))
-	body.DisallowUnknownFields()
+// Promote adds POST /promote. execute gets only valid requests.
+func (rs *Routes) Promote(execute func(*http.Request, PromoteRequest) (status.Promotion, error)) {
+	rs.router.Post("/promote", func(w http.ResponseWriter, r *http.Request) {
+		var request PromoteRequest
+		body := json.NewDecoder(http.MaxBytesReader(w, r.Body, 4<<10))
+		body.DisallowUnknownFields()
 
-	err := body.Decode(&request)
-	if _, next := body.Token(); err == nil && next != io.EOF {
-		err = errors.New("text follows the object")
-	}
-	if err != nil {
-		writeError(w, http.StatusBadRequest, fmt.Errorf(`invalid body: %w; write {"origin": 2} or {}`, err))
-		return
-	}
+		err := body.Decode(&request)
+		if _, next := body.Token(); err == nil && next != io.EOF {
+			err = errors.New("text follows the object")
+		}
+		if err != nil {
+			writeError(w, http.StatusBadRequest, fmt.Errorf(`invalid body: %w; write {"origin": 2} or {}`, err))
+			return
+		}
 
-	promotion, err := c.promote(r, request)
-	if err != nil {
-		writeError(w, http.StatusUnprocessableEntity, err)
-		return
-	}
-	writeJSON(w, http.StatusOK, promotion)
-}
-
-func (c Config) promote(r *http.Request, request PromoteRequest) (status.Promotion, error) {
-	switch {
-	case request.Dataset == "":
-		return c.Promote(r, request.Origin)
-	case c.PromoteDataset == nil:
-		return status.Promotion{}, errors.New("this node serves no datasets; remove dataset")
-	}
-	return c.PromoteDataset(r, request.Dataset, request.Origin)
+		promotion, err := execute(r, request)
+		writeResult(w, promotion, err)
+	})
 }

@@ -13,13 +13,13 @@ import (
 )
 
 func TestPromote(t *testing.T) {
-	h := New(Config{Guard: reqguard.Guard{Token: fixed("ours")},
-		Promote: func(_ *http.Request, origin int) (status.Promotion, error) {
-			if origin > 2 {
-				return status.Promotion{}, errors.New("no such origin")
-			}
-			return status.Promotion{Origin: origin}, nil
-		}})
+	h := New(reqguard.Guard{Token: fixed("ours")})
+	h.Promote(func(_ *http.Request, request PromoteRequest) (status.Promotion, error) {
+		if request.Origin > 2 {
+			return status.Promotion{}, errors.New("no such origin")
+		}
+		return status.Promotion{Origin: request.Origin}, nil
+	})
 
 	for _, tt := range []struct {
 		token, body string
@@ -51,11 +51,11 @@ func FuzzPromote(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, body string) {
 		promoted := false
-		h := New(Config{Guard: reqguard.Guard{Token: fixed("ours")},
-			Promote: func(*http.Request, int) (status.Promotion, error) {
-				promoted = true
-				return status.Promotion{}, nil
-			}})
+		h := New(reqguard.Guard{Token: fixed("ours")})
+		h.Promote(func(*http.Request, PromoteRequest) (status.Promotion, error) {
+			promoted = true
+			return status.Promotion{}, nil
+		})
 
 		r, w := httptest.NewRequest("POST", "http://localhost/promote", strings.NewReader(body)), httptest.NewRecorder()
 		r.Header.Set("Authorization", "Bearer ours")

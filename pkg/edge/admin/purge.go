@@ -16,18 +16,21 @@ import (
 // maxPurgeBody leaves room for the quotes, escapes and indentation of the largest valid purge.
 const maxPurgeBody = 4 * purge.MaxBytes
 
-// servePurge handles POST /purge. An incomplete receipt also has status 200, because the purge is in force.
-func (c Config) servePurge(w http.ResponseWriter, r *http.Request) {
-	var receipt rollout.Receipt
-	request, err := readPurge(r.Body)
-	if err == nil {
-		receipt, err = c.Purge(r, request)
-	}
-	if err != nil {
-		writeError(w, purge.Status(err), err)
-		return
-	}
-	writeJSON(w, http.StatusOK, receipt)
+// Purge adds POST /purge. execute gets only valid requests. An incomplete receipt also has status 200, because the
+// purge is in force.
+func (rs *Routes) Purge(execute func(*http.Request, purge.Request) (rollout.Receipt, error)) {
+	rs.router.Post("/purge", func(w http.ResponseWriter, r *http.Request) {
+		var receipt rollout.Receipt
+		request, err := readPurge(r.Body)
+		if err == nil {
+			receipt, err = execute(r, request)
+		}
+		if err != nil {
+			writeError(w, purge.Status(err), err)
+			return
+		}
+		writeJSON(w, http.StatusOK, receipt)
+	})
 }
 
 func readPurge(body io.Reader) (request purge.Request, err error) {

@@ -15,11 +15,12 @@ func postPurge(t *testing.T, authorization, body string) *httptest.ResponseRecor
 	r, w := httptest.NewRequest("POST", "http://localhost/purge", strings.NewReader(body)), httptest.NewRecorder()
 	r.Header.Set("Authorization", authorization)
 	purged := false
-	New(Config{Guard: reqguard.Guard{Token: fixed("ours")},
-		Purge: func(_ *http.Request, request purge.Request) (rollout.Receipt, error) {
-			purged = true
-			return rollout.Receipt{ID: strings.Join(request.Tags, "+")}, request.Validate()
-		}}).ServeHTTP(w, r)
+	h := New(reqguard.Guard{Token: fixed("ours")})
+	h.Purge(func(_ *http.Request, request purge.Request) (rollout.Receipt, error) {
+		purged = true
+		return rollout.Receipt{ID: strings.Join(request.Tags, "+")}, request.Validate()
+	})
+	h.ServeHTTP(w, r)
 	if purged != (w.Code == http.StatusOK) {
 		t.Errorf("%.80q: status %d, purged %v", body, w.Code, purged)
 	}

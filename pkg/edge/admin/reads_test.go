@@ -11,13 +11,12 @@ import (
 
 func TestGuardReads(t *testing.T) {
 	const token = "a long random text"
-	h := New(Config{
-		Guard:    reqguard.Guard{Token: fixed(token), Reads: true},
-		Status:   func() any { return "addresses" },
-		Reload:   func() error { return nil },
-		Metrics:  http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Write([]byte("figures")) }),
-		Warnings: func() []string { return []string{"clients cannot be placed"} },
-	})
+	h := New(reqguard.Guard{Token: fixed(token), Reads: true})
+	h.Status(func() any { return "addresses" }, nil)
+	h.Action("/reload", func() (any, error) { return Done, nil })
+	h.Get("/metrics", func(w http.ResponseWriter, _ *http.Request) { w.Write([]byte("figures")) })
+	h.Readiness(func() error { return nil }, func() []string { return []string{"clients cannot be placed"} })
+
 	bearer := func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+token) }
 	basic := func(r *http.Request) { r.SetBasicAuth("operator", token) }
 	nothing := func(*http.Request) {}

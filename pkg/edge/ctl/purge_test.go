@@ -15,15 +15,16 @@ import (
 
 func TestPurgeCommand(t *testing.T) {
 	// The receipt repeats the request. The node does not confirm a purge of everything.
-	node := httptest.NewServer(admin.New(admin.Config{Guard: reqguard.Guard{Token: sharedToken(t)},
-		Purge: func(_ *http.Request, r purge.Request) (rollout.Receipt, error) {
-			result := rollout.NodeResult{Node: "asia-1", Region: "asia", State: rollout.Confirmed, Milliseconds: 2}
-			if r.All {
-				result.State = rollout.Unconfirmed
-			}
-			return rollout.Receipt{ID: fmt.Sprint(r.URLs, r.Tags, r.Prefixes, r.Soft) + r.Dataset,
-				Nodes: []rollout.NodeResult{result}}, nil
-		}}))
+	routes := admin.New(reqguard.Guard{Token: sharedToken(t)})
+	routes.Purge(func(_ *http.Request, r purge.Request) (rollout.Receipt, error) {
+		result := rollout.NodeResult{Node: "asia-1", Region: "asia", State: rollout.Confirmed, Milliseconds: 2}
+		if r.All {
+			result.State = rollout.Unconfirmed
+		}
+		return rollout.Receipt{ID: fmt.Sprint(r.URLs, r.Tags, r.Prefixes, r.Soft) + r.Dataset,
+			Nodes: []rollout.NodeResult{result}}, nil
+	})
+	node := httptest.NewServer(routes)
 	defer node.Close()
 	for _, tt := range []struct{ args, stdin, out, err string }{
 		{"--tag a b --soft", "", "[] [a b] [] true", "<nil>"},
@@ -55,11 +56,12 @@ func TestPurgeCommand(t *testing.T) {
 }
 
 func TestPurgeWarningsNameTheLine(t *testing.T) {
-	node := httptest.NewServer(admin.New(admin.Config{Guard: reqguard.Guard{Token: sharedToken(t)},
-		Purge: func(*http.Request, purge.Request) (rollout.Receipt, error) {
-			nodes := []rollout.NodeResult{{State: rollout.Confirmed}}
-			return rollout.Receipt{Nodes: nodes, Warnings: []string{"tags[1]: unknown"}}, nil
-		}}))
+	routes := admin.New(reqguard.Guard{Token: sharedToken(t)})
+	routes.Purge(func(*http.Request, purge.Request) (rollout.Receipt, error) {
+		nodes := []rollout.NodeResult{{State: rollout.Confirmed}}
+		return rollout.Receipt{Nodes: nodes, Warnings: []string{"tags[1]: unknown"}}, nil
+	})
+	node := httptest.NewServer(routes)
 	defer node.Close()
 
 	c, stderr := purgeCommand(), new(strings.Builder)

@@ -9,14 +9,39 @@ import (
 
 	"mirrornet/pkg/edge/admin"
 	"mirrornet/pkg/edge/admin/adminapi"
+	"mirrornet/pkg/transport/reqguard"
 )
 
-// adminRoutes adds the routes that only the edge command uses to those of package admin.
-func (n *node) adminRoutes(c admin.Config) http.Handler {
-	routes := http.NewServeMux()
-	routes.Handle("/", admin.New(c))
+// adminRoutes returns the routes for monitors, browsers and operators' scripts.
+func (n *node) adminRoutes(guard reqguard.Guard) http.Handler {
+	routes := admin.New(guard)
 
-	add := func(pattern string, h http.Handler) { routes.Handle(pattern, c.Guard.Wrap(h)) }
+	routes.Readiness(n.report.ready, n.report.warnings)
+	routes.Status(n.report.adminStatus, n.hub.FetchAll)
+	routes.Get("/metrics", n.metrics.Handler().ServeHTTP)
+	routes.Get("/map", admin.JSON(n.report.shareMap))
+	routes.Get("/route", n.edge.ServeExplanation)
+
+	routes.Home("/network", n.report.operatorsPage)
+	routes.Get("/-/route", n.edge.ServeExplanation)
+	routes.Get("/-/assets/*", n.pages.Assets().ServeHTTP)
+	routes.Get("/-/history.json", n.history.ServeHTTP)
+	routes.Get("/-/events", n.hub.OperatorEvents().ServeHTTP)
+
+	routes.Action("/reload", func() (any, error) { return n.reloader.reload() })
+	routes.Action("/restart", func() (any, error) { return admin.Done, n.restarts.request() })
+	routes.Purge(n.adminPurge)
+	routes.Promote(n.promote)
+	routes.Drains(n.drains, n.restarts.drainsFrozen, n.edge.Reopen)
+	return routes
+}
+
+// commandRoutes serves the routes that only the edge command uses, and passes all other requests to rest.
+func (n *node) commandRoutes(guard reqguard.Guard, rest http.Handler) http.Handler {
+	routes := http.NewServeMux()
+	routes.Handle("/", rest)
+
+	add := func(pattern string, h http.Handler) { routes.Handle(pattern, guard.Wrap(h)) }
 
 	revisions := revisionRoutes{single: n.config.Regions == "", regions: n.regions, revisions: n.revisions,
 		maps: n.maps, logger: n.logger}

@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"mirrornet/pkg/edge/admin"
 	"mirrornet/pkg/route/dns"
 	"mirrornet/pkg/transport/fastpath"
 	"mirrornet/pkg/transport/fastpath/h2"
@@ -180,18 +179,10 @@ func (l *listeners) close() {
 func adminServer(n *node) *http.Server {
 	host, _, _ := net.SplitHostPort(n.config.Admin)
 	token := openAdminToken(n.config, n.logger)
-	handler := n.adminRoutes(admin.Config{
-		Guard: reqguard.Guard{Hosts: []string{host}, Token: token.Current, TokenFile: token.File(),
-			Reads: n.config.GuardReads},
-		Ready: n.report.ready, Warnings: n.report.warnings, Status: n.report.adminStatus, Metrics: n.metrics.Handler(),
-		Refresh: n.hub.FetchAll,
-		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains, Reopen: n.edge.Reopen,
-		ReloadReport: func() (any, error) { return n.reloader.reload() },
-		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.hub.OperatorEvents(),
-		Promote: n.promote, PromoteDataset: n.promoteDataset,
-		History: n.history, Purge: n.adminPurge, DrainsFrozen: n.restarts.drainsFrozen,
-		Extra: map[string]func(*http.Request) error{"/restart": n.restarts.request},
-	})
+	guard := reqguard.Guard{Hosts: []string{host}, Token: token.Current, TokenFile: token.File(),
+		Reads: n.config.GuardReads}
+
+	handler := n.commandRoutes(guard, n.adminRoutes(guard))
 	return &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 64 << 10}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"mirrornet/pkg/edge/admin"
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
@@ -17,24 +18,20 @@ import (
 // promotionLasts is how long gossip keeps a promotion for nodes that are down or cut off. Its effect does not expire.
 const promotionLasts = time.Hour
 
-// promote is promoteDataset for the default dataset.
-func (n *node) promote(r *http.Request, origin int) (status.Promotion, error) {
-	return n.promoteDataset(r, string(region.DefaultDataset), origin)
-}
-
-// promoteDataset makes this node follow a standby's data, and tells the other nodes.
-func (n *node) promoteDataset(r *http.Request, name string, origin int) (status.Promotion, error) {
-	dataset, err := n.edge.Dataset(region.DatasetName(name))
+// promote makes this node follow a standby's data, and tells the other nodes.
+func (n *node) promote(r *http.Request, request admin.PromoteRequest) (status.Promotion, error) {
+	name := cmp.Or(region.DatasetName(request.Dataset), region.DefaultDataset)
+	dataset, err := n.edge.Dataset(name)
 	if err != nil {
 		return status.Promotion{}, err
 	}
 
-	p, err := dataset.Promote(r.Context(), origin)
+	p, err := dataset.Promote(r.Context(), request.Origin)
 	if err != nil {
 		return p, err
 	}
 
-	n.logger.Warn("origin promoted", "dataset", name, "origin", p.Origin, "release", p.To.Release,
+	n.logger.Warn("origin promoted", "dataset", string(name), "origin", p.Origin, "release", p.To.Release,
 		"client", r.RemoteAddr)
 	n.refresh()
 	if n.cluster.gossip == nil {
@@ -53,7 +50,7 @@ func (n *node) promoteDataset(r *http.Request, name string, origin int) (status.
 	return p, nil
 }
 
-// previewPromotion tells what promoteDataset would do.
+// previewPromotion tells what promote would do.
 func (n *node) previewPromotion(r *http.Request) (preview adminapi.PromotionPreview, err error) {
 	query := r.URL.Query()
 

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/netip"
 	"os"
 	"os/signal"
@@ -94,7 +93,7 @@ func (r *restarts) knownPeers() []netip.AddrPort {
 }
 
 // request restarts the node for a client of the admin listener.
-func (r *restarts) request(*http.Request) error {
+func (r *restarts) request() error {
 	result := make(chan error, 1)
 	select {
 	case r.requests <- result:

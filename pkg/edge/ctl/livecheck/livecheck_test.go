@@ -211,10 +211,9 @@ func TestCertificateTrustAndRenewal(t *testing.T) {
 
 func TestOpenAdminListener(t *testing.T) {
 	for guarded, want := range map[bool]State{false: Failed, true: Warning} {
-		handler := admin.New(admin.Config{Guard: reqguard.Guard{Token: func() (string, error) {
-			return "a long random text",
-				nil
-		}, Reads: guarded}, Status: func() any { return 1 }})
+		token := func() (string, error) { return "a long random text", nil }
+		handler := admin.New(reqguard.Guard{Token: token, Reads: guarded})
+		handler.Status(func() any { return 1 }, nil)
 		server := httptest.NewServer(handler)
 		defer server.Close()
 
