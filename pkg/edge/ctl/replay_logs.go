@@ -1,8 +1,6 @@
 package ctl
 
 import (
-	"bufio"
-	"compress/gzip"
 	"fmt"
 	"io"
 	"iter"
@@ -14,6 +12,7 @@ import (
 
 	"mirrornet/pkg/route/replay"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/textfile"
 )
 
 // lineCounts counts the log lines by kind.
@@ -80,15 +79,9 @@ func (l *logFiles) readFile(name string, result *replayResult, yield func(replay
 		file = f
 	}
 
-	in := bufio.NewReader(countingReader{file, &l.done})
-	var text io.Reader = in
-	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" {
-		z, err := gzip.NewReader(in)
-		if err != nil {
-			return err
-		}
-		defer z.Close()
-		text = z
+	text, err := textfile.Gunzip(countingReader{file, &l.done})
+	if err != nil {
+		return err
 	}
 
 	log := replay.ReadLog(text)

@@ -110,7 +110,7 @@ func CutRow(text string, separator byte) (r Row, rest string) {
 	for {
 		rest = strings.TrimLeft(rest, " ")
 		cell, length, quoted := firstCell(rest, separator)
-		r.IsOpen = r.IsOpen || (!quoted && strings.HasPrefix(rest, `"`) && isUnclosed(rest))
+		r.IsOpen = r.IsOpen || (!quoted && textfile.IsUnclosed(rest))
 		rest = rest[length:]
 
 		isPadding := separator == ' ' && length == 0
@@ -128,54 +128,34 @@ func CutRow(text string, separator byte) (r Row, rest string) {
 }
 
 // firstCell returns the cell with which a text begins, and its length there. A quoted cell may contain separators and
-// line breaks. Quotes that do not enclose a whole cell are text.
+// line breaks.
 func firstCell(text string, separator byte) (cell string, length int, quoted bool) {
 	isEnd := func(i int) bool { return i == len(text) || text[i] == separator || text[i] == '\n' }
 
-	// write.table puts a backslash before a quote, and all others double it.
-	for _, escaped := range []string{`\"`, `""`} {
-		end := quotedLength(text, escaped)
-		padded := end
-		for !isEnd(padded) && text[padded] == ' ' {
-			padded++
-		}
-
-		if end > 0 && isEnd(padded) {
-			return strings.ReplaceAll(text[1:end-1], escaped, `"`), padded, true
-		}
-	}
-
-	for !isEnd(length) {
-		length++
-	}
-	return text[:length], length, false
-}
-
-func isUnclosed(text string) bool {
-	return quotedLength(text, `""`) == 0 || quotedLength(text, `\"`) == 0
-}
-
-// quotedLength returns the length of the quoted string with which a text begins, or 0.
-func quotedLength(text, escapedQuote string) int {
-	if !strings.HasPrefix(text, `"`) {
-		return 0
-	}
-
-	for i := 1; i < len(text); i++ {
-		switch {
-		case strings.HasPrefix(text[i:], escapedQuote):
-			i++
-		case text[i] == '"':
-			return i + 1
+	if strings.HasPrefix(text, `"`) {
+		cell, _, quoted = textfile.CutQuoted(text, func(rest string) bool {
+			length = len(text) - len(rest)
+			for !isEnd(length) && text[length] == ' ' {
+				length++
+			}
+			return isEnd(length)
+		})
+		if quoted {
+			return cell, length, true
 		}
 	}
-	return 0
+
+	end := 0
+	for !isEnd(end) {
+		end++
+	}
+	return text[:end], end, false
 }
 
 // quotedCells returns the cells of a line such as "BRAF", "TP53". Any other line is one cell.
 func quotedCells(line string) (cells []string) {
 	for rest := line; rest != ""; {
-		end := quotedLength(rest, `""`)
+		end := textfile.QuotedLength(rest, `""`)
 		after := strings.TrimLeft(rest[end:], " \t,;")
 
 		isCell := end > 0 && (after == "" || len(after) < len(rest)-end)

@@ -8,7 +8,9 @@
 package textfile
 
 import (
+	"bufio"
 	"bytes"
+	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -39,6 +41,16 @@ const (
 	NotUTF8 = "the text is not UTF-8"
 	HasNUL  = "the text has a NUL byte, as UTF-16 without a byte-order mark and UTF-32 do"
 )
+
+// Gunzip returns a reader that decompresses r if it begins as a gzip file does. Other bytes pass unchanged.
+func Gunzip(r io.Reader) (io.Reader, error) {
+	buffered := bufio.NewReader(r)
+	magic, _ := buffered.Peek(2) // the next read gets the error again
+	if string(magic) != "\x1f\x8b" {
+		return buffered, nil
+	}
+	return gzip.NewReader(buffered)
+}
 
 func newDecoder() transform.Transformer { return unicode.BOMOverride(transform.Nop) }
 

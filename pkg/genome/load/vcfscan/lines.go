@@ -111,13 +111,9 @@ func textLines(path string, each func(line []byte, fileBytes int64) error) error
 	}
 
 	counted := &countingReader{Reader: f}
-	buffered := bufio.NewReaderSize(counted, 1<<16)
-	text := io.Reader(buffered)
-	magic, _ := buffered.Peek(2)
-	if string(magic) == "\x1f\x8b" {
-		if text, err = gzip.NewReader(buffered); err != nil {
-			return damaged(err)
-		}
+	text, err := textfile.Gunzip(bufio.NewReaderSize(counted, 1<<16))
+	if err != nil {
+		return damaged(err)
 	}
 
 	lines := bufio.NewScanner(textfile.UnixLines(textfile.NewReader(text)))

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/util/textfile"
 )
 
 // This file knows how R and spreadsheets save a table.
@@ -15,37 +17,22 @@ var columnSeparators = []string{"\t", ";", ",", " "}
 // splitRow returns the cells of a line, without their quotes and the spaces around them. isOpen reports that a cell
 // starts with a quote and does not end with one. That cell is taken as it is.
 func splitRow(line, separator string) (cells []string, isOpen bool) {
+	endsCell := func(rest string) bool {
+		between, _, _ := strings.Cut(rest, separator)
+		return strings.TrimSpace(between) == ""
+	}
+
 	for more := true; more; {
-		cell, rest, quoted := cutQuoted(line)
-		between, after, found := strings.Cut(rest, separator)
-
-		if !quoted || strings.TrimSpace(between) != "" {
-			isOpen = isOpen || (!quoted && strings.HasPrefix(line, `"`))
-			cell, after, found = strings.Cut(line, separator)
+		cell, rest, quoted := textfile.CutQuoted(strings.TrimLeft(line, " "), endsCell)
+		if quoted {
+			_, line, more = strings.Cut(rest, separator)
+		} else {
+			isOpen = isOpen || textfile.IsUnclosed(line)
+			cell, line, more = strings.Cut(line, separator)
 		}
-
 		cells = append(cells, strings.TrimSpace(cell))
-		line, more = after, found
 	}
 	return cells, isOpen
-}
-
-var unescapeQuotes = strings.NewReplacer(`""`, `"`, `\"`, `"`)
-
-// cutQuoted returns the quoted text at the start of a line, and the rest. Spreadsheets double a quote within it, and R
-// puts a backslash before it.
-func cutQuoted(line string) (text, rest string, ok bool) {
-	line, ok = strings.CutPrefix(strings.TrimLeft(line, " "), `"`)
-
-	for i := 0; ok && i < len(line); i++ {
-		switch {
-		case strings.HasPrefix(line[i:], `""`), strings.HasPrefix(line[i:], `\"`):
-			i++
-		case line[i] == '"':
-			return unescapeQuotes.Replace(line[:i]), line[i+1:], true
-		}
-	}
-	return "", "", false
 }
 
 // startsWithRowName reports whether a row has a first cell without a title, as R writes it. An untitled last cell looks

@@ -3,7 +3,6 @@ package scores
 import (
 	"bufio"
 	"cmp"
-	"compress/gzip"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -33,15 +32,9 @@ func (t *table) openNamed(s *settings, line int) error {
 	defer f.Close()
 
 	hash := sha256.New()
-	buffered := bufio.NewReader(io.TeeReader(f, hash))
-
-	var text io.Reader = buffered
-	magic, _ := buffered.Peek(2)
-	if string(magic) == "\x1f\x8b" {
-		text, err = gzip.NewReader(buffered)
-		if err != nil {
-			return lineError(line, "%s: %w: copy or download it again", t.name, err)
-		}
+	text, err := textfile.Gunzip(io.TeeReader(f, hash))
+	if err != nil {
+		return lineError(line, "%s: %w: copy or download it again", t.name, err)
 	}
 
 	err = t.readNamed(s, line, text)

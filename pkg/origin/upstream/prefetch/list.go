@@ -5,7 +5,6 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -152,14 +151,9 @@ func (l *List) read(ctx context.Context, name string, r io.Reader) error {
 
 // openText decompresses and decodes a file.
 func openText(r io.Reader) (io.Reader, error) {
-	raw := bufio.NewReader(r)
-	magic, _ := raw.Peek(2)
-	if string(magic) == "\x1f\x8b" {
-		plain, err := gzip.NewReader(raw)
-		if err != nil {
-			return nil, err
-		}
-		raw = bufio.NewReader(plain)
+	raw, err := textfile.Gunzip(r)
+	if err != nil {
+		return nil, err
 	}
 
 	text := bufio.NewReader(textfile.UnixLines(textfile.NewReader(raw)))
