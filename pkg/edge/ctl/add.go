@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/geo"
+	"mirrornet/pkg/util/shellquote"
 	"mirrornet/pkg/util/words"
 )
 
@@ -243,7 +244,7 @@ func (d *regionDraft) add(w io.Writer, dir string, name region.Name, sameNode st
 		fmt.Fprintln(w, "warning:", text)
 	}
 
-	fmt.Fprintf(w, addSteps, shellWord(dir), name, sameNode)
+	fmt.Fprintf(w, addSteps, shellquote.Word(dir), name, sameNode)
 	if m.Network().Announced.AllowsURL(r.URL) {
 		_, err = fmt.Fprintln(w, "If you manage the files by hand, give the file to the region's nodes.\n"+
 			"Other nodes need no file, because the URL matches announced.urls in network.yaml.")

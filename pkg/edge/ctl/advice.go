@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"mirrornet/pkg/util/shellquote"
 )
 
 // nodeFlags are the flags that select a node and give access to it.
@@ -71,18 +73,8 @@ func sameNodeFlags(c *cobra.Command) string { return givenFlags(c, nodeFlags) }
 func givenFlags(c *cobra.Command, names []string) (flags string) {
 	for _, name := range names {
 		if c.Flags().Changed(name) {
-			flags += " --" + name + " " + shellWord(c.Flag(name).Value.String())
+			flags += " --" + name + " " + shellquote.Word(c.Flag(name).Value.String())
 		}
 	}
 	return flags
-}
-
-var plainWord = regexp.MustCompile(`^[\w./:@=+,-]+$`)
-
-// shellWord returns text as one word of a POSIX shell.
-func shellWord(text string) string {
-	if plainWord.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/edge/admin/admintoken"
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/shellquote"
 )
 
 const tokenVariable = "EDGE_ADMIN_TOKEN_FILE"
@@ -139,5 +140,5 @@ func (r tokenRefusal) Error() string {
 	// The node's user and root get here too, if their command has neither the node's settings nor its home.
 	return fmt.Sprintf("%s %s; the node reads its token from %s\n"+
 		"As a user who can read that file, add --admin-token-file %s; on another machine, name a copy of it",
-		r.from, what, cmp.Or(r.File, "admin.token_file"), shellWord(cmp.Or(r.File, "FILE")))
+		r.from, what, cmp.Or(r.File, "admin.token_file"), shellquote.Word(cmp.Or(r.File, "FILE")))
 }

@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/drain"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/shellquote"
 )
 
 func drainCommand() *cobra.Command {
@@ -111,9 +112,9 @@ func (cl *client) refuseDrainWithoutName(c *cobra.Command) error {
 	switch {
 	// Every command takes the node's settings as flags. These two are such settings, and select nothing to drain.
 	case cl.given("node"):
-		name = shellWord(c.Flag("node").Value.String())
+		name = shellquote.Word(c.Flag("node").Value.String())
 	case cl.given("region"):
-		name = shellWord(c.Flag("region").Value.String())
+		name = shellquote.Word(c.Flag("region").Value.String())
 
 	case !slices.ContainsFunc([]string{"for", "why", "kind"}, cl.given):
 		return nil

@@ -21,6 +21,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/util/shellquote"
 )
 
 // These values are those of deploy/package.
@@ -258,7 +259,7 @@ func (i installation) usesSystemd() bool {
 // own copy. The restart then ends that edge, and starts the socket at the new address.
 func (i installation) prepareStart(ctx context.Context, cfg settings.Config, services ...string) string {
 	if !i.usesSystemd() {
-		return textIf(i.group != nil, "runuser -u "+serviceUser+" -- ") + "edge serve --config " + shellWord(cfg.File)
+		return textIf(i.group != nil, "runuser -u "+serviceUser+" -- ") + "edge serve --config " + shellquote.Word(cfg.File)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)

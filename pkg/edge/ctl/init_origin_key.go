@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/util/shellquote"
 )
 
 const (
@@ -164,7 +165,7 @@ func (s *setup) printOriginFlags(out io.Writer, cfg settings.Config) {
 	const purpose = "So that the origins can tell this node's clients apart"
 	addresses := s.edgeAddresses()
 	fmt.Fprintf(out, "%s, give each of them this key file and these flags:\n  --edges %s --edge-key-file %s\n",
-		purpose, cmp.Or(addresses, "ADDRESS"), shellWord(cfg.OriginKeyFile))
+		purpose, cmp.Or(addresses, "ADDRESS"), shellquote.Word(cfg.OriginKeyFile))
 
 	if addresses == "" {
 		fmt.Fprintln(out, "ADDRESS is the IP address from which this machine connects to them.")

@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/gossip/invite"
 	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/shellquote"
 	"mirrornet/pkg/util/writefile"
 )
 
@@ -330,7 +331,7 @@ func (s *setup) printNextSteps(c *cobra.Command, cfg settings.Config, m *region.
 		}
 	}
 
-	thisNode := "--config " + shellWord(cfg.File) // the machine may have other nodes
+	thisNode := "--config " + shellquote.Word(cfg.File) // the machine may have other nodes
 	switch {
 	case s.invitation != nil:
 		fmt.Fprintln(out, "Then check the node: edge check --live", thisNode)

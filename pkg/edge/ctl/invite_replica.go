@@ -21,6 +21,7 @@ import (
 	"mirrornet/pkg/protocol/published"
 	"mirrornet/pkg/util/bytesize"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/shellquote"
 	"mirrornet/pkg/util/words"
 )
 
@@ -39,7 +40,7 @@ func (r *invitedReplica) joinFlags() string {
 	if r == nil {
 		return ""
 	}
-	return " --replica " + shellWord(strings.Join(r.Species, ",")) + " --public-key " + r.PublicKey
+	return " --replica " + shellquote.Word(strings.Join(r.Species, ",")) + " --public-key " + r.PublicKey
 }
 
 func (r *invitedReplica) describe(out io.Writer) {

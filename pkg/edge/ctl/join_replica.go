@@ -21,6 +21,7 @@ import (
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/protocol/published"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/shellquote"
 	"mirrornet/pkg/util/textfile"
 )
 
@@ -153,7 +154,7 @@ func (s *setup) appendReplica() error {
 // followFlags returns the flags with which an origin follows the publication through this machine's edge.
 func (r *replicaFlags) followFlags(edgeAddress, db string) string {
 	return fmt.Sprintf("--follow %s --db %s --species %s --public-key %s",
-		shellWord("http://"+adminapi.LocalAddress(edgeAddress)+offerPath), shellWord(db+"/"),
+		shellquote.Word("http://"+adminapi.LocalAddress(edgeAddress)+offerPath), shellquote.Word(db+"/"),
 		strings.Join(r.species, ","), r.key)
 }
 
@@ -184,7 +185,7 @@ func (s *setup) printStart(c *cobra.Command, cfg settings.Config) {
 	flags := r.followFlags(cfg.HTTP, filepath.Join(parent, replicaFolder))
 	if cfg.OriginKeyFile != "" {
 		edges := cmp.Or(s.edgeAddresses(), "127.0.0.1,::1")
-		flags += " --edges " + edges + " --edge-key-file " + shellWord(cfg.OriginKeyFile)
+		flags += " --edges " + edges + " --edge-key-file " + shellquote.Word(cfg.OriginKeyFile)
 	}
-	fmt.Fprintf(out, "Start its replica: %s serve --listen %s %s\n", program, shellWord(r.listen), flags)
+	fmt.Fprintf(out, "Start its replica: %s serve --listen %s %s\n", program, shellquote.Word(r.listen), flags)
 }

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/gossip/keyrotation"
 	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/keyfile"
+	"mirrornet/pkg/util/shellquote"
 	"mirrornet/pkg/util/words"
 )
 
@@ -172,7 +173,7 @@ FILE may be the key file itself. An existing file keeps its owner and mode.`,
 		info, err := os.Stat(args[0])
 		if err == nil && info.Mode().Perm()&0o004 != 0 {
 			fmt.Fprintf(c.ErrOrStderr(), "edge: every user who reaches %s can read the key; "+
-				"unless its folder is private, run: chmod o-r %s\n", args[0], shellWord(args[0]))
+				"unless its folder is private, run: chmod o-r %s\n", args[0], shellquote.Word(args[0]))
 		}
 		return nil
 	}

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/gossip/revision"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/shellquote"
 	"mirrornet/pkg/util/writefile"
 )
 
@@ -70,7 +71,7 @@ The command never replaces a file.`,
 		}
 
 		_, err = fmt.Fprintf(c.OutOrStdout(), operatorKeyAdvice, privatePath, publicPath, revision.Fingerprint(keys[0]),
-			shellWord(privatePath), sameNodeFlags(c))
+			shellquote.Word(privatePath), sameNodeFlags(c))
 		return err
 	}
 

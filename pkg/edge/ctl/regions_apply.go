@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/gossip/revision"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/shellquote"
 )
 
 func applyCommand() *cobra.Command {
@@ -73,7 +74,7 @@ func applyFolder(r *reviser, base *revision.Base, dir string, files revision.Fil
 	err = notes.checkNothingUndone(files, base, warnings)
 	if err != nil && !force {
 		return fmt.Errorf("%w\n  to keep the network's changes and your edits: edge regions export %s%s\n"+
-			"  to undo the network's changes: add --force\nnothing was applied", err, shellWord(dir),
+			"  to undo the network's changes: add --force\nnothing was applied", err, shellquote.Word(dir),
 			sameNodeFlags(r.command))
 	}
 
@@ -98,7 +99,7 @@ func strandedError(dir string, base *revision.Base, names []region.Name, sameNod
 
 		problems = append(problems, fmt.Errorf("region %s is part of the network, but %s lacks %s%s\n"+
 			"  to keep it:   edge regions export %s%s\n  to remove it: edge regions remove %s%s",
-			name, dir, revision.FileName(name), cause, shellWord(dir), sameNode, name, sameNode))
+			name, dir, revision.FileName(name), cause, shellquote.Word(dir), sameNode, name, sameNode))
 	}
 	return errors.Join(append(problems, errors.New("nothing was applied"))...)
 }

@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/route/drain"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/shellquote"
 	"mirrornet/pkg/util/words"
 )
 
@@ -160,5 +161,5 @@ func agentCell(agent string) string {
 	if agent == "" {
 		return "-"
 	}
-	return "'" + strings.ReplaceAll(agent, "'", `'\''`) + "'"
+	return shellquote.Quoted(agent)
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/util/shellquote"
 )
 
 // Request is the request that a program sends.
@@ -81,7 +82,7 @@ var single = strings.NewReplacer(`\`, `\\`, `'`, `\'`)
 func (q Quoting) Quote(s string) string {
 	switch q {
 	case Shell:
-		return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+		return shellquote.Quoted(s)
 	case Single:
 		return "'" + single.Replace(s) + "'"
 	}

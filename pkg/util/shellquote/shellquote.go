@@ -6,12 +6,15 @@ import (
 	"strings"
 )
 
-var plain = regexp.MustCompile(`^[\w./:@=+,-]+$`)
+var plain = regexp.MustCompile(`^[\w./:@%=+,-]+$`)
 
 // Word returns text as one word of a POSIX shell. It adds quotes only if the text needs them.
 func Word(text string) string {
 	if plain.MatchString(text) {
 		return text
 	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+	return Quoted(text)
 }
+
+// Quoted is like [Word], but always adds quotes.
+func Quoted(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }

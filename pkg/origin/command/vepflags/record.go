@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"mirrornet/pkg/util/redact"
+	"mirrornet/pkg/util/shellquote"
 )
 
 // Command returns the command for the header of the output. It has one line, the full names of the flags, those of
@@ -70,18 +71,13 @@ func withoutSecrets(text string) string {
 	return secretArgument.ReplaceAllString(text, "${1}xxxxx")
 }
 
-var plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
-
 // quoted returns a text as one word of a shell, on one line.
 func quoted(text string) string {
 	isHidden := func(r rune) bool { return !strconv.IsPrint(r) || r == utf8.RuneError }
 
-	switch {
-	case plainWord.MatchString(text):
-		return text
-	case strings.ContainsFunc(text, isHidden):
+	if strings.ContainsFunc(text, isHidden) {
 		escaped := strconv.Quote(text)
 		return "$'" + strings.ReplaceAll(escaped[1:len(escaped)-1], "'", `\'`) + "'"
 	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+	return shellquote.Word(text)
 }
