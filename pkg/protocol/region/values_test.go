@@ -70,7 +70,9 @@ func TestAdviceOnNames(t *testing.T) {
 		}
 	}
 
-	for wrong, want := range map[string]string{"titel": "title", "ti": "", "UR": "url", "u": "url", "xy": ""} {
+	for wrong, want := range map[string]string{
+		"titel": "title", "ti": "", "UR": "url", "u": "url", "xy": "", "tïtle": "title", "名前l": "",
+	} {
 		if got := nearest(wrong, []string{"title", "url", "ab"}); got != want {
 			t.Errorf("key %q: %q, want %q", wrong, got, want)
 		}

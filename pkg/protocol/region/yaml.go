@@ -10,7 +10,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/agnivade/levenshtein"
 	"go.yaml.in/yaml/v4"
+	"golang.org/x/text/encoding/charmap"
 
 	"mirrornet/pkg/util/textfile"
 )
@@ -302,35 +304,20 @@ func coordinateKey(key string, known []string) string {
 
 // nearest returns the closest word within two edits of key, or "".
 func nearest(key string, words []string) (best string) {
+	const longest = 20 // bytes
+
+	// As Latin-1, each byte is a letter, so a character outside ASCII costs at least two edits.
+	key = strings.ToLower(key)
+	typed, _ := charmap.ISO8859_1.NewDecoder().String(key)
+
 	distance := 3
 	for _, w := range words {
-		if n := editDistance(strings.ToLower(key), w); n < distance && n < len(w) {
+		if max(len(key), len(w)) > longest {
+			continue
+		}
+		if n := levenshtein.ComputeDistance(typed, w); n < distance && n < len(w) {
 			best, distance = w, n
 		}
 	}
 	return best
-}
-
-// editDistance returns the Levenshtein distance, or 9 if a word is longer than 20 bytes.
-func editDistance(a, b string) int {
-	if len(a) > 20 || len(b) > 20 {
-		return 9
-	}
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			cost := diagonal
-			if a[i] != b[j] {
-				cost++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(cost, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }
