@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/bytesize"
 )
 
 // unnamedSite is the dataset of a URL without a name in the setting files, if the edge also has origins.
@@ -118,16 +119,10 @@ func (c Config) FilesNote(m *region.Map) string {
 
 	largest, example := c.Files.Size/2, ""
 	if largest < vepCacheBytes {
-		example = ", such as a human VEP cache of " + inUnits(vepCacheBytes)
+		example = ", such as a human VEP cache of " + bytesize.Binary(vepCacheBytes)
 	}
 	return fmt.Sprintf("\ndisk: up to %s in %s: %s for the API and %s for files"+
 		"\nnote: files over %s are too large to keep%s; the limit is half of cache.files_size",
-		inUnits(c.DiskSize+c.Files.Size), c.Disk, inUnits(c.DiskSize), inUnits(c.Files.Size), inUnits(largest), example)
-}
-
-func inUnits(bytes int64) string {
-	if bytes < 1<<30 {
-		return fmt.Sprintf("%d MiB", bytes>>20)
-	}
-	return strings.TrimSuffix(fmt.Sprintf("%.1f", float64(bytes)/(1<<30)), ".0") + " GiB"
+		bytesize.Binary(c.DiskSize+c.Files.Size), c.Disk, bytesize.Binary(c.DiskSize), bytesize.Binary(c.Files.Size),
+		bytesize.Binary(largest), example)
 }

@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/util/writefile"
 )
 
 var urlLine = regexp.MustCompile(`(?m)^url:.*$`)
@@ -46,14 +47,14 @@ func (d *demo) writeRegions() error {
 		if err != nil {
 			return err
 		}
-		if err := replace(filepath.Join(dir, p.region+".yaml"),
-			urlLine.ReplaceAll(text, []byte("url: "+p.url()))); err != nil {
+		text = urlLine.ReplaceAll(text, []byte("url: "+p.url()))
+		if err := writefile.Replace(filepath.Join(dir, p.region+".yaml"), text, 0o644); err != nil {
 			return err
 		}
 	}
 
 	network := fmt.Sprintf(networkFile, d.builtinRegions()[0].port) + d.datasetsSection()
-	return replace(filepath.Join(dir, "network.yaml"), []byte(network))
+	return writefile.Replace(filepath.Join(dir, "network.yaml"), []byte(network), 0o644)
 }
 
 // forgetEarlierRun keeps the edges that were added during an earlier run out of receipts. The edges also forget that
@@ -97,15 +98,6 @@ func (d *demo) setAside(dir string) error {
 			name, shellLine("mv", to, from), d.edgeCommand(name))
 	}
 	return nil
-}
-
-// replace writes a file atomically, so that a watcher never sees a partial file.
-func replace(file string, text []byte) error {
-	part := filepath.Join(filepath.Dir(file), "."+filepath.Base(file)+".new")
-	if err := os.WriteFile(part, text, 0o644); err != nil {
-		return err
-	}
-	return os.Rename(part, file)
 }
 
 // placeOf returns the listening port of a region's edge. It is the port of the region's URL.
@@ -173,8 +165,9 @@ func (d *demo) writeEdge(p place, socket string) (string, error) {
 		}
 	}
 	file := d.settingsFile(p.region)
-	return file, replace(file, fmt.Appendf(nil, edgeFile, p.region, p.http(), p.admin(), d.edgeOrigin(), memcached,
-		p.gossip(), join, p.dns(), p.port%100))
+	text := fmt.Appendf(nil, edgeFile, p.region, p.http(), p.admin(), d.edgeOrigin(), memcached,
+		p.gossip(), join, p.dns(), p.port%100)
+	return file, writefile.Replace(file, text, 0o644)
 }
 
 // complete reports whether a node sees all three regions serving and knows a

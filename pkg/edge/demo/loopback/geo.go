@@ -8,6 +8,8 @@ import (
 
 	"github.com/maxmind/mmdbwriter"
 	"github.com/maxmind/mmdbwriter/mmdbtype"
+
+	"mirrornet/pkg/util/writefile"
 )
 
 // located is one network of the demo database, with its real location.
@@ -62,5 +64,5 @@ func writeGeo(file string, traffic bool) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}
-	return replace(file, b.Bytes())
+	return writefile.Replace(file, b.Bytes(), 0o644)
 }

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/util/pageframe"
+	"mirrornet/pkg/util/writefile"
 )
 
 const tiersPath = "/cache"
@@ -135,7 +136,7 @@ func (d *demo) withoutMemory(ctx context.Context, p place, f func() error) (err 
 	}
 
 	reload := func(ctx context.Context, text []byte) error {
-		if err := replace(file, text); err != nil {
+		if err := writefile.Replace(file, text, 0o644); err != nil {
 			return err
 		}
 		return d.control(ctx, p, "reload")

@@ -24,6 +24,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"mirrornet/pkg/util/limit/fairqueue"
 	"mirrornet/pkg/util/words"
 )
@@ -42,7 +44,8 @@ type Window struct {
 func Ensembl(perHour, perSecond int) (windows []Window) {
 	if perHour > 0 {
 		windows = append(windows, Window{Period: time.Hour, Requests: perHour,
-			Message: fmt.Sprintf("You have exceeded your limit which is %s requests per hour", grouped(perHour))})
+			Message: fmt.Sprintf("You have exceeded your limit which is %s requests per hour",
+				humanize.Comma(int64(perHour)))})
 	}
 	if perSecond > 0 {
 		windows = append(windows, Window{Period: time.Second, Requests: perSecond, Penalty: time.Second,
@@ -50,14 +53,6 @@ func Ensembl(perHour, perSecond int) (windows []Window) {
 				"connections", words.Count(perSecond, "request"))})
 	}
 	return windows
-}
-
-func grouped(n int) string {
-	s := strconv.Itoa(n)
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
 }
 
 // Counter is a set of named, expiring counters. It is safe for concurrent use.
