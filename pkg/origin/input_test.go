@@ -24,7 +24,7 @@ func TestReadBody(t *testing.T) {
 		{"null", "application/json", "null", "", "must be a JSON object"},
 		{"broken", "application/json", `{"ids":`, "", "is not JSON"},
 		{"duplicate key", "application/json", `{"ids": ["a"], "ids": []}`, "", `"ids" twice`},
-		{"duplicate key after a lone surrogate", "application/json", `{"ids": ["\ud800"], "\u0069ds": []}`, "", `"ids" twice`},
+		{"duplicate after a surrogate", "application/json", `{"ids": ["\ud800"], "\u0069ds": []}`, "", `"ids" twice`},
 		{"nested duplicate key", "application/json", `{"ids": [{"x": 1, "y": "x", "x": 2}]}`, "", `"x" twice`},
 		{"a name in several objects", "application/json", `{"ids": [{"x": "x"}, {"x": {"x": 1}}]}`,
 			`[{"x": "x"}, {"x": {"x": 1}}]`, ""},
