@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"regexp"
+	"strings"
 )
 
 var errSamples = errors.New("it has samples, which the copy leaves out")
@@ -12,10 +13,16 @@ var errSamples = errors.New("it has samples, which the copy leaves out")
 // firstSample is the number of columns before the first sample's: those from CHROM to FORMAT.
 const firstSample = 9
 
-// sampleLine matches the header lines that name samples: those of the standard, Mutect's ##tumor_sample, and the command
-// with which bcftools has selected samples. They all remain after bcftools view -G.
-var sampleLine = regexp.MustCompile(`(?i)^##(?:(?:\w+_)?(?:samples?|pedigree|individual)=|` +
-	`bcftools_viewCommand=.* (?-i:-[A-Za-z]*s|--samples[ =]))`)
+// sampleLine matches the header lines that name samples. They all remain after bcftools view -G. Other command lines do
+// not count, because the large public files have some too, and a copy of those would fill the disk.
+var sampleLine = regexp.MustCompile(`(?i)^##(?:` + strings.Join([]string{
+	// The lines of the standard, and Mutect's ##tumor_sample.
+	`(?:\w+_)?(?:samples?|pedigree|individual)=`,
+	// A command has selected or joined samples.
+	`bcftools_viewCommand=.* (?-i:-[A-Za-z]*s|--samples[ =])`, `bcftools_mergeCommand=`, `.* --sample-name[ =]`,
+	// A caller has read the files of single samples, which are named after them.
+	`.*\w\.(?:bam|cram|fastq|fq|g\.?vcf)\b`,
+}, "|") + `)`)
 
 // trimLine removes white space, and the byte-order mark of a first line.
 func trimLine(line []byte) []byte { return bytes.TrimSpace(bytes.TrimPrefix(line, []byte("\uFEFF"))) }

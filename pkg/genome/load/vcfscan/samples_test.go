@@ -29,6 +29,7 @@ func TestOnlyFilesWithoutSamplesStayInPlace(t *testing.T) {
 		"##SAMPLE":           {"##SAMPLE=<ID=P1>\n" + header + records, true},
 		"##PEDIGREE":         {"##PEDIGREE=<ID=P1,Father=P2>\n" + header + records, true},
 		"Mutect":             {"##tumor_sample=P1\n" + header + records, true},
+		"a caller's reads":   {"##cmdline=/clinic/P1.bam\n" + header + records, true},
 	} {
 		data := compress(t, c.text, true)
 		got, err := summarize(t, data)
@@ -68,6 +69,24 @@ func TestCommandsThatNameSamples(t *testing.T) {
 	}
 }
 
+func TestOtherProgramsThatNameSamples(t *testing.T) {
+	for line, want := range map[string]bool{
+		`##GATKCommandLine=<ID=HaplotypeCaller,CommandLine="HaplotypeCaller --input /clinic/P1.cram">`: true,
+		`##GATKCommandLine=<ID=CombineGVCFs,CommandLine="CombineGVCFs --variant P1.g.vcf.gz">`:         true,
+		`##GATKCommandLine=<ID=SelectVariants,CommandLine="SelectVariants --sample-name P1">`:          true,
+		`##GATKCommandLine=<ID=ApplyVQSR,CommandLine="ApplyVQSR --variant sites.vcf.gz">`:              false,
+		`##DRAGENCommandLine=<ID=dragen,CommandLineOptions="-1 P1_R1.fastq.gz">`:                       true,
+		`##bcftoolsCommand=mpileup -f ref.fa P1.bam`:                                                   true,
+		`##bcftools_mergeCommand=merge P1.vcf.gz P2.vcf.gz`:                                            true,
+		`##bcftools_annotateCommand=annotate --rename-chrs names.txt GCF_000001405.40.gz`:              false,
+		`##INFO=<ID=DP,Number=1,Type=Integer,Description="Depth in the .bam or gVCF files">`:           false,
+	} {
+		if got := hasSamples([]byte(line)); got != want {
+			t.Errorf("%s: got %t, want %t", line, got, want)
+		}
+	}
+}
+
 func TestCopyKeepsNoLineOfTheHeader(t *testing.T) {
 	const freeText = "##GATKCommandLine=<CommandLine=\"--sample-name JANEDOE --input /clinic/JANEDOE.bam\">\n" +
 		"##reference=/clinic/JANEDOE/ref.fa\n##fileDate=JANEDOE\n##contig=<ID=22,URL=JANEDOE>\n# JANEDOE\n"
@@ -92,7 +111,7 @@ func TestCopyKeepsNoLineOfTheHeader(t *testing.T) {
 	}
 
 	// dbSNP, ClinVar and gnomAD have command lines too.
-	sites, err := summarize(t, compress(t, freeText+header+first, true))
+	sites, err := summarize(t, compress(t, "##bcftools_normCommand=norm all.vcf.gz\n"+header+first, true))
 	if err != nil || sites.Copied != "" {
 		t.Errorf("without samples: %+v, %v; want the file in place", sites, err)
 	}
