@@ -34,7 +34,7 @@ const mostShownColumns = 200;
 let held = null; // {name, text, isWhole, sheet} of a file or a long list
 let fileReading; // AbortController
 let wanted = ''; // the visitor's choice in the menu of columns
-let lastRead = {}; // {source, wanted, list}
+let lastRead = {}; // {source, wanted, readsMarked, list}
 
 /** fillForm sets the controls from the query of a link. */
 export function fillForm(query) {
@@ -254,12 +254,16 @@ export function readForm(species) {
 // readList reads the pasted text, and shows how. The result is that of readIDs, with the likely IDs of all items.
 function readList() {
   const source = held ?? $('ids').value;
-  if (source === lastRead.source && wanted === lastRead.wanted) return lastRead.list;
+  const isSame = source === lastRead.source && wanted === lastRead.wanted;
 
-  const steps = readInSteps(held?.text ?? source, wanted);
+  // The visitor's consent holds for one column of one text.
+  const readsMarked = ($('read-marked').checked &&= isSame);
+  if (isSame && readsMarked === lastRead.readsMarked) return lastRead.list;
+
+  const steps = readInSteps(held?.text ?? source, wanted, readsMarked);
   const first = steps.next().value;
 
-  lastRead = {source, wanted, list: showList(first)};
+  lastRead = {source, wanted, readsMarked, list: showList(first)};
   if (first.isPartial) readRest(steps, lastRead);
   return lastRead.list;
 }
@@ -304,6 +308,7 @@ function showList(reading) {
   const sentence = list.problem ? '' : `${sendingNote(list)} ${skippedNote(headings)}`.trim();
   setText($('ids-count'), sentence);
   setText($('comments'), commentsNote(list));
+  offerMarkedRows(list);
   showTable(list);
 
   const rowCount = list.ids.length + list.empty + list.withheld - titleLines;
@@ -318,12 +323,21 @@ function showList(reading) {
 }
 
 // A list's line, or a row with too few cells, may begin with a clone's number, such as #2.
-function commentsNote({comments, withheld, isPartial, problem}) {
-  const lines = comments + withheld;
+function commentsNote({comments, withheld, column, isPartial, problem}) {
+  const lines = column > 1 ? comments : comments + withheld;
   if (!lines || isPartial || problem) return '';
 
   const cause = lines === 1 ? 'a comment, because it begins' : 'comments, because they begin';
   return `Left out ${count(lines, 'line')} as ${cause} with #. To convert such a line, remove its #.`;
+}
+
+// In the first column, the # would be part of the ID, so there is nothing to offer.
+function offerMarkedRows({withheld, column, readsMarked}) {
+  if (readsMarked) return;
+
+  const box = $('read-marked');
+  box.parentElement.hidden = withheld === 0 || column === 1;
+  box.nextSibling.textContent = `A leading # may mark a comment. Convert ${count(withheld, 'such row')} too`;
 }
 
 function sendingNote({column, empty, captions}) {

@@ -15,7 +15,8 @@ const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Pyth
 
 /**
  * readIDs reads a text as pkg/protocol/idlist does, and passes that package's testdata/cases.json. wanted is
- * '', 'all' or the number of a column. The result has these fields:
+ * '', 'all' or the number of a column. readsMarked includes the cells that would be withheld. The result has that
+ * argument, and these fields:
  *
  *   ids       the lines of a list, or the cells of one column; the server splits those that name nothing
  *   headings  the titles above that column
@@ -27,13 +28,13 @@ const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Pyth
  *   table     the layout of a table, or null; text has its lines, and width the cells of its widest row
  *   problem   why the text cannot be read, or ''
  */
-export const readIDs = (pasted, wanted) => [...readInSteps(pasted, wanted)].at(-1);
+export const readIDs = (pasted, wanted, readsMarked) => [...readInSteps(pasted, wanted, readsMarked)].at(-1);
 
 /** readInSteps yields the result of readIDs. Within a long table, it also yields what it has so far, with isPartial. */
-export function* readInSteps(pasted, wanted = '') {
+export function* readInSteps(pasted, wanted = '', readsMarked = false) {
   const text = cutLines(pasted.replace(/^\uFEFF|\x1a/g, '')).join('\n');
   const leftOut = {empty: 0, withheld: 0, captions: 0, comments: 0};
-  const reading = {ids: [], headings: [], column: 0, title: '', ...leftOut, text, width: 0, problem: ''};
+  const reading = {ids: [], headings: [], column: 0, title: '', ...leftOut, text, width: 0, problem: '', readsMarked};
 
   const inBrackets = programList.exec(text);
   const column = Number(wanted) || 0;
@@ -99,7 +100,7 @@ function* readColumn(reading, text, table, column) {
 
     reading.width = Math.max(reading.width, row.width);
     if (row.cell(column) === '') reading.empty++;
-    else if (isCommentedOut(row, column)) reading.withheld++;
+    else if (!reading.readsMarked && isCommentedOut(row, column)) reading.withheld++;
     else add(reading, row.cell(column), row.line, [table.separator]);
   }
 }

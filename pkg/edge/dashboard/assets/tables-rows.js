@@ -45,9 +45,15 @@ export const separatorNote = /^"?sep=([\t;,| ]?)"?[\t;,]*(?:\n|$)/;
 /** prose matches "# withdrawn", but no name such as "# 3a" or "#control". */
 export const prose = /\s\p{L}[\p{Ll}\p{Lo}]/u;
 
-/** isCommentedOut reports whether a row's cell may be the text of a comment, which must not be sent. */
-export const isCommentedOut = (row, column) =>
-  isComment(row.cell(0)) && (column === 0 || prose.test(row.cell(0)) || prose.test(row.untrimmed[column] ?? ''));
+/** isCommentedOut reports whether a row's cell may be the text of a comment, which is not sent unasked. */
+export function isCommentedOut(row, column) {
+  const label = row.cell(0);
+  if (!isComment(label)) return false;
+
+  // Samples and clones have numbers, as in #3a. Only the visitor can tell #control,Braf from #withdrawn,Smith.
+  const isName = /\d/.test(label) && !prose.test(label);
+  return column === 0 || !isName || prose.test(row.untrimmed[column] ?? '');
+}
 
 function isRemark(line) {
   if (!isComment(line)) return false;

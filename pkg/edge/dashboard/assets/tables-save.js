@@ -71,7 +71,7 @@ function titleRowsOf(text, table) {
 }
 
 /** appendedFile returns each row of a table from readIDs, with the rows of a response at its right. */
-export async function appendedFile({text, table, column, width}, response, options) {
+export async function appendedFile({text, table, column, width, readsMarked}, response, options) {
   const {names, resultOf} = await matcher(response);
 
   // A doubtful title was sent too. If it was found, it is none.
@@ -87,7 +87,8 @@ export async function appendedFile({text, table, column, width}, response, optio
     for (const row of textRows(text, table.separator, undefined, Infinity)) {
       if (row.line < firstLine) continue;
 
-      const result = isCommentedOut(row, column - 1) ? {} : resultOf(joinDate(oneLine(row.cell(column - 1))));
+      const isWithheld = !readsMarked && isCommentedOut(row, column - 1);
+      const result = isWithheld ? {} : resultOf(joinDate(oneLine(row.cell(column - 1))));
       yield {line: row.line, own: row.untrimmed, added: names.map((name) => cellText(result[name]))};
     }
   }

@@ -33,6 +33,7 @@ func TestSavedTables(t *testing.T) {
 		t.Run(name+"/limits", func(t *testing.T) { testCellPastExcel(open(t), name) })
 	}
 	t.Run("titles of variants", func(t *testing.T) { testTitlesOfVariants(annotate(t)) })
+	t.Run("marked rows", func(t *testing.T) { testMarkedRows(tables(t)) })
 	t.Run("slips", func(t *testing.T) { testSlips(annotate(t)) })
 	t.Run("export", func(t *testing.T) { testExportedWorkbook(tables(t)) })
 	t.Run("large", func(t *testing.T) { testLargeWorkbooks(annotate(t)) })
@@ -204,6 +205,32 @@ func testRowsAndTitles(p saver) {
 	p.run("csv", siteTitles+","+p.gene+"\n"+siteCells+",mine\n")
 	sameLines(p.T, "a table with results", recordsBelow(p.records("tsv"), p.gene, strings.Replace(p.gene, "_", "2_", 1)),
 		[]string{"mine-BRAF"})
+}
+
+// A comment can look like a row, so Tables sends such a row's ID only if the visitor asks for it.
+func testMarkedRows(p saver) {
+	const table = "Case," + siteTitles + "\n#1," + siteCells + "\n#control,BRCA2,13,1,C,A\n"
+	saved := func() []string { return recordsBelow(p.records("tsv"), "Case", p.gene) }
+
+	p.run("csv", table)
+	p.shows("#marked-rows", "1 such row")
+	p.review("tables-marked-rows")
+	sameLines(p.T, "the table", saved(), []string{"#1-BRAF", "#control-"})
+	if sent := p.bodies(); strings.Contains(sent, "BRCA2") {
+		p.Errorf("the page sent %q", sent)
+	}
+
+	p.focusOn("#read-marked")
+	p.keys(" ")
+	p.click(p.start)
+	p.shows("main tbody", "BRCA2")
+	sameLines(p.T, "the table with such rows", saved(), []string{"#1-BRAF", "#control-BRCA2"})
+
+	p.run("csv", table+"#withdrawn,Smith,,,,\n")
+	p.shows("#marked-rows", "2 such rows")
+	if sent := p.bodies(); strings.Contains(sent, "Smith") {
+		p.Errorf("for the next file, the page sent %q", sent)
+	}
 }
 
 func testEncodings(p saver, page string) {

@@ -69,7 +69,7 @@ func TestPageSendsNoComment(t *testing.T) {
 
 	var texts []string
 	for _, comment := range []string{"# withdrawn, patient Smith", "# withdrawn,Smith", "#withdrawn, Smith_Ann",
-		"#see, patient Smith 7-100-A-C"} {
+		"#see, patient Smith 7-100-A-C", "#withdrawn,Smith", "#TODO,SMITH", "#2 withdrawn,Smith"} {
 		texts = append(texts, "sample,variant\ns1,rs1\n"+comment+"\n#1,rs2\n")
 	}
 
@@ -79,7 +79,7 @@ func TestPageSendsNoComment(t *testing.T) {
 	}
 
 	for i, got := range readByPage(t, read, texts) {
-		if strings.Contains(got, "Smith") || strings.Count(got, "rs2") != 2 {
+		if strings.Contains(strings.ToLower(got), "smith") || strings.Count(got, "rs2") != 2 {
 			t.Errorf("%q: the pages send %q", texts[i], got)
 		}
 	}
