@@ -128,15 +128,14 @@ func (s settings) variables(folder, proxyURL string, authority []byte) ([]string
 // pybiomartCache lies in the working folder, and no variable moves it.
 const pybiomartCache = ".pybiomart.sqlite"
 
-// warnOfCache reports whether it has warned.
-func warnOfCache(w io.Writer) bool {
+// warnOfCache warns of the results for which pybiomart sends no request. Those of a run have Vary: *.
+func warnOfCache(w io.Writer) {
 	if _, err := os.Stat(pybiomartCache); err != nil {
-		return false
+		return
 	}
 
-	warn(w, "pybiomart repeats the results in %s, whichever server gave them; delete the file when you change servers",
+	warn(w, "pybiomart repeats the results in %s that it got without origin run; if there are any, delete the file",
 		pybiomartCache)
-	return true
 }
 
 // ownProxy finds the lines of a client's settings file that outrank the proxy variables.

@@ -147,7 +147,7 @@ func (cfg *config) run(ctx context.Context, servers []*url.URL, command *exec.Cm
 	}
 
 	s.router.WritePlan(s.stderr)
-	hadCache := warnOfCache(s.stderr)
+	warnOfCache(s.stderr)
 	warnOfOwnProxies(s.stderr, os.Getenv)
 	s.log.hold()
 
@@ -164,10 +164,6 @@ func (cfg *config) run(ctx context.Context, servers []*url.URL, command *exec.Cm
 		s.finishDownloads(signals, code)
 		s.summarize(nil)
 		s.summarizeDownloads(os.Args, len(command.Args))
-	}
-
-	if !hadCache {
-		warnOfCache(s.stderr)
 	}
 
 	if code != 0 {

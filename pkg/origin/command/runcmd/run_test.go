@@ -128,7 +128,7 @@ func TestRun(t *testing.T) {
 		{script: "$RUN --vep-cache . echo ran", code: 2, message: "--vep-cache has no effect"},
 		{script: "$RUN --server $GRCH37/nothing echo ran", code: 1, message: "/nothing"},
 		{script: "TMPDIR=missing $RUN echo ran", code: 1, message: "set TMPDIR"},
-		{script: "$RUN touch .pybiomart.sqlite", message: "pybiomart repeats"},
+		{script: "touch .pybiomart.sqlite; $RUN true", message: "pybiomart repeats"},
 		{script: "echo 'https_proxy=http://site' >.Renviron; $RUN true", message: "so R does not reach mirrornet"},
 	} {
 		var stdout, stderr strings.Builder

@@ -203,6 +203,9 @@ func (ex *exchange) adapt(a *answer) {
 	a.Header.Set("Cache-Control", "no-store")
 	a.Header.Del(advice.OptionalField)
 
+	// pybiomart's requests-cache ignores no-store, and would repeat this answer in a run with other data.
+	a.Header.Set("Vary", "*")
+
 	if ex.promise.REST {
 		addRateLimits(a.Header)
 	}

@@ -218,7 +218,8 @@ func TestMessagesPassUnchanged(t *testing.T) {
 	}
 
 	h := resp.Header()
-	isForOneRun := h.Get("Cache-Control") == "no-store" && h.Get("Strict-Transport-Security") == ""
+	isForOneRun := h.Get("Cache-Control") == "no-store" && h.Get("Vary") == "*" &&
+		h.Get("Strict-Transport-Security") == ""
 	if resp.Body.String() != "packed" || h.Get("Content-Encoding") != "gzip" || !isForOneRun {
 		t.Errorf("the client got %q with %v, want the packed body and nothing to store", resp.Body, h)
 	}
