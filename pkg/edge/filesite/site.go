@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"path"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -38,6 +39,8 @@ type site struct {
 	places     *places
 	extra      *places
 	restsUntil atomic.Pointer[time.Time]
+
+	hasPrivateName func() bool // asks DNS at its first call
 }
 
 func newSite(t *Transport, host string) *site {
@@ -45,7 +48,8 @@ func newSite(t *Transport, host string) *site {
 	connections := max(1, min(t.Connections, t.Places-1))
 
 	return &site{transport: t, host: host, connections: connections,
-		places: &places{limit: t.Places}, extra: &places{limit: extraPlaces}}
+		places: &places{limit: t.Places}, extra: &places{limit: extraPlaces},
+		hasPrivateName: sync.OnceValue(func() bool { return t.isPrivateName(host) })}
 }
 
 // placeFor returns the place from which a request is sent. Only a request for bytes that this node lacks competes with

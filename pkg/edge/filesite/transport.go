@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"log/slog"
 	"maps"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -34,6 +35,7 @@ type Transport struct {
 	splits   atomic.Int64
 	sites    sync.Map // *site by host
 	refusals slowdown.Hosts
+	resolver net.Resolver
 }
 
 // To returns the way to one origin of a dataset. known belongs to that dataset.
@@ -124,7 +126,7 @@ func (o *origin) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	own := CORS(resp.Header)
 	resp.Header = mirroredHeader(target, resp, judged)
-	if peer.isPublic(r.URL, resp) {
+	if o.isPublic(r.URL, resp, &peer) {
 		return o.opened(resp), nil
 	}
 

@@ -7,7 +7,9 @@ import (
 	"net/http/httptrace"
 	"net/netip"
 	"net/url"
+	"slices"
 	"sync/atomic"
+	"time"
 
 	"mirrornet/pkg/transport/egress"
 )
@@ -38,19 +40,32 @@ func (p *peer) watch(ctx context.Context) context.Context {
 }
 
 // isPublic reports whether the response to a request for u has come from a public address.
-func (p *peer) isPublic(u *url.URL, resp *http.Response) bool {
+func (s *site) isPublic(u *url.URL, resp *http.Response, p *peer) bool {
 	written, err := netip.ParseAddr(u.Hostname())
 	if err == nil {
 		return isPublic(written)
 	}
 
-	// Only the proxy knows the address behind the name. Its own is private also on the way to a public site.
+	// The connection leads to the proxy, whose address says nothing about the site.
 	if resp.Request != nil && egress.IsChosen(resp.Request) {
-		return true
+		return !s.hasPrivateName()
 	}
 
 	connected := p.address.Load()
 	return connected != nil && isPublic(*connected)
+}
+
+// lookUpTimeout is short, because a firewall may drop the query, and the site's first response waits for it.
+const lookUpTimeout = 2 * time.Second
+
+// isPrivateName reports whether this machine resolves a host to a private address. A name that it cannot resolve counts
+// as public, because a machine behind a proxy often resolves only the names of its intranet.
+func (t *Transport) isPrivateName(host string) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), lookUpTimeout)
+	defer cancel()
+
+	addresses, _ := t.resolver.LookupNetIP(ctx, "ip", (&url.URL{Host: host}).Hostname())
+	return slices.ContainsFunc(addresses, func(a netip.Addr) bool { return !isPublic(a) })
 }
 
 // sharedSpace is used behind a carrier's NAT, and by VPNs (RFC 6598).

@@ -1,10 +1,17 @@
 package filesite
 
 import (
+	"context"
+	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"net/url"
 	"testing"
+
+	"github.com/miekg/dns"
+
+	"mirrornet/pkg/transport/egress"
 )
 
 func TestPublicAddresses(t *testing.T) {
@@ -16,8 +23,68 @@ func TestPublicAddresses(t *testing.T) {
 		var named peer
 		named.address.Store(new(netip.MustParseAddr(text)))
 
-		if got := named.isPublic(&url.URL{Host: "site.test"}, &http.Response{}); got != want {
+		if got := new(site).isPublic(&url.URL{Host: "site.test"}, &http.Response{}, &named); got != want {
 			t.Errorf("a name that leads to %s is public: %t, want %t", text, got, want)
+		}
+	}
+}
+
+// resolvingTo returns a name server in memory that gives each name an IPv4 address. With "", it knows no name.
+func resolvingTo(address string) func(context.Context, string, string) (net.Conn, error) {
+	return func(context.Context, string, string) (net.Conn, error) {
+		client, server := net.Pipe()
+
+		go func() {
+			defer server.Close()
+			conn := dns.Conn{Conn: server}
+			query, err := conn.ReadMsg()
+			if err != nil {
+				return
+			}
+
+			reply := new(dns.Msg).SetReply(query)
+			reply.Authoritative = true
+			if q := query.Question[0]; address == "" {
+				reply.Rcode = dns.RcodeNameError
+			} else if q.Qtype == dns.TypeA {
+				reply.Answer = []dns.RR{&dns.A{Hdr: dns.RR_Header{Name: q.Name, Rrtype: q.Qtype, Class: q.Qclass},
+					A: net.ParseIP(address)}}
+			}
+			conn.WriteMsg(reply)
+		}()
+		return client, nil
+	}
+}
+
+func TestSiteBehindAProxy(t *testing.T) {
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Connection", "close")
+		w.Write([]byte("data"))
+	}))
+	defer proxy.Close()
+
+	for name, value := range map[string]string{"HTTP_PROXY": proxy.URL, "http_proxy": proxy.URL, "NO_PROXY": "",
+		"no_proxy": ""} {
+		t.Setenv(name, value)
+	}
+
+	base := &http.Transport{}
+	egress.Configure(base)
+
+	for address, want := range map[string]string{"10.1.2.3": "", "192.0.2.1": "*", "": "*"} {
+		transport := &Transport{Base: egress.New(base, nil), Connections: 1, Places: 2,
+			Open:     http.Header{"Access-Control-Allow-Origin": {"*"}},
+			resolver: net.Resolver{PreferGo: true, Dial: resolvingTo(address)}}
+
+		r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://site.test:8000/a.gz", nil)
+		resp, err := transport.To(&url.URL{Scheme: "http", Host: r.URL.Host}, &KnownFiles{}).RoundTrip(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		resp.Body.Close()
+
+		if got := resp.Header.Get("Access-Control-Allow-Origin"); got != want || resp.StatusCode != http.StatusOK {
+			t.Errorf("a name that leads to %q: status %d admits %q, want %q", address, resp.StatusCode, got, want)
 		}
 	}
 }
