@@ -13,8 +13,8 @@ import (
 	"mirrornet/pkg/genome/genomedb/sqlitepool"
 )
 
-// maxHashedFile is the size up to which Open reads all rows of a file that has no recorded fingerprints.
-const maxHashedFile = 1 << 30
+// slowToRead is the size from which Open says why it takes long, if it must read all rows of a file.
+const slowToRead = 1 << 30
 
 // Fingerprint identifies the database's content. On a database server it covers only the name, the meta table and
 // which required tables are unfilled, because a server has no cheap checksum on which its standby servers agree. Those
@@ -101,6 +101,11 @@ func (f *singleFile) identify(ctx context.Context, list []*Database, logger *slo
 		return err
 	}
 
+	if len(recorded) == 0 && source.Size > slowToRead {
+		logger.Warn("reading all rows of the genome file, because it was edited or an earlier version loaded it; "+
+			"to spare that at each start, load any database into it", "file", f.path)
+	}
+
 	sample := ""
 	for _, d := range list {
 		d.content = recorded[d.Name]
@@ -108,17 +113,18 @@ func (f *singleFile) identify(ctx context.Context, list []*Database, logger *slo
 			continue
 		}
 
-		reason := "the file was edited, or an earlier version loaded it"
-		if source.Size <= maxHashedFile {
-			if d.content, err = source.Compute(ctx, d.Name); err == nil {
-				continue
-			}
-			reason = err.Error() // the other tables can still be served
+		d.content, err = source.Compute(ctx, d.Name)
+		if err == nil {
+			continue
+		}
+		if ctx.Err() != nil {
+			return ctx.Err()
 		}
 
+		// A table cannot be read, but the others can still be served.
 		if sample == "" {
 			logger.Warn("the data fingerprint covers only samples of the genome file; to record exact ones, "+
-				"load any database into it", "file", f.path, "reason", reason)
+				"load any database into it", "file", f.path, "reason", err.Error())
 			if sample, err = source.Sample(); err != nil {
 				return err
 			}

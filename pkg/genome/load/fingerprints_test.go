@@ -123,6 +123,24 @@ func TestFingerprintsOfHugeFile(t *testing.T) {
 	}
 }
 
+// Neither the size nor SQLite's change counter tells these edits apart.
+func TestEditsOfHugeFileDiffer(t *testing.T) {
+	edited := func(letter string) [3]string {
+		file := filepath.Join(t.TempDir(), "genome.sqlite")
+		loadNotes(t, file, "homo_sapiens", "a")
+		editFile(t, file, `UPDATE "homo_sapiens_core_115_1.note" SET body = replace(body, 'a', '`+letter+`') WHERE id = 12`)
+
+		if err := os.Truncate(file, 100<<30); err != nil {
+			t.Skip("no sparse files:", err)
+		}
+		return fingerprintsOf(t, file)
+	}
+
+	if first, second := edited("b"), edited("c"); first == second {
+		t.Errorf("both edits give %v", first)
+	}
+}
+
 func FuzzFingerprintOfDamagedFile(f *testing.F) {
 	file := filepath.Join(f.TempDir(), "genome.sqlite")
 	loadNotes(f, file, "homo_sapiens", "a")
