@@ -168,7 +168,7 @@ func (doc *document) all() []setting {
 		{"listen.bbr", &doc.Listen.BBR, aSwitch, "send long responses with BBR, if the host has that congestion control"},
 		{"admin.listen", &doc.Admin.Listen, anAddress,
 			"address of the admin listener, which takes commands and serves Prometheus metrics at /metrics; default " +
-				DefaultAdmin + " for a single edge without --config and --listen-http, otherwise off"},
+				DefaultAdmin + " for a single edge on the default port without --config, otherwise off"},
 		{"admin.token_file", &doc.Admin.TokenFile, aFile,
 			"file with the admin token; default: one that the node makes, and that its commands find"},
 		{"admin.guard_reads", &doc.Admin.GuardReads, aSwitch,
