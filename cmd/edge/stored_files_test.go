@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge/admin/adminapi"
 )
 
@@ -149,24 +150,24 @@ func TestListingManyFilesHoldsUpNoClient(t *testing.T) {
 
 // copyStoredFile stores a file of a running node under further paths. That is much faster than as many downloads.
 func copyStoredFile(t *testing.T, folder, original string, count int, path func(int) string) {
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: folder, Timeout: time.Minute})
+	diskTier, err := disk.Open(disk.Config{Dir: folder, Timeout: time.Minute})
 	must(t, err)
-	defer disk.Close()
+	defer diskTier.Close()
 
 	var record *store.Response
 	waitUntilTrue(t, "the file is on the disk", func() (found bool) {
-		record, _, found = disk.Get(t.Context(), "file "+original)
+		record, _, found = diskTier.Get(t.Context(), "file "+original)
 		return found
 	})
 
 	for i := range count {
 		copied := *record
 		copied.Key = "file " + path(i)
-		disk.Put(t.Context(), &copied, time.Hour)
+		diskTier.Put(t.Context(), &copied, time.Hour)
 
 		if i%1000 == 999 { // a full queue drops its writes
-			must(t, disk.Flush(t.Context()))
+			must(t, diskTier.Flush(t.Context()))
 		}
 	}
-	must(t, disk.Flush(t.Context()))
+	must(t, diskTier.Flush(t.Context()))
 }

@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/miss"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/rfc9111"
@@ -111,12 +112,13 @@ func TestWhichTrailersAreRelayed(t *testing.T) {
 }
 
 func TestAliasReadsOnlyTheBodyThatItRecorded(t *testing.T) {
-	memory, then := store.NewMemory(store.MemoryConfig{}), time.Unix(1, 0)
-	al := &aliases{store: memory}
+	memoryTier, then := memory.New(memory.Config{}), time.Unix(1, 0)
+	al := &aliases{store: memoryTier}
 	read := al.storedBody(&store.Response{Key: "key", ResponseTime: then, Body: store.NewBody([]byte("old"))})
 
 	for body, at := range map[string]time.Time{"old": then, "new": then.Add(1), "longer": then} {
-		memory.Put(t.Context(), &store.Response{Key: "key", ResponseTime: at, Body: store.NewBody([]byte(body))}, time.Hour)
+		memoryTier.Put(t.Context(), &store.Response{Key: "key", ResponseTime: at, Body: store.NewBody([]byte(body))},
+			time.Hour)
 		if got, ok := read(); ok != (body == "old") {
 			t.Errorf("with %s stored: got %q, %t", body, got, ok)
 		}
@@ -167,7 +169,7 @@ func TestFileKeyLacksOnlyTheHost(t *testing.T) {
 
 func TestEachWriteEndsTheAliasesOfAllVariants(t *testing.T) {
 	writes := &writeCounters{seed: maphash.MakeSeed()}
-	counting := countingStore{store.NewMemory(store.MemoryConfig{Bytes: 1 << 20}), writes}
+	counting := countingStore{memory.New(memory.Config{Bytes: 1 << 20}), writes}
 
 	counting.Put(t.Context(), &store.Response{Key: "key\nvariant"}, time.Hour)
 	counting.Delete(t.Context(), "key")

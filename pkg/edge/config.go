@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
@@ -88,7 +88,7 @@ type Deps struct {
 	// Without keys, an origin's limit applies to this node as a whole.
 	ClientKeys func() *clientsig.Keys
 
-	Store store.Store
+	Tiers tiered.Tiers
 	// Copies are this node's own, and SharedCopies are those in memcached. Either may be nil.
 	Copies, SharedCopies leader.Copies
 	// Purges replicates purges. The caller runs it.
@@ -100,10 +100,10 @@ type Deps struct {
 
 	// Aliases is the table of the fast path; see [Edge.FastPath]. Nil disables the fast path.
 	Aliases *fastpath.Table
-	// AliasHeads keeps only headers in Aliases and reads each body from Store. It suits a node without a memory tier.
+	// AliasHeads keeps only headers in Aliases and reads each body from Tiers. It suits a node without a memory tier.
 	// Fresh 304 and HEAD responses then need no read.
 	AliasHeads bool
-	// AliasUsed, if not nil, gets the key of each response that the fast path serves without asking Store.
+	// AliasUsed, if not nil, gets the key of each response that the fast path serves without asking Tiers.
 	AliasUsed func(key string)
 
 	// Home and Network render the pages, and Assets serves /-/assets/. Each may be nil.
@@ -142,6 +142,6 @@ func (e *Edge) topologySettings() topology.Settings {
 
 func (e *Edge) cacheSettings() httpcache.Settings {
 	s := e.settings.Load()
-	return httpcache.Settings{Store: e.deps.Store, Now: e.deps.Now, Logger: e.deps.Logger, Metrics: e.deps.Metrics,
+	return httpcache.Settings{Store: e.store, Now: e.deps.Now, Logger: e.deps.Logger, Metrics: e.deps.Metrics,
 		Timeout: s.Timeout, BodyTimeout: s.BodyTimeout, MaxObject: s.MaxObject, RefuseIncomplete: s.RefuseIncompleteFiles}
 }

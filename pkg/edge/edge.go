@@ -12,6 +12,8 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/edge/filesite"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
@@ -32,6 +34,7 @@ type Edge struct {
 	fetcher    *fetch.Client
 	topology   *topology.Tracker
 	datasets   *datasets
+	store      store.Store // all tiers, with a count of their writes
 	cache      *httpcache.Cache
 	bodies     budget.Budget // memory for clients
 	files      fileMirror
@@ -78,13 +81,13 @@ func New(id Identity, deps Deps, s Settings) (*Edge, error) {
 	e.clients = &clientResolver{settings: &e.settings}
 	e.aliases = e.newAliases()
 	e.aliases.clock = deps.Now // nil unless the caller has set it
-	e.deps.Store = countingStore{e.warmer.watchUse(e, deps.Store), &e.aliases.writes}
-	e.aliases.store = e.deps.Store
+	e.store = countingStore{e.warmer.watchUse(e, tiered.New(deps.Tiers)), &e.aliases.writes}
+	e.aliases.store = e.store
 	e.deps.Purges.Log().OnChange(e.aliases.invalidate)
 
 	e.fetcher = e.newFetcher()
 	e.datasets = newDatasets(e.newDefaultDataset())
-	e.cache = e.newCache(store.DiskOf(deps.Store), e.cacheSettings)
+	e.cache = e.newCache(deps.Tiers.Disk, e.cacheSettings)
 	e.files = e.newFileMirror()
 	e.connectCache(e.datasets.standard)
 	e.buildRequestPath()
@@ -112,11 +115,11 @@ func (e *Edge) newFetcher() *fetch.Client {
 }
 
 // newCache returns a cache whose long bodies go to disk, which may be nil.
-func (e *Edge) newCache(disk *store.Disk, settings func() httpcache.Settings) *httpcache.Cache {
+func (e *Edge) newCache(diskTier *disk.Store, settings func() httpcache.Settings) *httpcache.Cache {
 	return httpcache.New(httpcache.Config{
 		Settings: settings, Purges: e.deps.Purges.Log(), RequestOf: requestOf, OriginsOf: e.originsOf,
 		Background: e.inBackground, LimitsClients: e.limitsClients,
-		Budget: &e.bodies, Disk: disk, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
+		Budget: &e.bodies, Disk: diskTier, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
 			httpcache.PurgesField, httpcache.WithdrawnField, fetch.DatasetField},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {

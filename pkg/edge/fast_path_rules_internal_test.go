@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/martquery"
 	"mirrornet/pkg/protocol/region"
@@ -52,10 +53,10 @@ func newAliasScene() *aliasScene {
 		base:   "http://asia.test",
 	}
 
-	memory, metrics := store.NewMemory(store.MemoryConfig{}), observe.NewMetrics("node", "")
+	memoryTier, metrics := memory.New(memory.Config{}), observe.NewMetrics("node", "")
 	s.al = &aliases{
 		metrics:  metrics,
-		store:    memory,
+		store:    memoryTier,
 		now:      func() time.Time { return now },
 		datasets: newDatasets(standard),
 		table:    fastpath.NewTable(2 << 20),

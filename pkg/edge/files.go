@@ -10,7 +10,8 @@ import (
 	"sync"
 
 	"mirrornet/pkg/cache/httpcache"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/edge/filesite"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
@@ -32,7 +33,7 @@ const (
 type Files struct {
 	// Open returns their only store, so that they displace no response of an API. It is called once, for the first such
 	// dataset. If Open or its result is nil, files pass through.
-	Open func() *store.Disk
+	Open func() *disk.Store
 	// IsOpen reports whether that store is in use, if only for the files of a removed site. Purged files are erased
 	// only then. It may be nil.
 	IsOpen func() bool
@@ -124,14 +125,15 @@ func (ex *exchange) noteFile(r *http.Request, status int, h http.Header) {
 }
 
 func (e *Edge) newFileCache() *httpcache.Cache {
-	var disk *store.Disk
+	var diskTier *disk.Store
 	if e.deps.Files.Open != nil {
-		disk = e.deps.Files.Open()
+		diskTier = e.deps.Files.Open()
 	}
 
-	return e.newCache(disk, func() httpcache.Settings {
+	files := tiered.New(tiered.Tiers{Disk: diskTier})
+	return e.newCache(diskTier, func() httpcache.Settings {
 		s := e.cacheSettings()
-		s.Store = store.NewTiered(nil, disk)
+		s.Store = files
 		s.MaxObject = 0
 		s.RefuseIncomplete = true
 		return s

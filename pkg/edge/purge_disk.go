@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/cachekey"
 	"mirrornet/pkg/cache/httpcache"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/util/wake"
 )
 
@@ -36,7 +36,7 @@ func (e *Edge) keepErasing(ctx context.Context) {
 		err := e.erasePurged(ctx)
 		pause = max(eraseEvery, eraseRest*time.Since(began))
 
-		if err != nil && ctx.Err() == nil && !errors.Is(err, store.ErrSuspended) {
+		if err != nil && ctx.Err() == nil && !errors.Is(err, disk.ErrSuspended) {
 			e.deps.Logger.Warn("purged responses remain on the disk, but are not served; trying again later", "error", err)
 			pause = max(pause, eraseRetry)
 		}
@@ -49,7 +49,7 @@ func (e *Edge) erasePurged(ctx context.Context) (err error) {
 	}
 
 	// The disk's copy of the log has not been read yet, and the files need it too.
-	if errors.Is(err, store.ErrSuspended) {
+	if errors.Is(err, disk.ErrSuspended) {
 		return err
 	}
 

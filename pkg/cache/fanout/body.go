@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/util/limit/budget"
 )
 
@@ -56,7 +56,7 @@ type Body struct {
 	readers    []*Reader
 	changed    chan struct{} // closed on any change; nil without waiters
 
-	file         *store.BodyWriter // has the first filed bytes; nil if there is none, or it is closed
+	file         *disk.BodyWriter // has the first filed bytes; nil if there is none, or it is closed
 	filed        int64
 	filing       bool   // the file has all bytes so far, and there are no chunks
 	partSize     int64  // see EndAtMultiplesOf; zero without parts

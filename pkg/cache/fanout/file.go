@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 )
 
 const (
@@ -33,7 +34,7 @@ func (b *Body) NeedsFile() bool {
 
 // MoveToFile takes ownership of file, and continues the body there. The writer calls it if NeedsFile is true, and while
 // no read into Space is pending.
-func (b *Body) MoveToFile(file *store.BodyWriter) {
+func (b *Body) MoveToFile(file *disk.BodyWriter) {
 	for _, chunk := range b.chunks { // only the writer changes them
 		if _, err := file.Write(chunk); err != nil {
 			file.Close()
@@ -105,7 +106,7 @@ func (b *Body) Filed() bool {
 }
 
 // File returns the file that has all bytes so far, or nil. Only the writer may use it, and only before Release.
-func (b *Body) File() *store.BodyWriter {
+func (b *Body) File() *disk.BodyWriter {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 

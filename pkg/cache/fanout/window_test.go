@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/util/limit/budget"
 )
 
@@ -24,13 +24,13 @@ func inTinyWindow() *Body {
 
 // inNewFile returns an empty body in a file. The file fails once it exceeds limit.
 func inNewFile(t *testing.T, length, limit int64) *Body {
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
+	diskTier, err := disk.Open(disk.Config{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { disk.Close() })
+	t.Cleanup(func() { diskTier.Close() })
 
-	file, err := disk.CreateBody(length, limit)
+	file, err := diskTier.CreateBody(length, limit)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/limit/budget"
 	"mirrornet/pkg/util/singleflight"
@@ -73,7 +74,7 @@ type Config struct {
 	// The remaining fields apply to streamed bodies. They are unused if every body is [Buffered].
 
 	Budget  *budget.Budget
-	Disk    *store.Disk         // the tier of Settings.Store that takes long bodies; may be nil
+	Disk    *disk.Store         // the tier of Settings.Store that takes long bodies; may be nil
 	Resumer *fetch.Client       // continues an interrupted download; may be nil
 	Report  func(fetch.Attempt) // is called for each interrupted download; may be nil
 	// IsDown, if not nil, reports whether health checks find a source down. Its stalled downloads are then cut.

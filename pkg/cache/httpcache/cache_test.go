@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/httpcache"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/limit/budget"
 )
@@ -33,7 +33,7 @@ type site struct {
 func newSite(cacheControl string) *site {
 	s := &site{cacheControl: cacheControl, body: "body"}
 	s.client = fetch.New(fetch.Config{Node: "test", Transport: s})
-	settings := httpcache.Settings{Store: store.NewMemory(store.MemoryConfig{}), Now: time.Now,
+	settings := httpcache.Settings{Store: memory.New(memory.Config{}), Now: time.Now,
 		Timeout: time.Minute, BodyTimeout: time.Minute, Metrics: httpcache.NoMetrics{}}
 	s.cache = httpcache.New(httpcache.Config{Settings: func() httpcache.Settings { return settings },
 		Budget: new(budget.Budget)})

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 )
 
 // This file removes hard-purged responses from the disk, because they hold what clients have sent. No request waits
@@ -98,7 +99,7 @@ func (c *Cache) erase(ctx context.Context) (int, error) {
 	c.storage.erasing.Store(f)
 	defer c.storage.erasing.Store(nil)
 
-	responses, err := c.Disk.Erase(ctx, func(head store.RecordHead) bool {
+	responses, err := c.Disk.Erase(ctx, func(head disk.RecordHead) bool {
 		if family, isDependent := familyOfDependent(head.Response); isDependent {
 			f.need(family)
 			return false
@@ -116,7 +117,7 @@ func (c *Cache) erase(ctx context.Context) (int, error) {
 		return responses, err
 	}
 
-	orphans, err := c.Disk.Erase(ctx, func(head store.RecordHead) bool {
+	orphans, err := c.Disk.Erase(ctx, func(head disk.RecordHead) bool {
 		family, isDependent := familyOfDependent(head.Response)
 		return isDependent && f.isOrphaned(family)
 	})

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/cache/fanout"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/gzipbody"
 )
@@ -79,7 +80,7 @@ func (d *download) bodyOf(all []byte) (store.Body, error) {
 }
 
 // bodyIn returns the body of a complete download that is in a file.
-func (d *download) bodyIn(file *store.BodyWriter) (store.Body, error) {
+func (d *download) bodyIn(file *disk.BodyWriter) (store.Body, error) {
 	if d.gzip == nil {
 		return file.Finish()
 	}

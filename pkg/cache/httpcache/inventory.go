@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 )
 
 // This file lists the files of a mirrored site that the disk tier holds. It judges each record as a lookup would, but
@@ -74,7 +75,7 @@ func (r fileRecord) readOrder() int {
 }
 
 // add notes one record. It clones the strings that it keeps, because the survey reuses their memory.
-func (inv *inventory) add(head store.RecordHead) {
+func (inv *inventory) add(head disk.RecordHead) {
 	if strings.HasPrefix(head.Key, partPrefix) {
 		name := head.Key[:strings.LastIndexByte(head.Key, '\n')+1]
 		inv.partBytes[strings.Clone(name)] += head.Length

@@ -14,6 +14,8 @@ import (
 	"mirrornet/pkg/cache/fanout"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/transport/fetch"
 )
 
@@ -22,13 +24,13 @@ const inFile = tagged + "|Long: yes"
 func (r *rig) addDisk() { r.addDiskOf(1 << 30) }
 
 func (r *rig) addDiskOf(bytes int64) {
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: r.t.TempDir(), Bytes: bytes, Synchronous: true})
+	diskTier, err := disk.Open(disk.Config{Dir: r.t.TempDir(), Bytes: bytes, Synchronous: true})
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	r.t.Cleanup(func() { disk.Close() })
+	r.t.Cleanup(func() { diskTier.Close() })
 
-	r.Disk, r.settings.Store = disk, store.NewTiered(r.settings.Store, disk)
+	r.Disk, r.settings.Store = diskTier, tiered.New(tiered.Tiers{Memory: r.memory, Disk: diskTier})
 }
 
 // arriving returns a response whose body the test writes.

@@ -14,7 +14,7 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/limit/budget"
 )
@@ -42,6 +42,7 @@ type rig struct {
 	*httpcache.Cache
 	t        *testing.T
 	settings httpcache.Settings
+	memory   *memory.Store
 	purges   *purge.Network
 	source   fetch.Source
 	script   []*http.Response
@@ -54,7 +55,8 @@ func withRig(t *testing.T, test func(*rig)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &rig{t: t, purges: purge.New(purge.Config{})}
 		r.source = fetch.Source{Kind: fetch.Origin, Name: "source", URL: &url.URL{Scheme: "http", Host: "source.test"}}
-		r.settings = httpcache.Settings{Store: store.NewMemory(store.MemoryConfig{Bytes: 4 << 20}), Now: time.Now,
+		r.memory = memory.New(memory.Config{Bytes: 4 << 20})
+		r.settings = httpcache.Settings{Store: r.memory, Now: time.Now,
 			Timeout: time.Minute, BodyTimeout: time.Minute, Metrics: httpcache.NoMetrics{}}
 		r.Cache = httpcache.New(httpcache.Config{Settings: func() httpcache.Settings { return r.settings },
 			Budget: &budget.Budget{Limit: 40 << 20}, Purges: r.purges.Log(),

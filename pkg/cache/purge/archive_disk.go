@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Blobs are the named files of a disk tier. A *store.Disk implements them.
+// Blobs are the named files of a disk tier. A *disk.Store implements them.
 type Blobs interface {
 	// LoadBlob returns nil for a missing blob, and an empty slice for a damaged one.
 	LoadBlob(ctx context.Context, name string) ([]byte, error)

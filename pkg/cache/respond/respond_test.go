@@ -18,6 +18,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 )
 
 var (
@@ -102,7 +103,7 @@ func write(t *testing.T, r *http.Request, s Source, extra http.Header, o Options
 
 // keptBody is the body as it comes back from store.
 func keptBody(t *testing.T, s Source) store.Body {
-	m := store.NewMemory(store.MemoryConfig{})
+	m := memory.New(memory.Config{})
 	m.Put(t.Context(), &store.Response{Key: "k", Status: 200, Header: s.Header, Body: s.Body}, time.Hour)
 	r, _, ok := m.Get(t.Context(), "k")
 	if !ok || r.Body.Len() != s.Body.Len() {

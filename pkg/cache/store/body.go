@@ -103,8 +103,8 @@ func (b Body) AppendIdentity(dst []byte) ([]byte, error) {
 	return dst, nil
 }
 
-// heapBytes returns the memory that the body occupies.
-func (b Body) heapBytes() int { return len(b.plain) + len(b.frame) }
+// HeapBytes returns the memory that the body occupies.
+func (b Body) HeapBytes() int { return len(b.plain) + len(b.frame) }
 
 // WriteTo writes the uncompressed content to w, decoding it incrementally. It returns an error if w fails or the stored
 // frame is corrupt.
@@ -153,7 +153,7 @@ func (b Body) Coding() string {
 // Gzip returns the content as one gzip member. ok is false if the body is short or corrupt, or compression saves too
 // little. Only the first call on a body from [NewBody] compresses. A body that is stored as zstd is recoded each time.
 func (b Body) Gzip() (member []byte, ok bool) {
-	b = b.withoutZstd()
+	b = b.WithoutZstd()
 
 	switch {
 	case b.coding == bodyGzip:
@@ -180,8 +180,8 @@ func (b Body) Zstd() (frame []byte, ok bool) {
 	return frame, frame != nil
 }
 
-// withoutZstd returns a body that is stored as zstd as [NewBody] would. Any other body, or a corrupt one, is unchanged.
-func (b Body) withoutZstd() Body {
+// WithoutZstd returns a body that is stored as zstd as [NewBody] would. Any other body, or a corrupt one, is unchanged.
+func (b Body) WithoutZstd() Body {
 	if b.coding != bodyZstd {
 		return b
 	}
@@ -205,6 +205,19 @@ func (b Body) Packed(h http.Header) Body {
 // Compressible reports whether compression may shrink the body. It does not compress.
 func (b Body) Compressible() bool { return b.frame != nil || b.lazy != nil }
 
+// AwaitsCompression reports whether [Body.Packed] would try gzip, given the response header h.
+func (b Body) AwaitsCompression(h http.Header) bool {
+	return b.frame == nil && b.lazy != nil && !alreadyCompressed(h)
+}
+
+// KeepingContent returns a body that is decompressed only once, and then holds both forms.
+func (b Body) KeepingContent() Body {
+	if b.frame != nil {
+		b.lazy = new(lazyForm)
+	}
+	return b
+}
+
 // Equal reports whether b and other have the same content.
 func (b Body) Equal(other Body) bool {
 	x, err1 := b.Identity()
@@ -217,7 +230,7 @@ func (b Body) storedForm(h http.Header) (coding byte, kept []byte) {
 	if b.frame != nil {
 		return b.coding, b.frame
 	}
-	if b.lazy != nil && !alreadyCompressed(h) {
+	if b.AwaitsCompression(h) {
 		if member, ok := b.Gzip(); ok {
 			return bodyGzip, member
 		}

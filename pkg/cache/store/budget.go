@@ -5,9 +5,11 @@ package store
 const (
 	// FetchBytes is about the room for responses that are being fetched, within an edge's memory for its clients.
 	FetchBytes = 32 << 20
-	// compressBytes limits the total size of bodies that await compression in the memory tier.
-	compressBytes = 8 << 20
-	// writeBytes limits the total size of bodies queued for memcached or the disk. It exceeds MaxBody so that one body
+	// CompressBytes limits the total size of bodies that await compression in the memory tier.
+	CompressBytes = 8 << 20
+	// WriteBytes limits the total size of bodies queued for memcached or the disk. It exceeds MaxBody so that one body
 	// cannot fill the queue. Beside a memcached server that has taken all of it, each other one still gets its share.
-	writeBytes = MaxBody + 8<<20
+	WriteBytes = MaxBody + 8<<20
+	// WriteOverhead is the approximate memory of a queued write without its key and body.
+	WriteOverhead = 1 << 10
 )

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"slices"
 	"time"
+
+	"mirrornet/pkg/util/nocopy"
 )
 
 // All tiers encode a record's content as the fields below, in order. An integer is a varint. A string is a length
@@ -33,40 +35,53 @@ const (
 	bodyPlain     = 0
 	bodyZstd      = 1
 	bodyGzip      = 2
+
+	spareBytes = 16 // after an encoded record, for its checksum or a cipher's tag
+)
+
+// A tier returns these errors for a record that it cannot use.
+var (
+	ErrForeign  = errors.New("store: not a record")
+	ErrVersion  = errors.New("store: unsupported record version")
+	ErrOtherKey = errors.New("store: record belongs to another key")
 )
 
 var (
-	errForeign  = errors.New("store: not a record")
-	errVersion  = errors.New("store: unsupported record version")
 	errChecksum = errors.New("store: record checksum mismatch")
 	errLengths  = errors.New("store: invalid length in record")
 )
 
+// IsUnusable reports whether err says that a record is damaged, foreign, or of another version or key.
+func IsUnusable(err error) bool {
+	kinds := [...]error{ErrForeign, ErrVersion, ErrOtherKey, errChecksum, errLengths, errBody}
+	return slices.ContainsFunc(kinds[:], func(kind error) bool { return errors.Is(err, kind) })
+}
+
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// encode returns the record for r.
-func encode(r *Response, until time.Time) []byte {
-	b := encodeUnchecked(0, r, until)
+// Encode returns the record for r.
+func Encode(r *Response, until time.Time) []byte {
+	b := EncodeUnchecked(0, r, until)
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
-// encodeUnchecked returns a record without its checksum, after some free bytes. It usually leaves room for a checksum
+// EncodeUnchecked returns a record without its checksum, after some free bytes. It usually leaves room for a checksum
 // or a tag.
-func encodeUnchecked(free int, r *Response, until time.Time) []byte {
+func EncodeUnchecked(free int, r *Response, until time.Time) []byte {
 	coding, body := r.Body.storedForm(r.Header)
 	version := byte(recordVersion)
 	if coding == bodyGzip {
 		version = gzipVersion
 	}
 
-	b := make([]byte, free, free+512+len(r.Key)+len(body)+tagBytes)
+	b := make([]byte, free, free+512+len(r.Key)+len(body)+spareBytes)
 	b = append(append(b, recordMagic...), version)
 	b = appendString(appendTime(b, until), r.Key)
 	return append(appendHead(b, r, coding), body...)
 }
 
-// decode parses a record. The result shares memory with b.
-func decode(b []byte) (r *Response, until time.Time, err error) {
+// Decode parses a record. The result shares memory with b.
+func Decode(b []byte) (r *Response, until time.Time, err error) {
 	if err := checkFormat(b); err != nil {
 		return nil, until, err
 	}
@@ -74,11 +89,19 @@ func decode(b []byte) (r *Response, until time.Time, err error) {
 	if crc32.Checksum(b[:sum], castagnoli) != binary.BigEndian.Uint32(b[sum:]) {
 		return nil, until, errChecksum
 	}
-	return decodeUnchecked(b[:sum])
+	return decodeFields(b[:sum])
 }
 
-// decodeUnchecked parses a record that has passed checkFormat, without its checksum.
-func decodeUnchecked(b []byte) (r *Response, until time.Time, err error) {
+// DecodeUnchecked parses the result of [EncodeUnchecked], without its free bytes.
+func DecodeUnchecked(b []byte) (r *Response, until time.Time, err error) {
+	if err := checkFormat(b); err != nil {
+		return nil, until, err
+	}
+	return decodeFields(b)
+}
+
+// decodeFields parses a record that has passed checkFormat, without its checksum.
+func decodeFields(b []byte) (r *Response, until time.Time, err error) {
 	in := reader{rest: b[len(recordMagic)+1:]}
 	until = in.time()
 	key := in.string()
@@ -91,10 +114,10 @@ func decodeUnchecked(b []byte) (r *Response, until time.Time, err error) {
 // checkFormat returns an error unless b begins a record of a known version.
 func checkFormat(b []byte) error {
 	if len(b) < len(recordMagic)+1+recordSum || string(b[:len(recordMagic)]) != recordMagic {
-		return errForeign
+		return ErrForeign
 	}
 	if version := b[len(recordMagic)]; version != recordVersion && version != gzipVersion {
-		return errVersion
+		return ErrVersion
 	}
 	return nil
 }
@@ -265,7 +288,7 @@ func (r *reader) byte() byte {
 
 func (r *reader) string() string {
 	n := r.count()
-	s := stringOf(r.rest[:n])
+	s := nocopy.String(r.rest[:n])
 	r.rest = r.rest[n:]
 	return s
 }
@@ -288,7 +311,7 @@ func (r *reader) value() string {
 	case v&1 == 1 && n < uint64(len(fieldValues)):
 		return fieldValues[n]
 	case v&1 == 0 && n <= uint64(len(r.rest)):
-		s := stringOf(r.rest[:n])
+		s := nocopy.String(r.rest[:n])
 		r.rest = r.rest[n:]
 		return s
 	}

@@ -31,7 +31,7 @@ func TestCodecRoundTrip(t *testing.T) {
 			RequestTime: at, ResponseTime: at.Add(time.Second),
 			Tags: list.Draw(t, "tags"), Vary: list.Draw(t, "vary"),
 		}
-		got, until, err := decode(encode(r, at))
+		got, until, err := Decode(Encode(r, at))
 		if err != nil || !until.Equal(at) {
 			t.Fatalf("%v, until %v", err, until)
 		}
@@ -39,34 +39,34 @@ func TestCodecRoundTrip(t *testing.T) {
 			t.Fatal(diff)
 		}
 	})
-	if got, _, err := decode(encode(&Response{}, time.Time{})); err != nil || !got.RequestTime.IsZero() {
+	if got, _, err := Decode(Encode(&Response{}, time.Time{})); err != nil || !got.RequestTime.IsZero() {
 		t.Errorf("zero response: %+v %v", got, err)
 	}
 }
 
 // Every record that lost or changed a byte is refused.
 func TestCodecDamage(t *testing.T) {
-	b := encode(&Response{Key: "k", Status: 200, Header: http.Header{"A": {"b"}},
+	b := Encode(&Response{Key: "k", Status: 200, Header: http.Header{"A": {"b"}},
 		Body: NewBody(bytes.Repeat([]byte("x"), 2000)), Tags: []string{"t"}}, time.Unix(1, 0))
 	for i := range b {
-		if _, _, err := decode(b[:i]); err == nil {
+		if _, _, err := Decode(b[:i]); err == nil {
 			t.Errorf("cut at %d: accepted", i)
 		}
 		damaged := bytes.Clone(b)
 		damaged[i] ^= 0x40
-		if _, _, err := decode(damaged); err == nil {
+		if _, _, err := Decode(damaged); err == nil {
 			t.Errorf("byte %d changed: accepted", i)
 		}
 	}
 	b[3] = 99
-	if _, _, err := decode(b); !errors.Is(err, errVersion) {
+	if _, _, err := Decode(b); !errors.Is(err, ErrVersion) {
 		t.Errorf("another version: %v", err)
 	}
 }
 
 // The format of version 2 must not change, because stored records use it.
 func TestRecordFormatIsStable(t *testing.T) {
-	b := encode(&Response{Key: "k", Status: 404, Header: http.Header{"B": {"2"}, "A": {"1", ""}, "Etag": {"e"}},
+	b := Encode(&Response{Key: "k", Status: 404, Header: http.Header{"B": {"2"}, "A": {"1", ""}, "Etag": {"e"}},
 		Body:        NewBody([]byte("body")),
 		RequestTime: time.Unix(1, 2), ResponseTime: time.Unix(3, 4), Tags: []string{"t"}}, time.Unix(5, 0))
 	want := "MNR\x02" + "\x0a\x00" + "\x01k" + "\xa8\x06" + "\x02\x02" + "\x06\x04" + "\x04\x01\x00" +
@@ -90,10 +90,10 @@ func TestRecordVersions(t *testing.T) {
 		version         byte
 		coding          string
 	}{
-		"long":  {encode(response(long), time.Time{}), long, 3, "gzip"},
-		"short": {encode(response(long[1:]), time.Time{}), long[1:], 2, ""},
+		"long":  {Encode(response(long), time.Time{}), long, 3, "gzip"},
+		"short": {Encode(response(long[1:]), time.Time{}), long[1:], 2, ""},
 	} {
-		r, _, err := decode(c.record)
+		r, _, err := Decode(c.record)
 		if err != nil || c.record[3] != c.version || r.Body.Coding() != c.coding || !r.Body.Equal(NewBody(c.content)) {
 			t.Errorf("%s: version %d, %+v, %v", name, c.record[3], r, err)
 		}
@@ -103,64 +103,29 @@ func TestRecordVersions(t *testing.T) {
 // zstdRecord returns a record as earlier versions have stored it.
 func zstdRecord(content []byte) []byte {
 	body := Body{frame: compressZstd(content), size: NewBody(content).size, coding: bodyZstd}
-	return encode(&Response{Key: "k", Body: body}, time.Time{})
-}
-
-// Memory recodes stored zstd. A record that is written again for the lower tiers keeps it.
-func TestZstdRecord(t *testing.T) {
-	text := bytes.Repeat([]byte("gene "), 1000)
-	content := NewBody(text)
-	older, _ := Unmarshal(zstdRecord(text))
-	if version := encode(older, time.Time{})[3]; version != 2 {
-		t.Errorf("it is written again as version %d", version)
-	}
-
-	m := NewMemory(MemoryConfig{})
-	m.Put(t.Context(), older, time.Hour)
-	if r, _, ok := m.Get(t.Context(), "k"); !ok || r.Body.Coding() != "gzip" || !r.Body.Equal(content) {
-		t.Errorf("memory has %+v", r)
-	}
-}
-
-func TestExpiration(t *testing.T) {
-	now := time.Unix(1_800_000_000, 0)
-	for _, tc := range []struct {
-		keep time.Duration
-		want int32
-		ok   bool
-	}{
-		{0, 0, false}, {-time.Second, 0, false}, {time.Nanosecond, 1, true}, {1500 * time.Millisecond, 2, true},
-		{30 * 24 * time.Hour, 2_592_000, true},
-		{30*24*time.Hour + time.Second, 1_802_592_001, true},
-		{100 * 365 * 24 * time.Hour, 1<<31 - 1, true},
-	} {
-		if got, ok := expiration(tc.keep, now); got != tc.want || ok != tc.ok {
-			t.Errorf("%v: %d %v, want %d %v", tc.keep, got, ok, tc.want, tc.ok)
-		}
-	}
+	return Encode(&Response{Key: "k", Body: body}, time.Time{})
 }
 
 // FuzzDecode repairs the checksum so that the parser is reached. A decoded record must be bounded by the input's
 // length and must survive a round trip.
 func FuzzDecode(f *testing.F) {
-	f.Add(encode(&Response{Key: "k", Status: 200, Header: http.Header{"A": {"b", "c"}},
+	f.Add(Encode(&Response{Key: "k", Status: 200, Header: http.Header{"A": {"b", "c"}},
 		Body: NewBody(bytes.Repeat([]byte("xyz"), 500)), Tags: []string{"t"}}, time.Unix(9, 9)))
 	f.Add(zstdRecord(bytes.Repeat([]byte("xyz"), 500)))
-	f.Add(encode(&Response{Key: "k", Status: 200, Header: http.Header{"Etag": {"b"}, "Vary": {"Accept", "X"}},
+	f.Add(Encode(&Response{Key: "k", Status: 200, Header: http.Header{"Etag": {"b"}, "Vary": {"Accept", "X"}},
 		Body: NewBody([]byte("plain"))}, time.Unix(9, 9)))
-	f.Add(encode(&Response{Key: "v", Vary: []string{"Accept"}}, time.Time{}))
+	f.Add(Encode(&Response{Key: "v", Vary: []string{"Accept"}}, time.Time{}))
 	f.Add([]byte("MNR\x02\x00\x00\x00\x00\x00\x00\x00\x00\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
 	f.Add([]byte("MNC\x01"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		_, _, _ = decode(b)
-		_, _, _ = parseManifest(b)
-		_ = keyIn(b)
+		_, _, _ = Decode(b)
+		_ = DecodeKey(b)
 		if len(b) < 4 {
 			return
 		}
 		b = bytes.Clone(b)
 		binary.BigEndian.PutUint32(b[len(b)-4:], crc32.Checksum(b[:len(b)-4], castagnoli))
-		r, until, err := decode(b)
+		r, until, err := Decode(b)
 		if err != nil {
 			return
 		}
@@ -177,7 +142,7 @@ func FuzzDecode(f *testing.F) {
 				t.Fatalf("%d bytes for %d: %v", len(body), r.Body.Len(), err)
 			}
 		}
-		again, until2, err := decode(encode(r, until))
+		again, until2, err := Decode(Encode(r, until))
 		if err != nil || !until.Equal(until2) {
 			t.Fatalf("%v, %v and %v", err, until, until2)
 		}

@@ -34,34 +34,34 @@ func isWorthKeeping(coded []byte, length int) bool {
 	return oneMember && savesEnough(n, length)
 }
 
-// LongGzip returns the stored gzip of a body from [BodyWriter.FinishGzip], as a [LongBody]. ok is false for any other
+// LongGzip returns the stored gzip of a body from [GzipLayout.BodyIn], as a [LongBody]. ok is false for any other
 // body.
 func (b Body) LongGzip() (coded Body, ok bool) {
 	file, ok := b.source.(*gzipFile)
 	if !ok {
 		return Body{}, false
 	}
-	return LongBody(file.file, file.coded), true
+	return LongBody(file.file, file.Coded), true
 }
 
-// gzipLayout describes a file that holds a long body as gzip, followed by its [gzipbody.Index]. It is zero for a file
+// GzipLayout describes a file that holds a long body as gzip, followed by its [gzipbody.Index]. It is zero for a file
 // that holds the content.
-type gzipLayout struct {
-	coded   int64 // the length of the gzip
-	content int64
+type GzipLayout struct {
+	Coded   int64 // the length of the gzip
+	Content int64 // the length of what it unpacks to
 }
 
-// bodyIn returns the long body in a file of the given length.
-func (l gzipLayout) bodyIn(file Opener, length int64) Body {
-	if l.coded == 0 {
+// BodyIn returns the long body in a file of the given length.
+func (l GzipLayout) BodyIn(file Opener, length int64) Body {
+	if l.Coded == 0 {
 		return LongBody(file, length)
 	}
-	return LongBody(&gzipFile{l, file, length}, l.content)
+	return LongBody(&gzipFile{l, file, length}, l.Content)
 }
 
 // gzipFile is the [Opener] of a long body's content.
 type gzipFile struct {
-	gzipLayout
+	GzipLayout
 	file   Opener
 	length int64 // of the file
 }
@@ -73,7 +73,7 @@ func (g *gzipFile) Open() (Blocks, error) {
 	}
 
 	file := gzipbody.NewReaderAt(blocks)
-	coded, index := io.NewSectionReader(file, 0, g.coded), io.NewSectionReader(file, g.coded, g.length-g.coded)
+	coded, index := io.NewSectionReader(file, 0, g.Coded), io.NewSectionReader(file, g.Coded, g.length-g.Coded)
 	return unpackedBlocks{gzipbody.NewSeeker(coded, index), blocks}, nil
 }
 

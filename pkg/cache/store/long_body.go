@@ -21,15 +21,15 @@ type Opener interface {
 	Open() (Blocks, error)
 }
 
-// LongBody returns a Body that is read from source on each use. A store keeps it only if it comes from
-// one of its own [BodyWriter]s.
+// LongBody returns a Body that is read from source on each use. Only a disk tier keeps it, and only if it
+// comes from one of its own writers.
 func LongBody(source Opener, length int64) Body { return Body{source: source, size: int(length)} }
 
 // Source returns the supplier of a [LongBody], or nil for a body in memory.
 func (b Body) Source() Opener { return b.source }
 
-// fitsRecord reports whether a record can hold the body.
-func (b Body) fitsRecord() bool { return b.source == nil && b.size <= MaxBody }
+// FitsRecord reports whether a record can hold the body.
+func (b Body) FitsRecord() bool { return b.source == nil && b.size <= MaxBody }
 
 // CopyBlocks writes length bytes to w, beginning at offset.
 func CopyBlocks(w io.Writer, from Blocks, offset, length int64) (written int64, err error) {

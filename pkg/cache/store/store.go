@@ -7,17 +7,22 @@ import (
 	"iter"
 	"net/http"
 	"time"
+
+	"mirrornet/pkg/util/nocopy"
 )
 
-// MaxBody is the maximum length of a body in a record, in bytes. For longer ones, see [Disk.CreateBody].
+// MaxBody is the maximum length of a body in a record, in bytes. For longer ones, see [LongBody].
 const MaxBody = 16 << 20
+
+// MaxKeep is the maximum lifetime of a record. It keeps Unix nanoseconds from overflowing.
+const MaxKeep = 100 * 365 * 24 * time.Hour
 
 // Key is the SHA-256 of a key text. It gives every key a name of fixed length. A memcached record also holds the text,
 // which is compared on each read.
 type Key [sha256.Size]byte
 
 // KeyOf returns the Key of a key text.
-func KeyOf(text string) Key { return sha256.Sum256(bytesOf(text)) }
+func KeyOf(text string) Key { return sha256.Sum256(nocopy.Bytes(text)) }
 
 // String returns the key as 64 hexadecimal digits.
 func (k Key) String() string { return hex.EncodeToString(k[:]) }
@@ -81,15 +86,17 @@ func ReadAhead(ctx context.Context, s Store, keys iter.Seq[string]) context.Cont
 	return ctx
 }
 
-// ttlStore is a Store that also returns a record's remaining lifetime, so that a copy in an upper tier expires with it.
-type ttlStore interface {
+// TTLStore is a Store that also returns a record's remaining lifetime, so that a copy in another tier expires with it.
+type TTLStore interface {
 	Store
-	get(ctx context.Context, key string) (r *Response, left time.Duration, from Tier, ok bool)
+	GetWithTTL(ctx context.Context, key string) (r *Response, left time.Duration, from Tier, ok bool)
 }
 
-var (
-	_ ttlStore = (*Memory)(nil)
-	_ ttlStore = (*Memcached)(nil)
-	_ ttlStore = (*Disk)(nil)
-	_ ttlStore = (*tiered)(nil)
-)
+// GetWithTTL calls the method of s if that is a [TTLStore]. The records of any other store have an hour left.
+func GetWithTTL(ctx context.Context, s Store, key string) (r *Response, left time.Duration, from Tier, ok bool) {
+	if tier, knows := s.(TTLStore); knows {
+		return tier.GetWithTTL(ctx, key)
+	}
+	r, from, ok = s.Get(ctx, key)
+	return r, time.Hour, from, ok
+}

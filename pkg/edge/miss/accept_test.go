@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
@@ -50,7 +51,7 @@ func TestWhichResponsesAreAccepted(t *testing.T) {
 		{kind: ownOrigins, status: 421, want: ErrNotHeld},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			settings := httpcache.Settings{Store: store.NewMemory(store.MemoryConfig{Bytes: 1 << 20}), Now: time.Now}
+			settings := httpcache.Settings{Store: memory.New(memory.Config{Bytes: 1 << 20}), Now: time.Now}
 			m := missWith(&topology.Snapshot{Down: c.down, Slow: c.slow})
 			m.Cache.Settings = func() httpcache.Settings { return settings }
 			m.Catalogue = leader.New(leader.Config{})

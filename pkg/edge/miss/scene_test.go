@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
@@ -204,7 +205,7 @@ func (s *stage) newFetcher(network *fetch.Client) *Fetcher {
 	}
 
 	purges := purge.New(purge.Config{})
-	settings := httpcache.Settings{Store: store.NewMemory(store.MemoryConfig{Bytes: 256 << 20}), Now: time.Now,
+	settings := httpcache.Settings{Store: memory.New(memory.Config{Bytes: 256 << 20}), Now: time.Now,
 		Logger: logger, Metrics: s.metrics, Timeout: 100 * time.Second}
 	cache := httpcache.New(httpcache.Config{
 		Settings:   func() httpcache.Settings { return settings },

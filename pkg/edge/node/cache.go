@@ -3,7 +3,10 @@ package node
 import (
 	"log/slog"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memcached"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/transport/fastpath"
 )
@@ -16,12 +19,11 @@ const headBytes = 16 << 20
 type tiers struct {
 	fastPath  bool
 	aliases   *fastpath.Table  // stays empty without fastPath
-	memory    *store.Memory    // nil if disabled
-	memcached *store.Memcached // nil if disabled
-	disk      *store.Disk      // nil if disabled or unusable
+	memory    *memory.Store    // nil if disabled
+	memcached *memcached.Store // nil if disabled
+	disk      *disk.Store      // nil if disabled or unusable
 	diskError error            // why it is unusable
 	files     *fileStore       // nil without disk
-	store     store.Store      // all tiers together
 }
 
 func openCache(c settings.Config, logger *slog.Logger, keys *keyring) (*tiers, error) {
@@ -39,8 +41,7 @@ func openTiers(c settings.Config, logger *slog.Logger, keys *keyring) (t tiers, 
 	t.fastPath = !c.NoFastPath && fastpath.Available()
 	t.aliases = fastpath.NewTable(t.fastPathShare(c.Memory))
 	if c.Memory > 0 {
-		t.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory - t.fastPathShare(c.Memory)})
-		t.store = t.memory
+		t.memory = memory.New(memory.Config{Bytes: c.Memory - t.fastPathShare(c.Memory)})
 	}
 
 	if len(c.Memcached) == 0 {
@@ -48,19 +49,22 @@ func openTiers(c settings.Config, logger *slog.Logger, keys *keyring) (t tiers, 
 	}
 
 	// The key that sends is the same on all nodes, except for a moment of a rotation. Siblings then share nothing.
-	shared := store.MemcachedConfig{Servers: c.Memcached, Logger: logger}
+	shared := memcached.Config{Servers: c.Memcached, Logger: logger}
 	if c.GossipKeyFile != "" {
 		shared.Secret = func() []byte { return (*keys.gossip.Load())[0] }
 	}
 
-	if t.memcached, err = store.NewMemcached(shared); err != nil {
-		return t, err
+	t.memcached, err = memcached.New(shared)
+	return t, err
+}
+
+// stores returns the tiers that hold responses.
+func (t tiers) stores() tiered.Tiers {
+	stores := tiered.Tiers{Memory: t.memory, Disk: t.disk}
+	if t.memcached != nil { // a nil pointer would be no nil interface
+		stores.Memcached = t.memcached
 	}
-	t.store = t.memcached
-	if t.memory != nil {
-		t.store = store.NewTiered(t.memory, t.memcached)
-	}
-	return t, nil
+	return stores
 }
 
 // fastPathShare returns the size of the fast path's table. With a memory tier, it is a part of cache.memory.

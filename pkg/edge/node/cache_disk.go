@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/util/bytesize"
 	"mirrornet/pkg/util/observe"
@@ -20,8 +20,8 @@ func (t *tiers) openDisk(c settings.Config, logger *slog.Logger) error {
 		return nil
 	}
 
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: c.Disk, Bytes: c.DiskSize, Logger: logger})
-	if err != nil && t.store == nil {
+	diskTier, err := disk.Open(disk.Config{Dir: c.Disk, Bytes: c.DiskSize, Logger: logger})
+	if err != nil && t.memory == nil && t.memcached == nil {
 		return err
 	}
 	if err != nil {
@@ -30,9 +30,8 @@ func (t *tiers) openDisk(c settings.Config, logger *slog.Logger) error {
 		return nil
 	}
 
-	t.disk = disk
+	t.disk = diskTier
 	t.files = newFileStore(c, logger)
-	t.store = store.NewTiered(t.memory, store.NewTiered(t.memcached, disk))
 	return nil
 }
 
@@ -77,7 +76,7 @@ func (t *tiers) diskFailure() error {
 
 // diskCopies keeps the catalogue beside the responses, which cannot be found without it.
 type diskCopies struct {
-	disk   *store.Disk
+	disk   *disk.Store
 	logger *slog.Logger
 }
 
@@ -106,21 +105,21 @@ func (t *tiers) registerDiskMetrics(m *observe.Metrics) {
 	registerDiskStore(m, "files", t.files.stats)
 }
 
-func registerDiskStore(m *observe.Metrics, tier string, stats func() store.DiskStats) {
+func registerDiskStore(m *observe.Metrics, tier string, stats func() disk.Stats) {
 	storeGauge(m, tier, "bytes", func() float64 { return float64(stats().Bytes) })
 	storeGauge(m, tier, "entries", func() float64 { return float64(stats().Entries) })
 	storeGauge(m, tier, "queued", func() float64 { return float64(stats().Queued) })
 
-	for name, f := range map[string]func(store.DiskStats) uint64{
-		"hits":      func(s store.DiskStats) uint64 { return s.Hits },
-		"misses":    func(s store.DiskStats) uint64 { return s.Misses },
-		"stores":    func(s store.DiskStats) uint64 { return s.Stores },
-		"evictions": func(s store.DiskStats) uint64 { return s.Evictions },
-		"errors":    func(s store.DiskStats) uint64 { return s.Errors + s.Timeouts + s.Refused },
-		"timeouts":  func(s store.DiskStats) uint64 { return s.Timeouts },
-		"foreign":   func(s store.DiskStats) uint64 { return s.Damaged },
-		"too_large": func(s store.DiskStats) uint64 { return s.TooLarge },
-		"dropped":   func(s store.DiskStats) uint64 { return s.Dropped },
+	for name, f := range map[string]func(disk.Stats) uint64{
+		"hits":      func(s disk.Stats) uint64 { return s.Hits },
+		"misses":    func(s disk.Stats) uint64 { return s.Misses },
+		"stores":    func(s disk.Stats) uint64 { return s.Stores },
+		"evictions": func(s disk.Stats) uint64 { return s.Evictions },
+		"errors":    func(s disk.Stats) uint64 { return s.Errors + s.Timeouts + s.Refused },
+		"timeouts":  func(s disk.Stats) uint64 { return s.Timeouts },
+		"foreign":   func(s disk.Stats) uint64 { return s.Damaged },
+		"too_large": func(s disk.Stats) uint64 { return s.TooLarge },
+		"dropped":   func(s disk.Stats) uint64 { return s.Dropped },
 	} {
 		storeCounter(m, tier, name, func() float64 { return float64(f(stats())) })
 	}

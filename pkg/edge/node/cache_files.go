@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"sync"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge/settings"
 )
 
@@ -15,15 +15,15 @@ const maxHeadroom = 1 << 30
 
 // fileStore is the store of the mirrored sites. It is opened on demand, because a revision can add the first site.
 type fileStore struct {
-	config store.DiskConfig
+	config disk.Config
 
 	mu   sync.Mutex  // guards the fields below
-	disk *store.Disk // nil until it is open
+	disk *disk.Store // nil until it is open
 	err  error       // why it cannot be opened
 }
 
 func newFileStore(c settings.Config, logger *slog.Logger) *fileStore {
-	f := &fileStore{config: store.DiskConfig{Dir: filepath.Join(c.Disk, "files"), Bytes: c.Files.Size,
+	f := &fileStore{config: disk.Config{Dir: filepath.Join(c.Disk, "files"), Bytes: c.Files.Size,
 		Headroom: min(c.DiskSize/4, maxHeadroom), Logger: logger}}
 
 	if _, err := os.Stat(f.config.Dir); err == nil { // the files of a removed site must give way too
@@ -33,18 +33,18 @@ func newFileStore(c settings.Config, logger *slog.Logger) *fileStore {
 }
 
 // open returns nil if the folder cannot be used.
-func (f *fileStore) open() *store.Disk {
+func (f *fileStore) open() *disk.Store {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	if f.disk == nil {
-		f.disk, f.err = store.OpenDisk(f.config)
+		f.disk, f.err = disk.Open(f.config)
 	}
 	return f.disk
 }
 
 // state returns the store if it is open, and its latest failure.
-func (f *fileStore) state() (*store.Disk, error) {
+func (f *fileStore) state() (*disk.Store, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
@@ -59,11 +59,11 @@ func (f *fileStore) isOpen() bool {
 	return disk != nil
 }
 
-func (f *fileStore) stats() store.DiskStats {
-	if disk, _ := f.state(); disk != nil {
-		return disk.Stats()
+func (f *fileStore) stats() disk.Stats {
+	if diskTier, _ := f.state(); diskTier != nil {
+		return diskTier.Stats()
 	}
-	return store.DiskStats{}
+	return disk.Stats{}
 }
 
 func (f *fileStore) close() error {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
 	"mirrornet/pkg/edge/dashboard"
 	"mirrornet/pkg/edge/eventstream"
 	"mirrornet/pkg/edge/traffichistory"
@@ -107,7 +107,7 @@ type memcachedUsage struct {
 	failed bool
 }
 
-func (u *memcachedUsage) next(now store.Usage, err error) *status.CacheSize {
+func (u *memcachedUsage) next(now memcached.Usage, err error) *status.CacheSize {
 	switch {
 	case err == nil:
 		u.last, u.failed = &status.CacheSize{Bytes: now.Bytes, Limit: now.Limit, Entries: now.Items}, false

@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"testing"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
 	"mirrornet/pkg/protocol/status"
 )
 
@@ -23,7 +23,7 @@ func TestMemcachedUsage(t *testing.T) {
 		{nil, &status.CacheSize{Bytes: 1, Limit: 2, Entries: 3}},
 		{failed, &status.CacheSize{Bytes: 1, Limit: 2, Entries: 3}},
 	} {
-		if got := u.next(store.Usage{Bytes: 1, Limit: 2, Items: 3}, c.err); !reflect.DeepEqual(got, c.want) {
+		if got := u.next(memcached.Usage{Bytes: 1, Limit: 2, Items: 3}, c.err); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%d: %+v, want %+v", i, got, c.want)
 		}
 	}

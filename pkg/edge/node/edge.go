@@ -57,7 +57,7 @@ func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgePa
 		Drains:    func() map[string]string { return drainEnds(parts.drains) },
 		Announced: func() map[region.Name]bool { return announcedRegions(parts.maps) },
 
-		Store: cache.store, Aliases: cache.fastPathTable(), AliasHeads: cache.memory == nil,
+		Tiers: cache.stores(), Aliases: cache.fastPathTable(), AliasHeads: cache.memory == nil,
 		Purges: parts.purgeLog.network, Relatives: parts.purgeLog.relatives.Processes,
 		WarmStart: warmStart(c, cache, parts.keys),
 		Files: edge.Files{Connections: c.Files.Connections, SiteConnections: c.Files.SiteConnections,

@@ -3,7 +3,8 @@ package node
 import (
 	"cmp"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/gossip/announce"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
@@ -119,17 +120,17 @@ func (t *tiers) registerMetrics(m *observe.Metrics) {
 	storeGauge(m, "lane", "entries", func() float64 { return float64(t.aliases.Len()) })
 	storeCounter(m, "lane", "evictions", func() float64 { return float64(t.aliases.Evictions()) })
 
-	if memory := t.memory; memory != nil {
-		storeGauge(m, "memory", "bytes", func() float64 { return float64(memory.Stats().Bytes) })
-		storeGauge(m, "memory", "entries", func() float64 { return float64(memory.Stats().Entries) })
-		for name, f := range map[string]func(store.MemoryStats) uint64{
-			"hits":      func(s store.MemoryStats) uint64 { return s.Hits },
-			"misses":    func(s store.MemoryStats) uint64 { return s.Misses },
-			"stores":    func(s store.MemoryStats) uint64 { return s.Stores },
-			"evictions": func(s store.MemoryStats) uint64 { return s.Evictions },
-			"too_large": func(s store.MemoryStats) uint64 { return s.Refused },
+	if memoryTier := t.memory; memoryTier != nil {
+		storeGauge(m, "memory", "bytes", func() float64 { return float64(memoryTier.Stats().Bytes) })
+		storeGauge(m, "memory", "entries", func() float64 { return float64(memoryTier.Stats().Entries) })
+		for name, f := range map[string]func(memory.Stats) uint64{
+			"hits":      func(s memory.Stats) uint64 { return s.Hits },
+			"misses":    func(s memory.Stats) uint64 { return s.Misses },
+			"stores":    func(s memory.Stats) uint64 { return s.Stores },
+			"evictions": func(s memory.Stats) uint64 { return s.Evictions },
+			"too_large": func(s memory.Stats) uint64 { return s.Refused },
 		} {
-			storeCounter(m, "memory", name, func() float64 { return float64(f(memory.Stats())) })
+			storeCounter(m, "memory", name, func() float64 { return float64(f(memoryTier.Stats())) })
 		}
 	}
 
@@ -140,30 +141,30 @@ func (t *tiers) registerMetrics(m *observe.Metrics) {
 		return oneIf(t.diskError != nil)
 	})
 
-	if memcached := t.memcached; memcached != nil {
-		storeGauge(m, "memcached", "queued", func() float64 { return float64(memcached.Stats().Queued) })
-		for name, f := range map[string]func(store.MemcachedStats) uint64{
-			"hits":      func(s store.MemcachedStats) uint64 { return s.Hits },
-			"misses":    func(s store.MemcachedStats) uint64 { return s.Misses },
-			"stores":    func(s store.MemcachedStats) uint64 { return s.Stores },
-			"errors":    func(s store.MemcachedStats) uint64 { return s.Errors },
-			"timeouts":  func(s store.MemcachedStats) uint64 { return s.Timeouts },
-			"unasked":   func(s store.MemcachedStats) uint64 { return s.Unasked },
-			"foreign":   func(s store.MemcachedStats) uint64 { return s.Foreign },
-			"too_large": func(s store.MemcachedStats) uint64 { return s.TooLarge },
-			"dropped":   func(s store.MemcachedStats) uint64 { return s.Dropped },
-			"retries":   func(s store.MemcachedStats) uint64 { return s.Retries },
+	if memcachedTier := t.memcached; memcachedTier != nil {
+		storeGauge(m, "memcached", "queued", func() float64 { return float64(memcachedTier.Stats().Queued) })
+		for name, f := range map[string]func(memcached.Stats) uint64{
+			"hits":      func(s memcached.Stats) uint64 { return s.Hits },
+			"misses":    func(s memcached.Stats) uint64 { return s.Misses },
+			"stores":    func(s memcached.Stats) uint64 { return s.Stores },
+			"errors":    func(s memcached.Stats) uint64 { return s.Errors },
+			"timeouts":  func(s memcached.Stats) uint64 { return s.Timeouts },
+			"unasked":   func(s memcached.Stats) uint64 { return s.Unasked },
+			"foreign":   func(s memcached.Stats) uint64 { return s.Foreign },
+			"too_large": func(s memcached.Stats) uint64 { return s.TooLarge },
+			"dropped":   func(s memcached.Stats) uint64 { return s.Dropped },
+			"retries":   func(s memcached.Stats) uint64 { return s.Retries },
 		} {
-			storeCounter(m, "memcached", name, func() float64 { return float64(f(memcached.Stats())) })
+			storeCounter(m, "memcached", name, func() float64 { return float64(f(memcachedTier.Stats())) })
 		}
 
 		const latency, help = "mirrornet_memcached_exchange_seconds", "Duration of memcached operations, " +
 			"including retries and failures."
 		m.Histogram(latency, help, map[string]string{"operation": "get"}, func() observe.Distribution {
-			return distribution(memcached.Stats().Gets)
+			return distribution(memcachedTier.Stats().Gets)
 		})
 		m.Histogram(latency, help, map[string]string{"operation": "set"}, func() observe.Distribution {
-			return distribution(memcached.Stats().Sets)
+			return distribution(memcachedTier.Stats().Sets)
 		})
 	}
 }
@@ -194,7 +195,7 @@ func storeCounter(m *observe.Metrics, tier, name string, f func() float64) {
 	m.Counter("mirrornet_store_"+name+"_total", storeHelp[name], map[string]string{"tier": tier}, f)
 }
 
-func distribution(l store.Latency) observe.Distribution {
+func distribution(l memcached.Latency) observe.Distribution {
 	d := observe.Distribution{Count: l.Count, Sum: l.Sum.Seconds(), Buckets: make(map[float64]uint64, len(l.Buckets))}
 	for _, b := range l.Buckets {
 		d.Buckets[b.Bound.Seconds()] = b.Count

@@ -5,7 +5,7 @@ import (
 	"log/slog"
 
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/route/health"
@@ -76,7 +76,7 @@ func (p *purgeLog) start(t *tasks) {
 
 // memcachedStorage keeps the purge log beside the responses that it applies to.
 type memcachedStorage struct {
-	memcached *store.Memcached
+	memcached *memcached.Store
 	suffix    string
 }
 

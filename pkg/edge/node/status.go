@@ -7,7 +7,9 @@ import (
 	"net/netip"
 	"slices"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memcached"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/gossip/revision"
@@ -37,11 +39,11 @@ type adminStatus struct {
 	Gossip   []gossip.Node         `json:"gossip"`
 	Warnings []string              `json:"warnings,omitempty"`
 	gossipStatus
-	FastPath  fastPathStats         `json:"lane"`
-	Memory    *store.MemoryStats    `json:"memory,omitempty"`
-	Memcached *store.MemcachedStats `json:"memcached,omitempty"`
-	Disk      *store.DiskStats      `json:"disk,omitempty"`
-	Files     store.DiskStats       `json:"files,omitzero"`
+	FastPath  fastPathStats    `json:"lane"`
+	Memory    *memory.Stats    `json:"memory,omitempty"`
+	Memcached *memcached.Stats `json:"memcached,omitempty"`
+	Disk      *disk.Stats      `json:"disk,omitempty"`
+	Files     disk.Stats       `json:"files,omitzero"`
 
 	Setup     adminapi.Setup   `json:"setup"`
 	GeoUpdate geoupdate.Status `json:"geo_update,omitzero"`

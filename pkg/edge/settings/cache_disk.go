@@ -5,14 +5,14 @@ import (
 	"io/fs"
 	"syscall"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 )
 
 // cacheDisk parses cache.disk and cache.disk_size into c.
 func (doc *document) cacheDisk(c *Config, report reportFunc) {
 	text := doc.Cache.DiskSize
 	if doc.Cache.Disk != "" {
-		c.Disk, c.DiskSize = doc.Cache.Disk, store.DefaultDiskBytes
+		c.Disk, c.DiskSize = doc.Cache.Disk, disk.DefaultBytes
 	}
 	if text == "" {
 		return
@@ -22,9 +22,9 @@ func (doc *document) cacheDisk(c *Config, report reportFunc) {
 	switch {
 	case err != nil:
 		report("cache.disk_size", "%q is not a size; write one like 500MiB, 10GiB or 2TiB", text)
-	case size < store.MinDiskBytes:
+	case size < disk.MinBytes:
 		report("cache.disk_size", "%q is too small; write at least %dMiB, or remove cache.disk to turn the tier off",
-			text, store.MinDiskBytes>>20)
+			text, disk.MinBytes>>20)
 	case c.Disk == "":
 		report("cache.disk_size", "requires cache.disk; name a folder like /var/cache/mirrornet/edge")
 	default:

@@ -8,9 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"mirrornet/pkg/util/keyfile"
-
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/gossip/revision"
 	"mirrornet/pkg/protocol/region"
@@ -18,6 +16,7 @@ import (
 	"mirrornet/pkg/route/geoip"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/keyfile"
 )
 
 // Check calls read and validates the files and addresses that the configuration names. It opens no listeners, because a
@@ -69,7 +68,7 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 	}
 
 	if len(c.Memcached) > 0 {
-		_, err := store.NewMemcached(store.MemcachedConfig{Servers: c.Memcached})
+		_, err := memcached.New(memcached.Config{Servers: c.Memcached})
 		report("cache.memcached", err)
 	}
 	report("cache.disk", checkDisk(c.Disk))

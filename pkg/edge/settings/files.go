@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/bytesize"
@@ -70,8 +70,8 @@ func (doc *document) cacheFiles(c *Config, report reportFunc) {
 	if text := doc.Cache.FilesSize; text != "" {
 		size, err := parseSize(text)
 		switch {
-		case err != nil || size < store.MinDiskBytes:
-			report("cache.files_size", "%q is not a size of at least %dMiB; write one like 500GiB", text, store.MinDiskBytes>>20)
+		case err != nil || size < disk.MinBytes:
+			report("cache.files_size", "%q is not a size of at least %dMiB; write one like 500GiB", text, disk.MinBytes>>20)
 		case c.Disk == "":
 			report("cache.files_size", "requires cache.disk; name a folder like /var/cache/mirrornet/edge")
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/util/bytesize"
 	"mirrornet/pkg/util/cli"
 )
@@ -98,7 +98,7 @@ func (s *Size) Set(text string) error {
 	if !ok {
 		return errors.New("write a size like 500MiB or 50GiB")
 	}
-	if bytes > bytesize.Max || bytes < store.MinDiskBytes {
+	if bytes > bytesize.Max || bytes < disk.MinBytes {
 		return errors.New("write a size from 4MiB to 1024TiB")
 	}
 

@@ -10,7 +10,7 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/respond"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/origin/upstream/batches"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/kit/race"
@@ -84,7 +84,7 @@ func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
 		return &standin.Fault{Status: 200, ContentType: apispec.JSON, Body: result}
 	}
 
-	roomy := func(c *Config) { c.Store = store.NewMemory(store.MemoryConfig{Bytes: 256 << 20}) }
+	roomy := func(c *Config) { c.Tiers.Memory = memory.New(memory.Config{Bytes: 256 << 20}) }
 	withMirror(t, standin.Config{Hook: long}, roomy, func(m *mirrored) {
 		for _, id := range []string{"A", "B", "C", "D"} {
 			m.get("/lookup/id/" + id)

@@ -12,6 +12,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/standin"
@@ -101,20 +104,20 @@ func TestSilentLongAnswerIsReplaced(t *testing.T) {
 	} {
 		server := &slowEnd{text: text, stated: c.stated, pause: c.pause}
 
-		var disk *store.Disk
+		var diskTier *disk.Store
 		adjust := func(config *Config) {
 			var err error
-			disk, err = store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
+			diskTier, err = disk.Open(disk.Config{Dir: t.TempDir(), Synchronous: true})
 			if err != nil {
 				t.Error(err)
 			}
 
-			config.Store = store.NewTiered(store.NewMemory(store.MemoryConfig{}), disk)
+			config.Tiers = tiered.Tiers{Memory: memory.New(memory.Config{}), Disk: diskTier}
 			server.RoundTripper, config.Base = config.Base, server
 		}
 
 		withMirror(t, standin.Config{}, adjust, func(m *mirrored) {
-			defer disk.Close()
+			defer diskTier.Close()
 
 			first := m.download(text)
 			time.Sleep(time.Minute)

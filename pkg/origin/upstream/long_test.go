@@ -9,6 +9,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/test/sim/standin"
 )
 
@@ -24,18 +27,18 @@ func TestLongAnswersAreStoredOnDisk(t *testing.T) {
 		return &standin.Fault{Status: http.StatusOK, ContentType: "application/json", Body: text}
 	}
 
-	var disk *store.Disk
+	var diskTier *disk.Store
 	withDisk := func(c *Config) {
 		var err error
-		disk, err = store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
+		diskTier, err = disk.Open(disk.Config{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
 		if err != nil {
 			t.Error(err)
 		}
-		c.Store = store.NewTiered(store.NewMemory(store.MemoryConfig{}), disk)
+		c.Tiers = tiered.Tiers{Memory: memory.New(memory.Config{}), Disk: diskTier}
 	}
 
 	withMirror(t, standin.Config{Hook: long}, withDisk, func(m *mirrored) {
-		defer disk.Close()
+		defer diskTier.Close()
 
 		askBoth := func() {
 			if w := m.get("/lookup/id/A?expand=1"); w.Body.String() != text {

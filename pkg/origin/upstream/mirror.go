@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/cache/cachekey"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/util/limit/budget"
@@ -95,8 +96,8 @@ func (t *Transport) CheckRelease(ctx context.Context) {
 // connection, or it fails.
 func (t *Transport) Absent() bool { return t.mirror != nil && t.mirror.isAbsent() }
 
-// HasServedInherited reports whether a response of an earlier process has stood in for a server that failed or was slow.
-// The server may have a newer one. See [MirrorConfig.Inherited].
+// HasServedInherited reports whether a response of an earlier process has stood in for a server that failed or was
+// slow. The server may have a newer one. See [MirrorConfig.Inherited].
 func (t *Transport) HasServedInherited() bool {
 	return t.mirror != nil && t.mirror.servedInherited.Load()
 }
@@ -139,13 +140,13 @@ type mirror struct {
 func newMirror(c Config) *mirror {
 	m := &mirror{follower: newFollower(*c.Mirror)}
 
-	disk := store.DiskOf(c.Store)
+	entries := tiered.New(c.Tiers)
 	if m.Pinned == "" {
-		m.unconfirmed.Store = c.Store
-		c.Store = &m.unconfirmed
+		m.unconfirmed.Store = entries
+		entries = &m.unconfirmed
 	}
 
-	t := newTransport(c, ensembl, disk)
+	t := newTransport(c, ensembl, entries)
 	t.front = m.serve
 	t.mirror = m
 	t.cache.Background = func(renew func(context.Context)) bool {

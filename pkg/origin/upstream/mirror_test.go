@@ -18,7 +18,8 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/httpcache"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/apispec"
 )
 
@@ -27,7 +28,7 @@ type lab struct {
 	*testing.T
 	front
 	transport *Transport
-	entries   store.Store
+	entries   *memory.Store
 	release   atomic.Int32
 	lagging   atomic.Bool  // every second request goes to a machine with the previous release
 	delay     atomic.Int64 // of lookups
@@ -42,7 +43,7 @@ type lab struct {
 
 func inLab(t *testing.T, test func(*lab)) {
 	synctest.Test(t, func(t *testing.T) {
-		l := &lab{T: t, entries: store.NewMemory(store.MemoryConfig{})}
+		l := &lab{T: t, entries: memory.New(memory.Config{})}
 		l.release.Store(115)
 		l.outage.Store("")
 		l.start(MirrorConfig{})
@@ -76,7 +77,7 @@ func (l *lab) start(c MirrorConfig) {
 	}
 
 	c.URL = &url.URL{Scheme: "http", Host: "server.invalid"}
-	l.transport = New(Config{Base: l, Catalogue: catalogue, Store: l.entries, Mirror: &c})
+	l.transport = New(Config{Base: l, Catalogue: catalogue, Tiers: tiered.Tiers{Memory: l.entries}, Mirror: &c})
 	l.Handler = NewHandler(HandlerConfig{URL: c.URL, Transport: l.transport})
 	l.transport.CheckRelease(l.Context())
 }

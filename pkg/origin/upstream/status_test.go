@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/standin"
 )
@@ -117,7 +118,7 @@ func TestRefusedCredentialsPauseNobodyElse(t *testing.T) {
 
 func TestCheckConfirmsOnlyWhatWasStoredBeforeIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, began := unconfirmedStore{Store: store.NewMemory(store.MemoryConfig{})}, time.Now()
+		s, began := unconfirmedStore{Store: memory.New(memory.Config{})}, time.Now()
 		for _, key := range []string{"before", "at", "after"} {
 			s.Put(t.Context(), &store.Response{Key: key}, time.Hour)
 			time.Sleep(time.Second)

@@ -13,6 +13,8 @@ import (
 	"mirrornet/pkg/cache/cachekey"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/transport/fetch"
@@ -31,7 +33,7 @@ const FetchTime = 50 * time.Second
 // Config configures a [Transport].
 type Config struct {
 	Base  http.RoundTripper // defaults to http.DefaultTransport
-	Store store.Store       // defaults to a memory store
+	Tiers tiered.Tiers      // defaults to a memory tier
 	// Catalogue supplies lifetimes and keys. If it is nil, plain RFC 9111 applies.
 	Catalogue *apispec.Index
 	// Prefix is prepended to each request's path.
@@ -82,32 +84,32 @@ func New(c Config) *Transport {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	if c.Store == nil {
-		c.Store = store.NewMemory(store.MemoryConfig{})
+	if c.Tiers == (tiered.Tiers{}) {
+		c.Tiers.Memory = memory.New(memory.Config{})
 	}
 
 	if c.Mirror != nil {
 		return newMirror(c).transport
 	}
 
-	t := newTransport(c, anyAPI, store.DiskOf(c.Store))
+	t := newTransport(c, anyAPI, tiered.New(c.Tiers))
 	t.front = t.servePlain
 	return t
 }
 
-// newTransport returns a Transport without its front.
-func newTransport(c Config, usual manners, disk *store.Disk) *Transport {
+// newTransport returns a Transport without its front. entries is the store of c.Tiers.
+func newTransport(c Config, usual manners, entries store.Store) *Transport {
 	t := &Transport{prefix: strings.TrimSuffix(c.Prefix, "/"), now: c.Now, logger: c.Logger, sender: newSender(c, usual)}
 
 	if c.Catalogue != nil {
 		t.index, t.keys = c.Catalogue, cachekey.New(c.Catalogue)
 	}
 
-	settings := httpcache.Settings{Store: c.Store, Now: t.now, Logger: t.logger, Timeout: t.sender.timeout,
+	settings := httpcache.Settings{Store: entries, Now: t.now, Logger: t.logger, Timeout: t.sender.timeout,
 		BodyTimeout: t.sender.timeout, Metrics: httpcache.NoMetrics{}}
 	t.cache = httpcache.New(httpcache.Config{
 		Settings:       func() httpcache.Settings { return settings },
-		Disk:           disk,
+		Disk:           c.Tiers.Disk,
 		IsDown:         func(fetch.Source) bool { return t.sender.monitor.Unreachable() },
 		AlwaysCollapse: true, // each request counts against the API's rate limit
 		Background:     startRenewal,

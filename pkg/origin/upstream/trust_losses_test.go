@@ -15,6 +15,9 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/standin"
@@ -278,20 +281,20 @@ func TestLongAnswerOutlastsItsLoss(t *testing.T) {
 	text := ">A\n" + strings.Repeat("ACGT", store.MaxBody/4+1000)
 
 	var later func()
-	var disk *store.Disk
+	var diskTier *disk.Store
 	server := new(fickle)
 	adjust := func(c *Config) {
 		var err error
-		disk, err = store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
+		diskTier, err = disk.Open(disk.Config{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
 		if err != nil {
 			t.Error(err)
 		}
 		later, c.Base = expire(c), server
-		c.Store = store.NewTiered(store.NewMemory(store.MemoryConfig{}), disk)
+		c.Tiers = tiered.Tiers{Memory: memory.New(memory.Config{}), Disk: diskTier}
 	}
 
 	withMirror(t, standin.Config{}, adjust, func(m *mirrored) {
-		defer disk.Close()
+		defer diskTier.Close()
 		ask := func(now canned) *httptest.ResponseRecorder {
 			time.Sleep(time.Second) // the last body is stored
 			later()

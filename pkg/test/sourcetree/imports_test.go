@@ -33,6 +33,7 @@ var genomeLayers = []string{"bio", "format", "genomedb", "reader", "load", "samp
 var owners = map[string]string{
 	"github.com/hashicorp/serf":       "gossip",
 	"github.com/hashicorp/memberlist": "gossip",
+	"github.com/bradfitz/gomemcache":  "cache/store/memcached",
 	"modernc.org/sqlite":              "genome",
 }
 
@@ -59,7 +60,7 @@ func brokenRule(importer, imported string) string {
 	from, to := topFolder(importer), topFolder(imported)
 
 	for library, owner := range owners {
-		if strings.HasPrefix(imported+"/", library+"/") && from != owner {
+		if strings.HasPrefix(imported+"/", library+"/") && !strings.HasPrefix(importer+"/", "pkg/"+owner+"/") {
 			return "only " + owner + " imports that library"
 		}
 	}
@@ -175,6 +176,8 @@ func TestImportRules(t *testing.T) {
 		{apiFolder + "/table", apiFolder + "/lookup", false},
 		{vepFolder + "/output", vepFolder + "/annotate", false},
 		{apiFolder + "/lookup", "modernc.org/sqlite/lib", false},
+		{"pkg/cache/store/memcached", "github.com/bradfitz/gomemcache/memcache", true},
+		{"pkg/cache/store", "github.com/bradfitz/gomemcache/memcache", false},
 	} {
 		if rule := brokenRule(test.importer, test.imported); (rule == "") != test.isAllowed {
 			t.Errorf("%s imports %s: got the rule %q, want allowed: %t", test.importer, test.imported, rule, test.isAllowed)

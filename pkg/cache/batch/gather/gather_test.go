@@ -20,6 +20,8 @@ import (
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/transport/fetch"
@@ -131,14 +133,14 @@ func TestLongBatchUsesTheStore(t *testing.T) {
 	race.SkipCostly(t)
 
 	synctest.Test(t, func(t *testing.T) {
-		disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
+		diskTier, err := disk.Open(disk.Config{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer disk.Close()
+		defer diskTier.Close()
 
-		for name, db := range map[string]store.Store{"memory": store.NewMemory(store.MemoryConfig{Bytes: 256 << 20}),
-			"disk": disk} {
+		for name, db := range map[string]store.Store{"memory": memory.New(memory.Config{Bytes: 256 << 20}),
+			"disk": diskTier} {
 			r := newRig(t, db)
 			r.length = 1<<20 - 100
 			r.engine.Budget.Limit = 4 << 20
@@ -160,13 +162,13 @@ func TestLongBatchUsesTheStore(t *testing.T) {
 
 func TestResultsWithoutMemoryStayInTheStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
+		diskTier, err := disk.Open(disk.Config{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer disk.Close()
+		defer diskTier.Close()
 
-		r := newRig(t, disk)
+		r := newRig(t, diskTier)
 		r.length = 100 << 10
 		r.engine.Budget.Limit = 300 << 10
 		r.check(someIDs(0, 20))
@@ -178,7 +180,7 @@ func TestResultsWithoutMemoryStayInTheStore(t *testing.T) {
 		held := 0
 		for i, e := range results.Elements {
 			held += e.Entry.Body.Len()
-			disk.Delete(t.Context(), job.NewRequest(i, false).Key)
+			diskTier.Delete(t.Context(), job.NewRequest(i, false).Key)
 		}
 		if held > int(r.engine.Budget.Limit) {
 			t.Errorf("the batch holds %d bytes, and the budget has %d", held, r.engine.Budget.Limit)
@@ -194,7 +196,7 @@ func TestResultsWithoutMemoryStayInTheStore(t *testing.T) {
 func TestOverlappingBatchesFetchEachElementOnce(t *testing.T) {
 	for delay, want := range map[time.Duration][]int{2 * time.Second: {3, 1}, time.Minute: {3, 1, 2}} {
 		synctest.Test(t, func(t *testing.T) {
-			r := newRig(t, store.NewMemory(store.MemoryConfig{}))
+			r := newRig(t, memory.New(memory.Config{}))
 			r.delay = delay
 
 			var clients sync.WaitGroup
@@ -230,7 +232,7 @@ func TestWhichStoredResponseAnElementGets(t *testing.T) {
 		"a doubted absence":        {get: stored{"1", 99}, second: stored{"", 0}, doubted: true, want: "1 stale"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			r := newRig(t, store.NewMemory(store.MemoryConfig{}))
+			r := newRig(t, memory.New(memory.Config{}))
 			job := r.job("G")
 
 			for batchOnly, s := range map[bool]stored{false: c.get, true: c.second} {
@@ -253,7 +255,7 @@ func TestWhichStoredResponseAnElementGets(t *testing.T) {
 }
 
 func TestOneUnstorableResultMakesItsBatchUnstorable(t *testing.T) {
-	r := newRig(t, store.NewMemory(store.MemoryConfig{}))
+	r := newRig(t, memory.New(memory.Config{}))
 	results := r.job("A", "B", "C").Read(t.Context())
 
 	for i, control := range []string{"max-age=9", "no-store", "max-age=9"} {
@@ -287,7 +289,7 @@ func (s *readingAhead) Get(ctx context.Context, key string) (*store.Response, st
 }
 
 func TestOnlyMissingElementsCostASecondKey(t *testing.T) {
-	db := &readingAhead{Store: store.NewMemory(store.MemoryConfig{})}
+	db := &readingAhead{Store: memory.New(memory.Config{})}
 	r := newRig(t, db)
 	r.check(someIDs(0, 90))
 

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/rfc9111"
 )
@@ -34,7 +35,7 @@ func (r result) aged(age time.Duration) result {
 
 // resultsOf returns a batch with these results. Its IDs are G0, G1 and so on.
 func resultsOf(t *testing.T, list ...result) *gather.Results {
-	job := newRig(t, store.NewMemory(store.MemoryConfig{})).job(someIDs(0, len(list))...)
+	job := newRig(t, memory.New(memory.Config{})).job(someIDs(0, len(list))...)
 	job.Release = "mixed"
 	results := job.Read(t.Context())
 

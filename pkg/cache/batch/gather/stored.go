@@ -9,7 +9,7 @@ import (
 
 	"mirrornet/pkg/cache/cachekey"
 	"mirrornet/pkg/cache/httpcache"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/rfc9111"
 )
 
@@ -33,7 +33,7 @@ const workers = 32
 // Read looks up the elements. The caller closes the Results.
 func (j *Job) Read(ctx context.Context) *Results {
 	if j.SkipsDisk {
-		ctx = store.AboveDisk(ctx)
+		ctx = tiered.AboveDisk(ctx)
 	}
 
 	r := &Results{Job: j, Began: j.Cache.Settings().Now()}

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 )
 
 // storedResponse describes the response under one key of an element. The zero value means that there is none.
@@ -50,7 +51,7 @@ func doubted(s storedResponse) storedResponse {
 
 // storedJob returns a batch of one element, with these responses under its two keys.
 func storedJob(t *testing.T, get, second storedResponse) *gather.Job {
-	db := store.NewMemory(store.MemoryConfig{})
+	db := memory.New(memory.Config{})
 	job := newRig(t, db).job("G")
 
 	for batchOnly, s := range map[bool]storedResponse{false: get, true: second} {
@@ -163,7 +164,7 @@ func TestBatchOnlyJobSharesNothingWithGets(t *testing.T) {
 }
 
 func TestMissingElementIsStoredWithTheTagsOfItsGet(t *testing.T) {
-	job := newRig(t, store.NewMemory(store.MemoryConfig{})).job("G")
+	job := newRig(t, memory.New(memory.Config{})).job("G")
 	job.Batch.Get.Tags = []string{"id:{id}"}
 	job.Request.Endpoint = job.Batch.Get
 
@@ -184,7 +185,7 @@ func (readingOneAhead) ReadAhead(ctx context.Context, keys iter.Seq[string]) con
 }
 
 func TestStoreMayStopReadingAhead(t *testing.T) {
-	newRig(t, readingOneAhead{store.NewMemory(store.MemoryConfig{})}).check(someIDs(0, 3))
+	newRig(t, readingOneAhead{memory.New(memory.Config{})}).check(someIDs(0, 3))
 }
 
 func TestWhichResultsTakeMemory(t *testing.T) {
@@ -202,7 +203,7 @@ func TestWhichResultsTakeMemory(t *testing.T) {
 		{store.TierDisk, 10 * length, length, 1}, // the second would make the batch too long
 	} {
 		t.Run(fmt.Sprint(c.tier, c.budget), func(t *testing.T) {
-			r := newRig(t, store.NewMemory(store.MemoryConfig{}))
+			r := newRig(t, memory.New(memory.Config{}))
 			r.engine.Budget.Limit = c.budget
 			results := r.job("A", "B").Read(t.Context())
 
@@ -232,7 +233,7 @@ func TestClientThatAcceptsStaleResultsGetsAnExpiredOne(t *testing.T) {
 }
 
 func TestAbsenceThatArrivesAfterTheLookupIsNotFetched(t *testing.T) {
-	r := newRig(t, store.NewMemory(store.MemoryConfig{}))
+	r := newRig(t, memory.New(memory.Config{}))
 	job := r.job("G")
 	results := job.Read(t.Context())
 

@@ -16,7 +16,7 @@ import (
 	"time"
 	"unicode"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/protocol/region"
@@ -55,8 +55,8 @@ type Node struct {
 	Geo      geoip.Info            `json:"geo"`
 	Health   []health.TargetStatus `json:"health"`
 	Gossip   []gossip.Node         `json:"gossip"`
-	Disk     *store.DiskStats      `json:"disk"`
-	Files    *store.DiskStats      `json:"files"`
+	Disk     *disk.Stats           `json:"disk"`
+	Files    *disk.Stats           `json:"files"`
 	Warnings []string              `json:"warnings"`
 }
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/apispec"
@@ -135,10 +135,10 @@ func (c *checker) judgeOpenMemcached(ctx context.Context, addresses []netip.Addr
 	return r.advise("Start memcached with -l 127.0.0.1 or on a Unix socket, or admit only the region's nodes to its port.")
 }
 
-func (c *checker) memcachedUsage(ctx context.Context, server string) (store.Usage, error) {
-	tier, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{server}, Timeout: c.Timeout})
+func (c *checker) memcachedUsage(ctx context.Context, server string) (memcached.Usage, error) {
+	tier, err := memcached.New(memcached.Config{Servers: []string{server}, Timeout: c.Timeout})
 	if err != nil {
-		return store.Usage{}, err
+		return memcached.Usage{}, err
 	}
 	return tier.Usage(ctx)
 }

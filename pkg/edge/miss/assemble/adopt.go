@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/transport/fetch"
 )
@@ -38,7 +39,7 @@ func (s *Source) adopt(ctx context.Context, gathered *gather.Results, answer *fe
 
 	storing := ctx
 	if s.StaysOffDisk(answer.Source) {
-		storing = store.AboveDisk(ctx)
+		storing = tiered.AboveDisk(ctx)
 	}
 
 	for _, r := range results {

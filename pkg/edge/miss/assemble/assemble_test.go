@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/cache/cachekey"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/edge/miss/assemble"
 	"mirrornet/pkg/protocol/apispec"
@@ -95,7 +96,7 @@ func newJob(t *testing.T, n *simnet.Network, s servers, kind fetch.Kind) *job {
 		n.Host(string(server)).Serve(s)
 	}
 
-	settings := httpcache.Settings{Store: store.NewMemory(store.MemoryConfig{Bytes: 4 << 20}), Now: time.Now}
+	settings := httpcache.Settings{Store: memory.New(memory.Config{Bytes: 4 << 20}), Now: time.Now}
 	network := fetch.New(fetch.Config{Transport: n.Host("edge").Transport()})
 	engine := &gather.Engine{Budget: new(budget.Budget),
 		Cache: httpcache.New(httpcache.Config{Settings: func() httpcache.Settings { return settings }})}

@@ -16,8 +16,8 @@ import (
 
 // This file draws the networks and the faults of TestWhatCanBeAnsweredIsAnswered.
 
-// The first origin has firstGenomes. Another has the same, or differs by a correction, a release or an assembly of either
-// species.
+// The first origin has firstGenomes. Another has the same, or differs by a correction, a release or an assembly of
+// either species.
 var (
 	firstGenomes   = genomes{2, 2, ""}
 	standbyGenomes = slices.Concat(genomeHistory, []genomes{firstGenomes, {3, 2, ""}, {3, 2, ""}, {2, 3, ""}})
@@ -88,7 +88,7 @@ func drawNetwork(t *testing.T, n *rig.Network, seed uint64, counts *tally) *faul
 	for _, node := range m.nodes {
 		n.Edge(node, rig.Probing, rig.Origins(listed[rig.RegionOf(node)]...), func(c *rig.Config) {
 			c.ShieldDetour, c.Drains = shield, m.activeDrains
-			c.Store = watchedStore{c.Store, m, node}
+			c.SetStore(watchedStore{c.Tiers.Memory, m, node})
 		})
 	}
 	time.Sleep(8 * time.Second)

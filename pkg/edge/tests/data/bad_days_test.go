@@ -366,7 +366,7 @@ func (s spoilingStore) Put(ctx context.Context, r *store.Response, keep time.Dur
 
 func TestStoredPagesAreMisses(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		n.Configure(func(c *rig.Config) { c.Store = spoilingStore{c.Store} })
+		n.Configure(func(c *rig.Config) { c.SetStore(spoilingStore{c.Tiers.Memory}) })
 
 		s := newDayScene(t, n, dayVariant{})
 		s.source("origin", likeOrigin)

@@ -10,7 +10,9 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -18,20 +20,20 @@ import (
 // batchScene is a replicaScene whose nodes in asia have a disk tier. It outlasts their restarts.
 type batchScene struct {
 	*replicaScene
-	disks map[string]*store.Disk
+	disks map[string]*disk.Store
 }
 
-// tiersOver returns the store of a new process.
-type tiersOver func(*store.Disk) store.Store
+// tiersOver returns the tiers of a new process.
+type tiersOver func(*disk.Store) tiered.Tiers
 
-func memoryOverDisk(disk *store.Disk) store.Store {
-	return store.NewTiered(store.NewMemory(store.MemoryConfig{}), disk)
+func memoryOverDisk(diskTier *disk.Store) tiered.Tiers {
+	return tiered.Tiers{Memory: memory.New(memory.Config{}), Disk: diskTier}
 }
 
 func startBatchScene(t *testing.T, n *rig.Network, replica speciesOrigin, tiers tiersOver, asia ...string) batchScene {
-	disks := map[string]*store.Disk{}
+	disks := map[string]*disk.Store{}
 	for _, node := range asia {
-		disks[node] = edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Now: n.Now})
+		disks[node] = edgetest.OpenDisk(t, disk.Config{Dir: t.TempDir(), Now: n.Now})
 	}
 
 	leader := leadingOrigin
@@ -41,8 +43,8 @@ func startBatchScene(t *testing.T, n *rig.Network, replica speciesOrigin, tiers 
 		s.setOrigin("europe-origin", leader)
 		s.members = append([]string{"europe-1"}, asia...)
 		s.change = func(c *rig.Config) {
-			if disk := disks[c.Node]; disk != nil {
-				c.Store = tiers(disk)
+			if diskTier := disks[c.Node]; diskTier != nil {
+				c.Tiers = tiers(diskTier)
 			}
 		}
 	})}
@@ -84,7 +86,7 @@ func (s batchScene) post(ids, wantAsked string, fields ...string) *rig.Response 
 }
 
 // diskStats returns the counters of a node's disk, once that has finished its writes.
-func (s batchScene) diskStats(node string) store.DiskStats {
+func (s batchScene) diskStats(node string) disk.Stats {
 	if err := s.disks[node].Flush(s.t.Context()); err != nil {
 		s.t.Fatal(err)
 	}
@@ -98,7 +100,7 @@ func (s batchScene) restart() {
 }
 
 func TestWhichElementsGoToTheDisk(t *testing.T) {
-	onlyDisk := func(disk *store.Disk) store.Store { return store.NewTiered(nil, disk) }
+	onlyDisk := func(diskTier *disk.Store) tiered.Tiers { return tiered.Tiers{Disk: diskTier} }
 
 	const wholeBatch, withElements = 1, 1 + 3
 	for name, c := range map[string]struct {

@@ -15,7 +15,7 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/region"
@@ -88,7 +88,7 @@ func (g generation) serveBatch(w http.ResponseWriter, r *http.Request) {
 type changeover struct {
 	*rig.Network
 	t      *testing.T
-	stores map[region.Name]store.Store   // the nodes of a region share one, as they share memcached
+	stores map[region.Name]*memory.Store // the nodes of a region share one, as they share memcached
 	pauses map[string]chan time.Duration // by node
 	old    atomic.Pointer[rig.Edge]      // the process that hands over
 }
@@ -98,7 +98,7 @@ const oldProcess = "-old"
 
 // startChangeover starts origins with generation 0, and nodes.
 func startChangeover(t *testing.T, n *rig.Network, nodes, origins []string) *changeover {
-	r := &changeover{Network: n, t: t, stores: map[region.Name]store.Store{}, pauses: map[string]chan time.Duration{}}
+	r := &changeover{Network: n, t: t, stores: map[region.Name]*memory.Store{}, pauses: map[string]chan time.Duration{}}
 
 	n.Publish(nil)
 	n.RoundTrip = func(a, b string) time.Duration {
@@ -113,7 +113,7 @@ func startChangeover(t *testing.T, n *rig.Network, nodes, origins []string) *cha
 	}
 	for _, name := range nodes {
 		n.Peer(name, nil)
-		r.stores[rig.RegionOf(name)] = store.NewMemory(store.MemoryConfig{})
+		r.stores[rig.RegionOf(name)] = memory.New(memory.Config{})
 	}
 	for _, name := range nodes {
 		r.play(starts(name))
@@ -180,7 +180,7 @@ func starts(node string) event {
 		purges := purge.New(purge.Config{Self: rollout.Peer{Node: node}, Peers: func() []rollout.Peer { return nil }})
 
 		e := r.Edge(node, rig.Probing, func(c *rig.Config) {
-			c.Store, c.Purges = r.stores[c.Region], purges
+			c.Tiers.Memory, c.Purges = r.stores[c.Region], purges
 			c.OriginOptions = slices.Repeat([]topology.OriginOptions{{HealthPath: "/thing/a"}}, len(c.Origins))
 			c.Relatives = func() (string, []rollout.Peer) { return r.relatives(node, purges) }
 		})

@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -263,10 +264,10 @@ func TestFilesSurviveDenialsDuringADownload(t *testing.T) {
 func TestFilesIgnoreDenialsOfRelease7(t *testing.T) {
 	rig.RunCase(t, "in the store", func(t *testing.T, n *rig.Network) {
 		s := edgetest.NewMirroredSite(t, n, edgetest.ShortFile)
-		disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
-		disk.Put(t.Context(), &store.Response{Key: httpcache.KeyIn("ftp", "file /pub/a.gz"), Status: 404,
+		diskTier := edgetest.OpenDisk(t, disk.Config{Dir: t.TempDir(), Synchronous: true})
+		diskTier.Put(t.Context(), &store.Response{Key: httpcache.KeyIn("ftp", "file /pub/a.gz"), Status: 404,
 			Header: http.Header{"Cache-Control": {"max-age=60"}}, RequestTime: n.Now(), ResponseTime: n.Now()}, time.Hour)
-		e := n.Edge("europe-1", func(c *rig.Config) { c.Files.Open = func() *store.Disk { return disk } })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.Files.Open = func() *disk.Store { return diskTier } })
 
 		s.Kill()
 		if got := e.Get(edgetest.MirroredFile); got.Status != 503 {

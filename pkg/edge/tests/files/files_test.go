@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -19,9 +21,9 @@ import (
 func TestFilesHaveOneKeyAndTheirOwnStore(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s := edgetest.NewMirroredSite(t, n, edgetest.ShortFile)
-		memory := store.NewMemory(store.MemoryConfig{})
-		disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
-		e := s.Edge("europe-1", func(c *rig.Config) { c.Store = store.NewTiered(memory, disk) })
+		memoryTier := memory.New(memory.Config{})
+		diskTier := edgetest.OpenDisk(t, disk.Config{Dir: t.TempDir(), Synchronous: true})
+		e := s.Edge("europe-1", func(c *rig.Config) { c.Tiers = tiered.Tiers{Memory: memoryTier, Disk: diskTier} })
 
 		for _, request := range [][]string{
 			{edgetest.MirroredFile}, {edgetest.MirroredFile + "?a=1"}, {"/datasets/ftp//pub/./%61.gz"}, {"/pub/a.gz", "Host",
@@ -37,8 +39,8 @@ func TestFilesHaveOneKeyAndTheirOwnStore(t *testing.T) {
 		}
 
 		e.Get(edgetest.MirroredFile+"2", "Range", "bytes=1-2")
-		if memory.Stats().Entries > 0 || disk.Stats().Stores > 0 {
-			t.Errorf("the API's tiers have %+v and %+v, want no file", memory.Stats(), disk.Stats())
+		if memoryTier.Stats().Entries > 0 || diskTier.Stats().Stores > 0 {
+			t.Errorf("the API's tiers have %+v and %+v, want no file", memoryTier.Stats(), diskTier.Stats())
 		}
 	})
 }

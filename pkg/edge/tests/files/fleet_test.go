@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/rollout"
@@ -30,7 +30,7 @@ type changingFleet struct {
 }
 
 type savedState struct {
-	files  *store.Disk
+	files  *disk.Store
 	purges *purge.Log
 }
 
@@ -59,7 +59,7 @@ func (f *changingFleet) start(names ...string) {
 func (f *changingFleet) startProcess(name string) {
 	saved, hasRun := f.saved[name]
 	if !hasRun {
-		saved.files = edgetest.OpenDisk(f.T, store.DiskConfig{Dir: f.T.TempDir(), Bytes: 128 << 20, Synchronous: true})
+		saved.files = edgetest.OpenDisk(f.T, disk.Config{Dir: f.T.TempDir(), Bytes: 128 << 20, Synchronous: true})
 		saved.purges = purge.NewLog(purge.LogConfig{Node: name})
 		f.saved[name] = saved
 	}
@@ -69,7 +69,7 @@ func (f *changingFleet) startProcess(name string) {
 	f.mu.Unlock()
 
 	e := f.N.Edge(name, func(c *rig.Config) {
-		c.Files.Open = func() *store.Disk { return saved.files }
+		c.Files.Open = func() *disk.Store { return saved.files }
 		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: name, URL: "http://" + name}, Log: saved.purges,
 			Transport: c.Transport, Peers: func() []rollout.Peer { return f.peersOf(name) },
 			Keys: func() [][]byte { return [][]byte{[]byte("gossip key")} }})

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/fileparts"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -66,8 +66,8 @@ func (s *vcfSite) set(version, machines int) {
 
 // edge starts a node with a disk tier.
 func (s *vcfSite) edge(name string, options ...rig.Option) *rig.Edge {
-	disk := edgetest.OpenDisk(s.t, store.DiskConfig{Dir: s.t.TempDir(), Bytes: 64 << 20})
-	withDisk := func(c *rig.Config) { c.Store = store.NewTiered(c.Store, disk) }
+	diskTier := edgetest.OpenDisk(s.t, disk.Config{Dir: s.t.TempDir(), Bytes: 64 << 20})
+	withDisk := func(c *rig.Config) { c.Tiers.Disk = diskTier }
 	return s.n.Edge(name, append(options, rig.NoCatalogue, withDisk)...)
 }
 

@@ -11,6 +11,9 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -38,7 +41,7 @@ func serveSite(n *rig.Network, name, content, etag string) (sent *int) {
 // keptFolder is a node whose disk outlasts its processes and their settings.
 type keptFolder struct {
 	n       *rig.Network
-	disk    *store.Disk
+	disk    *disk.Store
 	isFiles bool
 	running *rig.Edge
 }
@@ -47,8 +50,8 @@ type keptFolder struct {
 func withKeptFolder(t *testing.T, name string, test func(*testing.T, *rig.Network, *keptFolder)) {
 	for kind, isFiles := range map[string]bool{"origins": false, "files": true} {
 		rig.RunCase(t, name+" with "+kind, func(t *testing.T, n *rig.Network) {
-			disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Bytes: 64 << 20, Synchronous: true})
-			test(t, n, &keptFolder{n: n, disk: disk, isFiles: isFiles})
+			diskTier := edgetest.OpenDisk(t, disk.Config{Dir: t.TempDir(), Bytes: 64 << 20, Synchronous: true})
+			test(t, n, &keptFolder{n: n, disk: diskTier, isFiles: isFiles})
 		})
 	}
 }
@@ -60,9 +63,9 @@ func (f *keptFolder) start(sites ...string) *rig.Edge {
 
 	f.running = f.n.Edge("europe-1", rig.NoCatalogue, rig.Origins(sites...), func(c *rig.Config) {
 		if f.isFiles {
-			c.Files = edge.Files{Default: true, Open: func() *store.Disk { return f.disk }}
+			c.Files = edge.Files{Default: true, Open: func() *disk.Store { return f.disk }}
 		} else {
-			c.Store = store.NewTiered(store.NewMemory(store.MemoryConfig{}), f.disk)
+			c.Tiers.Disk = f.disk
 		}
 	})
 	return f.running
@@ -199,7 +202,8 @@ func TestUnlabelledResponsesBelongToTheFirstSite(t *testing.T) {
 		for range 5 {
 			wantBody(t, "after the upgrade", e.Get("/a.bin"), "GRCh37")
 		}
-		if r, _, _ := e.Store.Get(t.Context(), site+"/a.bin"); !f.isFiles && !httpcache.HasOrigins(r) {
+		all := tiered.New(e.Tiers)
+		if r, _, _ := all.Get(t.Context(), site+"/a.bin"); !f.isFiles && !httpcache.HasOrigins(r) {
 			t.Error("the copy in memory has no label, so each hit reads the disk")
 		}
 
@@ -217,20 +221,20 @@ func (b sharedBlobs) GetBlob(_ context.Context, name string) ([]byte, bool) {
 }
 
 func TestNeighboursInOneStore(t *testing.T) {
-	shared := store.NewMemory(store.MemoryConfig{})
+	shared := memory.New(memory.Config{})
 
 	// Each has a network of its own, so that they are no siblings.
-	ask := func(site string, isDown bool, disk *store.Disk, n *rig.Network) *rig.Response {
+	ask := func(site string, isDown bool, diskTier *disk.Store, n *rig.Network) *rig.Response {
 		if !isDown {
 			serveSite(n, site, site, `"`+site+`"`)
 		}
-		withStore := func(c *rig.Config) { c.Store = store.NewTiered(shared, disk) }
+		withStore := func(c *rig.Config) { c.Tiers = tiered.Tiers{Memory: shared, Disk: diskTier} }
 		return n.Edge("europe-1", rig.NoCatalogue, rig.Origins(site), withStore).Get("/a.bin")
 	}
 
 	folder := t.TempDir()
-	open := func(t *testing.T) *store.Disk {
-		return edgetest.OpenDisk(t, store.DiskConfig{Dir: folder, Synchronous: true})
+	open := func(t *testing.T) *disk.Store {
+		return edgetest.OpenDisk(t, disk.Config{Dir: folder, Synchronous: true})
 	}
 
 	rig.Run(t, func(t *testing.T, n *rig.Network) { wantBody(t, "first", ask("one", false, open(t), n), "one") })
@@ -239,8 +243,8 @@ func TestNeighboursInOneStore(t *testing.T) {
 }
 
 func TestNeighboursCatalogueIsNotRestored(t *testing.T) {
-	responses, blobs := store.NewMemory(store.MemoryConfig{}), sharedBlobs{}
-	inMemcached := func(c *rig.Config) { c.Store, c.Copies, c.SharedCopies = responses, nil, blobs }
+	responses, blobs := memory.New(memory.Config{}), sharedBlobs{}
+	inMemcached := func(c *rig.Config) { c.Tiers.Memory, c.Copies, c.SharedCopies = responses, nil, blobs }
 
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Origin("one", rig.Echo)
@@ -259,7 +263,7 @@ func TestNeighboursCatalogueIsNotRestored(t *testing.T) {
 
 // rest.ensembl.org and grch37.rest.ensembl.org have the same release, and a mirror has no fingerprints.
 func TestCacheFollowsAMirrorsServer(t *testing.T) {
-	responses := store.NewMemory(store.MemoryConfig{})
+	responses := memory.New(memory.Config{})
 
 	for _, c := range []struct {
 		mirror, server string
@@ -281,7 +285,7 @@ func TestCacheFollowsAMirrorsServer(t *testing.T) {
 			n.Publish(catalogue)
 			n.Origin(c.mirror, rig.Echo)
 
-			e := n.Edge("europe-1", func(c *rig.Config) { c.Store = responses })
+			e := n.Edge("europe-1", func(c *rig.Config) { c.Tiers.Memory = responses })
 			if got := e.Get("/thing/x"); got.IsHit() != c.wantHit {
 				t.Errorf("%+v: got %s", c, got)
 			}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/race"
@@ -297,9 +297,9 @@ func TestSiblingsGiveHtslibOneVersion(t *testing.T) {
 		rig.RunCase(t, "the old file is at "+holder, func(t *testing.T, n *rig.Network) {
 			s := newVCFSite(t, n)
 			start := func(name string) *rig.Edge {
-				disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Bytes: 64 << 20, Synchronous: true})
+				diskTier := edgetest.OpenDisk(t, disk.Config{Dir: t.TempDir(), Bytes: 64 << 20, Synchronous: true})
 				return n.Edge(name, func(c *rig.Config) {
-					c.Files = edge.Files{Default: true, Open: func() *store.Disk { return disk }}
+					c.Files = edge.Files{Default: true, Open: func() *disk.Store { return diskTier }}
 				})
 			}
 

@@ -11,7 +11,7 @@ import (
 
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -180,8 +180,8 @@ func TestFilesThatWereTooLargeToKeep(t *testing.T) {
 	race.SkipCostly(t)
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s := edgetest.NewMirroredSite(t, n, edgetest.LargeFile)
-		disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Bytes: store.MinDiskBytes, Synchronous: true})
-		e := s.Edge("europe-1", func(c *rig.Config) { c.Files.Open = func() *store.Disk { return disk } })
+		diskTier := edgetest.OpenDisk(t, disk.Config{Dir: t.TempDir(), Bytes: disk.MinBytes, Synchronous: true})
+		e := s.Edge("europe-1", func(c *rig.Config) { c.Files.Open = func() *disk.Store { return diskTier } })
 
 		if got := s.Want("long", e.Get("/datasets/ftp/long")); !strings.Contains(got.CacheStatus(), "too long") {
 			t.Errorf("got %s, want the reason", got.CacheStatus())

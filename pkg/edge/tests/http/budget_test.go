@@ -13,6 +13,8 @@ import (
 	"testing/synctest"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -89,12 +91,15 @@ func TestLongHitsOnDiskShareTheBudget(t *testing.T) {
 	const clients, size = 30, 4 << 20
 
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Bytes: 1 << 30, Synchronous: true})
+		diskTier := edgetest.OpenDisk(t, disk.Config{Dir: t.TempDir(), Bytes: 1 << 30, Synchronous: true})
 
 		text := make([]byte, size)
 		rand.Read(text)
 		n.Origin("origin", serveAs("application/octet-stream", text, true))
-		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Store, c.SpillBytes = disk, 1 })
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) {
+			c.Tiers, c.SpillBytes = tiered.Tiers{Disk: diskTier},
+				1
+		})
 
 		e.Get("/long")
 		synctest.Wait()

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/test/kit/logtest"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -15,11 +15,11 @@ import (
 func TestEdgeKeepsWhatItWasBuiltFrom(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		var log logtest.Buffer
-		other, memory, now := n.Origin("other", rig.Echo), store.NewMemory(store.MemoryConfig{}), time.Now()
+		other, memoryTier, now := n.Origin("other", rig.Echo), memory.New(memory.Config{}), time.Now()
 
 		var arguments *rig.Config
 		e := n.Edge("europe-1", func(c *rig.Config) {
-			c.Store, c.Logger = memory, slog.New(slog.NewTextHandler(&log, nil))
+			c.Tiers.Memory, c.Logger = memoryTier, slog.New(slog.NewTextHandler(&log, nil))
 			c.Now = func() time.Time { return now }
 			arguments = c
 		})
@@ -30,7 +30,7 @@ func TestEdgeKeepsWhatItWasBuiltFrom(t *testing.T) {
 			t.Errorf("the logger got %q", log.String())
 		}
 		e.Get("/thing/x")
-		if count := memory.Stats().Entries; count != 1 || other.Count() != 1 {
+		if count := memoryTier.Stats().Entries; count != 1 || other.Count() != 1 {
 			t.Errorf("the store has %d entries, and the origin got %d requests", count, other.Count())
 		}
 		now = now.Add(time.Hour)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/storetest"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -236,7 +237,8 @@ func TestFastPathAndVary(t *testing.T) {
 func TestFastPathReadsBodies(t *testing.T) {
 	daemon := storetest.Memcached(t)
 	m := newPatientMemcached(t, daemon.Socket)
-	e := rig.New(t).Edge("europe-1", rig.FastPath, func(c *rig.Config) { c.Store, c.AliasHeads = m, true })
+	e := rig.New(t).Edge("europe-1", rig.FastPath,
+		func(c *rig.Config) { c.Tiers, c.AliasHeads = tiered.Tiers{Memcached: m}, true })
 	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 		body := fmt.Sprintf(`{"n":%d,"long":%q}`, e.Origin.Count(), strings.Repeat("abc", 3000))
 		rig.Respond(200, body, "Content-Type", "application/json")(w, r)

@@ -139,7 +139,7 @@ func TestStoredCookieIsNotServed(t *testing.T) {
 	for vary, wantHit := range map[string]bool{"Accept": true, "Cookie": false} {
 		rig.RunCase(t, vary, func(t *testing.T, n *rig.Network) {
 			n.Origin("origin", rig.Respond(200, "page", "Cache-Control", "max-age=60", "Vary", vary))
-			e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Store = cookieKeeper{c.Store} })
+			e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.SetStore(cookieKeeper{c.Tiers.Memory}) })
 			e.Get("/page")
 
 			if got := e.Get("/page"); got.Header["Set-Cookie"] != nil || got.IsHit() != wantHit {

@@ -16,6 +16,7 @@ import (
 
 	"mirrornet/pkg/cache/respond"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/test/kit/pools"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -191,8 +192,8 @@ func TestPausedClientsHoldLittleMemory(t *testing.T) {
 		"zstd hit":  {"GET", true, []string{"Accept-Encoding", "zstd"}},
 	} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-			memory := store.NewMemory(store.MemoryConfig{})
-			e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Store = memory })
+			memoryTier := memory.New(memory.Config{})
+			e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Tiers.Memory = memoryTier })
 
 			var sending atomic.Int32
 			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
@@ -219,7 +220,7 @@ func TestPausedClientsHoldLittleMemory(t *testing.T) {
 			}
 
 			t.Cleanup(pools.Empty)
-			memory.Resize(1)
+			memoryTier.Resize(1)
 			time.Sleep(time.Minute) // the runtime keeps a stopped timer and its download until it is due
 
 			allowed := int64(250 << 10)

@@ -182,7 +182,7 @@ func TestTracingOffAllocatesNothingOnAHit(t *testing.T) {
 		}
 
 		e = n.Edge("europe-1", func(c *rig.Config) {
-			c.Store, c.Tracer = e.Store, tracing.New(sdk.NewTracerProvider(), nil)
+			c.Tiers, c.Tracer = e.Tiers, tracing.New(sdk.NewTracerProvider(), nil)
 		})
 		if tracingAllocations(hit) == 0 {
 			t.Error("the measurement misses the allocations of tracing while it is on")

@@ -15,24 +15,26 @@ import (
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
 
 // cacheFolder is a disk tier that a test looks into as a later owner of the disk would.
 type cacheFolder struct {
-	*store.Disk
+	*disk.Store
 	t   *testing.T
 	dir string
 }
 
 func newCacheFolder(t *testing.T) cacheFolder {
 	dir := t.TempDir()
-	return cacheFolder{edgetest.OpenDisk(t, store.DiskConfig{Dir: dir, Synchronous: true}), t, dir}
+	return cacheFolder{edgetest.OpenDisk(t, disk.Config{Dir: dir, Synchronous: true}), t, dir}
 }
 
 func (f cacheFolder) belowMemory(c *rig.Config) {
-	c.Store = store.NewTiered(store.NewMemory(store.MemoryConfig{}), f.Disk)
+	c.Tiers.Disk = f.Store
 }
 
 // records returns the content of each file of a response, once the node has had time to erase.
@@ -115,7 +117,7 @@ func TestHardPurgeClearsTheDisk(t *testing.T) {
 func TestLongBatchOutlastsThePurgeOfOtherItems(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		origin, folder := n.Origin("origin", rig.Echo), newCacheFolder(t)
-		e := n.Edge("europe-1", func(c *rig.Config) { c.Store = folder.Disk })
+		e := n.Edge("europe-1", func(c *rig.Config) { c.Tiers = tiered.Tiers{Disk: folder.Store} })
 
 		body := `{"ids":["LONG` + strings.Repeat("G", 70<<10) + `"]}`
 		post := func() *rig.Response { return e.Post("/thing", body, "Content-Type", "application/json") }
@@ -142,7 +144,7 @@ func TestOnePassServesThePurgesOfAnEarlierProcess(t *testing.T) {
 		folder := newCacheFolder(t)
 		withSavedLog := func(c *rig.Config) {
 			log := purge.NewLog(purge.LogConfig{Node: c.Node})
-			archive := purge.OpenArchive(t.Context(), purge.ArchiveConfig{Log: log, Disk: folder.Disk, Logger: c.Logger})
+			archive := purge.OpenArchive(t.Context(), purge.ArchiveConfig{Log: log, Disk: folder.Store, Logger: c.Logger})
 			c.Purges = purge.New(purge.Config{Log: log, Archive: archive})
 		}
 
@@ -188,7 +190,7 @@ func TestWarmStartBringsNoPurgedResponseToTheDisk(t *testing.T) {
 			}
 		}
 		edgetest.JoinLater(t, n, "asia-2", withoutPass, func(c *rig.Config) {
-			c.Store = store.NewTiered(c.Store, folder.Disk)
+			c.Tiers.Disk = folder.Store
 		})
 
 		if got := folder.shows("PURGED", "KEPT"); got != "KEPT" {
@@ -201,7 +203,7 @@ func TestHardPurgeClearsFilesAndTheirParts(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		const size, pub = 2*fileparts.Size + 100, edgetest.SiteListing
 		site, folder := edgetest.NewMirroredSite(t, n, size), newCacheFolder(t)
-		e := site.Edge("europe-1", func(c *rig.Config) { c.Files.Open = func() *store.Disk { return folder.Disk } })
+		e := site.Edge("europe-1", func(c *rig.Config) { c.Files.Open = func() *disk.Store { return folder.Store } })
 
 		allParts := fmt.Sprint("bytes=0-", size-1)
 		e.Get(pub+"KEPT", "Range", allParts)

@@ -15,6 +15,9 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -98,7 +101,7 @@ const maxWireDelay = 100 * time.Millisecond
 // start gives the first node of each region a state folder, and the second a clock that is ahead by skew.
 func (g *purgingNodes) start(seed uint64, skew time.Duration, origin http.HandlerFunc) {
 	for _, name := range []string{"europe", "asia"} {
-		shared := &device{responses: store.NewMemory(store.MemoryConfig{Bytes: 8 << 20})}
+		shared := &device{responses: memory.New(memory.Config{Bytes: 8 << 20})}
 		g.nodes = append(g.nodes, &purgeNode{name: name + "-1", memcached: shared, disk: &device{}},
 			&purgeNode{name: name + "-2", memcached: shared, skew: skew})
 	}
@@ -150,7 +153,7 @@ func (g *purgingNodes) startProcess(node *purgeNode) {
 	}
 
 	e := g.Edge(node.name, func(c *rig.Config) {
-		c.Store = store.NewTiered(c.Store, lower)
+		c.Tiers.Memcached, c.Tiers.Disk = lower.Memcached, lower.Disk
 		c.Now = func() time.Time { return time.Now().Add(node.skew) }
 		c.Purges = purge.New(purge.Config{Self: rollout.Peer{Node: node.name, URL: "http://" + node.name},
 			Log: log, Archive: archive, Transport: c.Transport,
@@ -165,7 +168,7 @@ func (g *purgingNodes) startProcess(node *purgeNode) {
 
 // openDevices returns a process's saved purges, and the tier below its memory.
 func (g *purgingNodes) openDevices(alive context.Context, node *purgeNode, log *purge.Log) (*purge.Archive,
-	store.Store) {
+	tiered.Tiers) {
 	memcached := &mount{device: node.memcached, node: node.name, alive: alive}
 	saved := purge.ArchiveConfig{Log: log, Cache: memcached, Logger: slog.New(slog.DiscardHandler),
 		Restored: func() { memcached.restored.Store(true) }}
@@ -173,22 +176,22 @@ func (g *purgingNodes) openDevices(alive context.Context, node *purgeNode, log *
 		saved.Folder = &mount{device: node.disk, alive: alive}
 	}
 	if g.diskTiers == "" {
-		return purge.OpenArchive(alive, saved), memcached
+		return purge.OpenArchive(alive, saved), tiered.Tiers{Memcached: memcached}
 	}
 
 	if node.disk != nil {
 		node.disk.parts.Clear()
 	}
-	disk := edgetest.OpenDisk(g.t, store.DiskConfig{Dir: filepath.Join(g.diskTiers, node.name)})
-	context.AfterFunc(alive, func() { disk.Close() })
+	diskTier := edgetest.OpenDisk(g.t, disk.Config{Dir: filepath.Join(g.diskTiers, node.name)})
+	context.AfterFunc(alive, func() { diskTier.Close() })
 
-	saved.Disk, saved.Cache = mountedDisk{disk, alive}, nil
-	return purge.OpenArchive(alive, saved), disk
+	saved.Disk, saved.Cache = mountedDisk{diskTier, alive}, nil
+	return purge.OpenArchive(alive, saved), tiered.Tiers{Disk: diskTier}
 }
 
 // mountedDisk is one process's disk tier. A killed process saves no purges.
 type mountedDisk struct {
-	*store.Disk
+	*disk.Store
 	alive context.Context
 }
 
@@ -196,5 +199,5 @@ func (d mountedDisk) SaveBlob(ctx context.Context, name string, data []byte) err
 	if d.alive.Err() != nil {
 		return d.alive.Err()
 	}
-	return d.Disk.SaveBlob(ctx, name, data)
+	return d.Store.SaveBlob(ctx, name, data)
 }

@@ -175,7 +175,7 @@ func TestDefaultDatasetKeepsItsKeys(t *testing.T) {
 		e.Get("/thing/x")
 		e.Get("/datasets/e115/thing/y")
 
-		plain := n.Edge("europe-1", withoutDatasets(t), func(c *rig.Config) { c.Store = e.Store })
+		plain := n.Edge("europe-1", withoutDatasets(t), func(c *rig.Config) { c.Tiers = e.Tiers })
 		for target, status := range map[string]int{"/thing/x": 200, "/thing/y": 504} {
 			if w := plain.Get(target, "Cache-Control", "only-if-cached"); w.Status != status {
 				t.Errorf("%s: %d %s", target, w.Status, w.Body)

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/kit/storetest"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -18,7 +18,7 @@ import (
 
 // withMemcached puts a real memcached below the memory tier, or in its place. A timeout of 0 is the default.
 func withMemcached(t *testing.T, d *storetest.Daemon, memory bool, timeout time.Duration) rig.Option {
-	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: timeout})
+	m, err := memcached.New(memcached.Config{Servers: []string{d.Socket}, Timeout: timeout})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,8 +27,9 @@ func withMemcached(t *testing.T, d *storetest.Daemon, memory bool, timeout time.
 	go func() { done <- m.Run(ctx) }()
 	t.Cleanup(func() { cancel(); <-done })
 	return func(c *rig.Config) {
-		if c.Store = store.Store(m); memory {
-			c.Store = store.NewTiered(store.NewMemory(store.MemoryConfig{}), m)
+		c.Tiers.Memcached = m
+		if !memory {
+			c.Tiers.Memory = nil
 		}
 	}
 }

@@ -210,7 +210,7 @@ func (s *lateStore) Get(ctx context.Context, key string) (*store.Response, store
 func TestMissThenFlightEnded(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		late := &lateStore{gate: make(chan struct{}), in: make(chan struct{})}
-		e := n.Edge("europe-1", func(c *rig.Config) { late.Store = c.Store; c.Store = late })
+		e := n.Edge("europe-1", func(c *rig.Config) { late.Store = c.Tiers.Memory; c.SetStore(late) })
 		var wg sync.WaitGroup
 		wg.Go(func() { e.Get("/thing/x") })
 		<-late.in

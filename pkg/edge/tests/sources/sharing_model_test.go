@@ -13,7 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/test/kit/storetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -205,30 +207,32 @@ func (f *front) request(base, target string, u user, fields http.Header) (made u
 // Users never get each other's responses unless the API states a shared lifetime. Each history has one page,
 // several users and an API that fails and recovers.
 func TestNoUserGetsAnothersPage(t *testing.T) {
-	memcached := func(t *testing.T) store.Store {
-		shared, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{storetest.Memcached(t).Socket},
+	onlyMemcached := func(t *testing.T) tiered.Tiers {
+		shared, err := memcached.New(memcached.Config{Servers: []string{storetest.Memcached(t).Socket},
 			Timeout: time.Minute})
 		if err != nil {
 			t.Fatal(err)
 		}
-		return shared
+		return tiered.Tiers{Memcached: shared}
 	}
 	for i, tt := range []struct {
 		name   string
 		mode   rig.Option
-		stored func(*testing.T) store.Store // nil: in memory
+		stored func(*testing.T) tiered.Tiers // nil: in memory
 	}{
 		{"memory", rig.NoCatalogue, nil},
-		{"memcached", rig.NoCatalogue, memcached},
-		{"both tiers", rig.NoCatalogue, func(t *testing.T) store.Store {
-			return store.NewTiered(store.NewMemory(store.MemoryConfig{}), memcached(t))
+		{"memcached", rig.NoCatalogue, onlyMemcached},
+		{"both tiers", rig.NoCatalogue, func(t *testing.T) tiered.Tiers {
+			tiers := onlyMemcached(t)
+			tiers.Memory = memory.New(memory.Config{})
+			return tiers
 		}},
 		{"beside a catalogue", nil, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			f := newFront(t, tt.mode, func(c *rig.Config) {
 				if tt.stored != nil {
-					c.Store = tt.stored(t)
+					c.Tiers = tt.stored(t)
 				}
 			})
 			shared := 0

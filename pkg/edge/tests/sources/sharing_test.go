@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -277,8 +279,8 @@ func TestErrorOfAVariant(t *testing.T) {
 // are used.
 func TestStoredByAnEarlierVersion(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		disk := edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
-		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Store = disk })
+		diskTier := edgetest.OpenDisk(t, disk.Config{Dir: t.TempDir(), Synchronous: true})
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) { c.Tiers = tiered.Tiers{Disk: diskTier} })
 		e.Origin.Handle(rig.Respond(200, "new"))
 		const old = "Mon, 02 Jan 1995 15:04:05 GMT"
 		for target, tt := range map[string]struct {
@@ -291,7 +293,7 @@ func TestStoredByAnEarlierVersion(t *testing.T) {
 		} {
 			now := e.Now()
 			tt.header.Set("Date", now.UTC().Format(http.TimeFormat))
-			e.Store.Put(t.Context(), &store.Response{Key: "http p1 europe.test" + target, Status: 200, Header: tt.header,
+			diskTier.Put(t.Context(), &store.Response{Key: "http p1 europe.test" + target, Status: 200, Header: tt.header,
 				Body: store.NewBody([]byte("stored")), RequestTime: now, ResponseTime: now}, time.Hour)
 			if w := e.Get(target); w.Body != tt.want || w.Header.Get("Set-Cookie") != "" {
 				t.Errorf("%s: %s, Set-Cookie %q, %s", target, w.Body, w.Header.Get("Set-Cookie"), w.CacheStatus())

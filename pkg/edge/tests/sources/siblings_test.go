@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -199,8 +199,8 @@ func TestAgeThroughSiblings(t *testing.T) {
 // Without a catalogue, siblings store one response per variant. An edge's own Vary adds no variants.
 func TestSiblingsPlain(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		stores := map[string]*store.Memory{}
-		n.Configure(rig.NoCatalogue, func(c *rig.Config) { stores[c.Node] = c.Store.(*store.Memory) })
+		stores := map[string]*memory.Store{}
+		n.Configure(rig.NoCatalogue, func(c *rig.Config) { stores[c.Node] = c.Tiers.Memory })
 		origin := n.Origin("origin", rig.Echo)
 		n.Edges("asia-1", "asia-2")
 

@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -51,7 +52,7 @@ func (n *stallScene) start(t *testing.T, nodes []string) {
 			rig.NoCatalogue(c)
 		}
 		if n.disk {
-			c.Store = store.NewTiered(c.Store, edgetest.OpenDisk(t, store.DiskConfig{Dir: t.TempDir(), Synchronous: true}))
+			c.Tiers.Disk = edgetest.OpenDisk(t, disk.Config{Dir: t.TempDir(), Synchronous: true})
 		}
 	}, nodes...)
 

@@ -13,6 +13,8 @@ import (
 	"github.com/bradfitz/gomemcache/memcache"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
+	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/test/kit/storetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -21,23 +23,23 @@ import (
 // running, so writes are
 // synchronous.
 func edgeOverMemcached(t *testing.T, n *rig.Network, d *storetest.Daemon) (*rig.Edge, *recordingStore) {
-	shared, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: time.Minute})
+	shared, err := memcached.New(memcached.Config{Servers: []string{d.Socket}, Timeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
-	lower := &recordingStore{Memcached: shared}
-	return n.Edge("europe-1", func(c *rig.Config) { c.Store = store.NewTiered(c.Store, lower) }), lower
+	lower := &recordingStore{Store: shared}
+	return n.Edge("europe-1", func(c *rig.Config) { c.Tiers.Memcached = lower }), lower
 }
 
 // recordingStore records the keys that are stored.
 type recordingStore struct {
-	*store.Memcached
+	*memcached.Store
 	keys []string
 }
 
 func (n *recordingStore) Put(ctx context.Context, r *store.Response, keep time.Duration) {
 	n.keys = append(n.keys, r.Key)
-	n.Memcached.Put(ctx, r, keep)
+	n.Store.Put(ctx, r, keep)
 }
 
 // A new edge serves from a warm memcached at once and computes the same freshness.
@@ -134,13 +136,13 @@ func TestInvalidatedWhileMemcachedHangs(t *testing.T) {
 	t.Parallel() // the circuit breaker stays open for a second
 
 	d := storetest.Memcached(t)
-	shared, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: 50 * time.Millisecond})
+	shared, err := memcached.New(memcached.Config{Servers: []string{d.Socket}, Timeout: 50 * time.Millisecond})
 	if err != nil {
 		t.Fatal(err)
 	}
 	n := rig.New(t)
 	e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) {
-		c.Store = store.NewTiered(store.NewMemory(store.MemoryConfig{}), shared)
+		c.Tiers.Memcached = shared
 	})
 	version := "1"
 	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
@@ -153,7 +155,7 @@ func TestInvalidatedWhileMemcachedHangs(t *testing.T) {
 		e.Get(target)
 		d.Pause()
 		n.Await(func() bool { // the circuit breaker is open
-			e.Store.Get(t.Context(), "other")
+			shared.Get(t.Context(), "other")
 			return shared.Stats().Servers[0].Open
 		})
 		n.Skip(time.Millisecond)
@@ -161,7 +163,7 @@ func TestInvalidatedWhileMemcachedHangs(t *testing.T) {
 		version = "2"
 		d.Resume()
 		n.Await(func() bool { // the circuit breaker is closed again
-			e.Store.Get(t.Context(), "other")
+			shared.Get(t.Context(), "other")
 			return !shared.Stats().Servers[0].Open
 		})
 		if w := e.Get(target); w.Body != "2" {
@@ -189,8 +191,8 @@ func (l *timingOutStore) Get(ctx context.Context, key string) (r *store.Response
 func TestStoreIsReadAgainWhenOriginsFail(t *testing.T) {
 	for name, age := range map[string]time.Duration{"fresh": 0, "stale": 2 * time.Minute} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-			tier := &timingOutStore{Store: store.NewMemory(store.MemoryConfig{})}
-			e := n.Edge("europe-1", func(c *rig.Config) { c.Store = tier })
+			tier := &timingOutStore{Store: memory.New(memory.Config{})}
+			e := n.Edge("europe-1", func(c *rig.Config) { c.SetStore(tier) })
 			want := e.Get("/thing/x").Body
 			n.Skip(age)
 			tier.late.Store(true)

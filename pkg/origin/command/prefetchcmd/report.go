@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/origin/display"
 	"mirrornet/pkg/origin/upstream/prefetch"
 	"mirrornet/pkg/util/cli"
@@ -24,7 +24,7 @@ type reporter struct {
 	progress *display.Progress
 
 	release string
-	disk    func() store.DiskStats
+	disk    func() disk.Stats
 	warned  bool // about the cache's size
 }
 
@@ -50,8 +50,8 @@ func newReporter(list *prefetch.List, stdout, stderr io.Writer) *reporter {
 	return r
 }
 
-func (r *reporter) begin(release string, disk func() store.DiskStats) {
-	r.release, r.disk = release, disk
+func (r *reporter) begin(release string, diskStats func() disk.Stats) {
+	r.release, r.disk = release, diskStats
 	r.progress.Restart()
 	r.progress.PrintLine("%s for release %s", words.Count(len(r.list.Requests), "request"), release)
 }
@@ -89,11 +89,11 @@ func (r *reporter) warnAboutSize() {
 }
 
 // neededBytes estimates the list's size from the mean size of the folder's entries.
-func (r *reporter) neededBytes(stats store.DiskStats) int64 {
+func (r *reporter) neededBytes(stats disk.Stats) int64 {
 	return stats.Bytes / int64(max(stats.Entries, 1)) * int64(len(r.list.Requests))
 }
 
-func (r *reporter) sizeAdvice(stats store.DiskStats) string {
+func (r *reporter) sizeAdvice(stats disk.Stats) string {
 	size := max(r.neededBytes(stats), stats.Limit) * 3 / 2
 
 	return fmt.Sprintf("write --cache-size %dMiB or more", size>>20+1)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/origin/command/datasource"
 	"mirrornet/pkg/origin/flagvalue"
 	"mirrornet/pkg/origin/upstream"
@@ -38,24 +38,24 @@ func TestExitCodeOfARun(t *testing.T) {
 	for _, c := range []struct {
 		result  prefetch.Result
 		stopped error
-		disk    store.DiskStats
+		disk    disk.Stats
 		want    string
 	}{
-		{done, nil, store.DiskStats{}, "0 "},
-		{prefetch.Result{Counts: counts{Unknown: 1}}, nil, store.DiskStats{},
+		{done, nil, disk.Stats{}, "0 "},
+		{prefetch.Result{Counts: counts{Unknown: 1}}, nil, disk.Stats{},
 			"3 origin: the listed requests are unknown or refused"},
-		{prefetch.Result{Counts: counts{Unknown: 1, Failed: 1}}, nil, store.DiskStats{}, "1 origin: the listed lines"},
-		{prefetch.Result{FailedBatches: 1}, nil, store.DiskStats{}, "1 origin: the listed lines"},
-		{done, stop, store.DiskStats{}, "1 origin: stop; batches are left"},
-		{prefetch.Result{Counts: counts{Present: 3}}, stop, store.DiskStats{}, "1 origin: stop; 7 requests are left"},
-		{done, nil, store.DiskStats{Errors: 1, Refused: 2, Dropped: 4}, "1 origin: 7 writes"},
-		{done, nil, store.DiskStats{Dropped: 1}, "1 origin: 1 write "},
-		{done, nil, store.DiskStats{TooLarge: 1}, "1 origin: the cache"},
-		{done, nil, store.DiskStats{Evictions: 1, TooLarge: 2, Limit: 8 << 20}, "1 origin: the cache of 8 MiB is full " +
+		{prefetch.Result{Counts: counts{Unknown: 1, Failed: 1}}, nil, disk.Stats{}, "1 origin: the listed lines"},
+		{prefetch.Result{FailedBatches: 1}, nil, disk.Stats{}, "1 origin: the listed lines"},
+		{done, stop, disk.Stats{}, "1 origin: stop; batches are left"},
+		{prefetch.Result{Counts: counts{Present: 3}}, stop, disk.Stats{}, "1 origin: stop; 7 requests are left"},
+		{done, nil, disk.Stats{Errors: 1, Refused: 2, Dropped: 4}, "1 origin: 7 writes"},
+		{done, nil, disk.Stats{Dropped: 1}, "1 origin: 1 write "},
+		{done, nil, disk.Stats{TooLarge: 1}, "1 origin: the cache"},
+		{done, nil, disk.Stats{Evictions: 1, TooLarge: 2, Limit: 8 << 20}, "1 origin: the cache of 8 MiB is full " +
 			"and has dropped 3 responses, which the list may need; write --cache-size 13MiB or more"},
 	} {
 		r := newReporter(&prefetch.List{Requests: make([]prefetch.Request, 10)}, io.Discard, io.Discard)
-		r.begin("115", func() store.DiskStats { return c.disk })
+		r.begin("115", func() disk.Stats { return c.disk })
 		if got := ending(t, r.end(c.result, c.stopped)); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%q, want %q", got, c.want)
 		}
@@ -72,15 +72,15 @@ func TestReportOfARun(t *testing.T) {
 		r := newReporter(&prefetch.List{Requests: make([]prefetch.Request, 1000), Posts: 1, Ignored: 1,
 			Headings: line(1, "a heading"), Problems: line(5, "a date")}, &stdout, &stderr)
 
-		disk := store.DiskStats{Entries: 10, Bytes: 10 << 20, Limit: 1000 << 20}
-		r.begin("115", func() store.DiskStats { return disk })
+		diskTier := disk.Stats{Entries: 10, Bytes: 10 << 20, Limit: 1000 << 20}
+		r.begin("115", func() disk.Stats { return diskTier })
 		for _, counts := range []prefetch.Counts{
 			{Present: 200}, {Present: 200, Fetched: 200}, {Present: 200, Fetched: 400}, {Present: 200, Fetched: 800},
 		} {
 			time.Sleep(10 * time.Second)
 			r.show(counts)
 			if counts.Fetched == 200 {
-				disk.Limit = 900 << 20
+				diskTier.Limit = 900 << 20
 			}
 		}
 		r.end(prefetch.Result{Counts: prefetch.Counts{Fetched: 790, Present: 200, Unknown: 6, Failed: 4},

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/protocol/clientsig"
 	"mirrornet/pkg/util/cli"
@@ -67,7 +67,7 @@ func (l *limitFlags) config(logger *slog.Logger) (c origin.LimitConfig, err erro
 
 	rc := ratelimit.Config{Windows: windows}
 	if len(l.memcached) > 0 {
-		counters, err := store.NewCounters(store.MemcachedConfig{Servers: l.memcached, Prefix: "rl:", Logger: logger})
+		counters, err := memcached.NewCounters(memcached.Config{Servers: l.memcached, Prefix: "rl:", Logger: logger})
 		if err != nil {
 			return c, cli.Configf("--memcached: %w", err)
 		}

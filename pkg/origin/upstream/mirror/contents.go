@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/util/cli"
 )
@@ -18,14 +18,14 @@ import (
 type contents struct {
 	server   *url.URL // nil for a new folder without --upstream
 	releases releases
-	stats    store.DiskStats
+	stats    disk.Stats
 	wasUsed  bool // responses have been written to it
 }
 
 // A Summary describes a folder.
 type Summary struct {
 	Release upstream.Release // that a mirror without Pinned would serve; zero if the folder has no responses
-	store.DiskStats
+	disk.Stats
 }
 
 // Inspect describes c.Dir without changing it.
@@ -65,12 +65,12 @@ func readContents(ctx context.Context, c Config, server *url.URL) (contents, err
 		return held, nil
 	}
 
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: c.Dir, ReadOnly: true})
+	diskTier, err := disk.Open(disk.Config{Dir: c.Dir, ReadOnly: true})
 	if err != nil {
 		return held, err
 	}
-	defer disk.Close()
-	held.stats, held.wasUsed = disk.Stats(), disk.WasUsed()
+	defer diskTier.Close()
+	held.stats, held.wasUsed = diskTier.Stats(), diskTier.WasUsed()
 
 	// Generations count from 0, so a short list has lost some. Versions before 0.4.0 wrote no markers.
 	_, hasPinned := held.releases.find(c.Pinned)
@@ -82,14 +82,14 @@ func readContents(ctx context.Context, c Config, server *url.URL) (contents, err
 
 	c.Upstream.Logger.Warn("the cache folder does not list all its releases; reading them from the responses",
 		"folder", c.Dir)
-	err = held.readKeys(ctx, disk)
+	err = held.readKeys(ctx, diskTier)
 	return held, err
 }
 
 // readKeys adds the server and the releases that the responses name.
-func (c *contents) readKeys(ctx context.Context, disk *store.Disk) error {
+func (c *contents) readKeys(ctx context.Context, diskTier *disk.Store) error {
 	byServer := map[string]releases{}
-	err := disk.Keys(ctx, func(key string) {
+	err := diskTier.Keys(ctx, func(key string) {
 		server, r, ok := parseKey(key)
 		if ok {
 			list := byServer[server]

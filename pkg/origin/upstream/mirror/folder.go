@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/util/writefile"
 )
@@ -33,7 +33,7 @@ type cacheFolder struct {
 	// readOnly is set for an offline mirror, and for an optional folder that cannot be written.
 	readOnly bool
 	logger   *slog.Logger
-	disk     *store.Disk
+	disk     *disk.Store
 	named    atomic.Pointer[upstream.Release] // by the server, and not yet in mirrorFile
 
 	// The fields below belong to the disk's writer.
@@ -61,7 +61,7 @@ func openFolder(ctx context.Context, c Config, server *url.URL, readOnly bool) (
 		}
 	}
 
-	f.disk, err = store.OpenDisk(store.DiskConfig{Dir: f.dir, Bytes: c.Bytes, Synchronous: true, ReadOnly: readOnly,
+	f.disk, err = disk.Open(disk.Config{Dir: f.dir, Bytes: c.Bytes, Synchronous: true, ReadOnly: readOnly,
 		KeepOlder: true, KeepWhenFull: true, NoEviction: c.NoEviction, BeforeWrite: f.keepIndex, Logger: f.logger})
 	if err != nil {
 		return nil, err

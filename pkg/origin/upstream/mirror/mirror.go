@@ -10,7 +10,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/util/cli"
@@ -37,7 +39,7 @@ type Config struct {
 	// OwnerCounts is [upstream.MirrorConfig.OwnerCounts].
 	OwnerCounts bool
 
-	// Upstream needs a Catalogue and a Logger. Open sets its Prefix, Store and Mirror.
+	// Upstream needs a Catalogue and a Logger. Open sets its Prefix, Tiers and Mirror.
 	Upstream upstream.Config
 	// NewTransport defaults to upstream.New.
 	NewTransport func(upstream.Config) *upstream.Transport
@@ -61,7 +63,7 @@ type Mirror struct {
 	transport *upstream.Transport
 	handler   http.Handler
 	host      string // of the server; empty with --offline
-	memory    *store.Memory
+	memory    *memory.Store
 	folder    *cacheFolder // nil without --cache-dir
 	logger    *slog.Logger
 	patient   bool
@@ -85,7 +87,7 @@ func Open(ctx context.Context, c Config) (*Mirror, error) {
 	}
 
 	m := &Mirror{logger: c.Upstream.Logger, failure: make(chan error, 1), release: upstream.Release{Name: c.Pinned}}
-	m.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory})
+	m.memory = memory.New(memory.Config{Bytes: c.Memory})
 	m.patient = c.Patient
 
 	if c.PrivateDir != "" {
@@ -97,10 +99,10 @@ func Open(ctx context.Context, c Config) (*Mirror, error) {
 		}
 	}
 
-	var entries store.Store = m.memory
+	tiers := tiered.Tiers{Memory: m.memory}
 	if m.folder != nil {
 		base, m.release = m.folder.server, m.folder.release
-		entries = store.NewTiered(entries, m.folder.disk)
+		tiers.Disk = m.folder.disk
 	}
 	m.pending.Store(m.release.Name == "" && !c.Offline)
 	if !c.Offline {
@@ -110,7 +112,7 @@ func Open(ctx context.Context, c Config) (*Mirror, error) {
 	if c.NewTransport == nil {
 		c.NewTransport = upstream.New
 	}
-	c.Upstream.Prefix, c.Upstream.Store = base.Path, entries
+	c.Upstream.Prefix, c.Upstream.Tiers = base.Path, tiers
 	c.Upstream.Mirror = &upstream.MirrorConfig{URL: base, Release: m.release, Changed: m.setRelease, Offline: c.Offline,
 		Pinned: c.Pinned, OwnerCounts: c.OwnerCounts, Patient: c.Patient, Inherited: c.PrivateDir != ""}
 	m.transport = c.NewTransport(c.Upstream)
@@ -127,9 +129,9 @@ func (m *Mirror) Host() string { return m.host }
 func (m *Mirror) Transport() *upstream.Transport { return m.transport }
 
 // DiskStats describes the folder. It is zero without one.
-func (m *Mirror) DiskStats() store.DiskStats {
+func (m *Mirror) DiskStats() disk.Stats {
 	if m.folder == nil {
-		return store.DiskStats{}
+		return disk.Stats{}
 	}
 	return m.folder.disk.Stats()
 }

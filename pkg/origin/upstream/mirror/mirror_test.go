@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/standin"
@@ -103,21 +104,21 @@ func TestOfflineMirrorNeedsAFilledFolder(t *testing.T) {
 }
 
 func TestFolderOfTwoServersNeedsUpstream(t *testing.T) {
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
+	diskTier, err := disk.Open(disk.Config{Dir: t.TempDir(), Synchronous: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer disk.Close()
+	defer diskTier.Close()
 
 	for _, key := range []string{`m1 a.test/x "115" "" 0 GET /`, `m1 b.test "116" "d" 2 GET /`, "other"} {
-		disk.Put(t.Context(), &store.Response{Key: key, Status: 200, Body: store.NewBody([]byte("{}"))}, time.Hour)
+		diskTier.Put(t.Context(), &store.Response{Key: key, Status: 200, Body: store.NewBody([]byte("{}"))}, time.Hour)
 	}
 
-	if err := new(contents).readKeys(t.Context(), disk); !strings.Contains(fmt.Sprint(err), "a.test/x and b.test") {
+	if err := new(contents).readKeys(t.Context(), diskTier); !strings.Contains(fmt.Sprint(err), "a.test/x and b.test") {
 		t.Errorf("without a server: %v", err)
 	}
 	held := contents{server: &url.URL{Host: "b.test"}}
-	if err := held.readKeys(t.Context(), disk); err != nil || fmt.Sprint(held.releases.latest()) != "{116 d [] 2}" {
+	if err := held.readKeys(t.Context(), diskTier); err != nil || fmt.Sprint(held.releases.latest()) != "{116 d [] 2}" {
 		t.Errorf("%#v, %v", held.releases, err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/standin"
 )
@@ -214,7 +214,7 @@ func TestOnlyIfCachedAsksNoServer(t *testing.T) {
 func TestFullFolderLosesNoEarlierAnswer(t *testing.T) {
 	for _, isDiskFull := range []bool{true, false} {
 		inRig(t, func(r *rig) {
-			r.start(Config{PrivateDir: filepath.Dir(r.dir), Bytes: store.MinDiskBytes})
+			r.start(Config{PrivateDir: filepath.Dir(r.dir), Bytes: disk.MinBytes})
 			r.want("A", "115")
 			if !r.mirror.HasKeptAll() {
 				t.Error("an answer is reported as lost although there is room")

@@ -15,7 +15,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/standin"
@@ -48,7 +48,7 @@ func TestStoredAnswersStayAvailable(t *testing.T) {
 			s.start(Config{})
 
 			var err error
-			s.disk, err = store.OpenDisk(store.DiskConfig{Dir: s.dir, ReadOnly: true})
+			s.disk, err = disk.Open(disk.Config{Dir: s.dir, ReadOnly: true})
 			s.must(err)
 			defer s.disk.Close()
 
@@ -78,7 +78,7 @@ func TestStoredAnswersStayAvailable(t *testing.T) {
 // A story is a rig, and what the test knows about it.
 type story struct {
 	*rig
-	disk   *store.Disk       // reads the folder past the mirror
+	disk   *disk.Store       // reads the folder past the mirror
 	stored map[storedID]bool // the answers that have been seen on the disk
 	latest upstream.Release  // that the folder has got
 	served releases          // all that it has got

@@ -13,7 +13,9 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memcached"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/route/health"
@@ -298,10 +300,10 @@ func batchUsesNeighbours(t *testing.T, n *rig.Network, ids []string) {
 
 func batchInMemcached(t *testing.T, n *rig.Network, ids []string) {
 	daemon := storetest.Memcached(t)
-	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{daemon.Socket}, Timeout: time.Minute})
+	m, err := memcached.New(memcached.Config{Servers: []string{daemon.Socket}, Timeout: time.Minute})
 	must(t, err)
 
-	n.Configure(withStore(m))
+	n.Configure(withTiers(tiered.Tiers{Memcached: m}))
 	batchMostlyKnown(t, n, ids)
 	e := n.Node("europe-1")
 
@@ -351,16 +353,16 @@ func batchPurgedBesideASibling(t *testing.T, n *rig.Network, ids []string) {
 }
 
 func batchAfterUnrelatedPurge(t *testing.T, n *rig.Network, ids []string) {
-	memory, text := store.NewMemory(store.MemoryConfig{}), idList(ids[:40]...)
-	e := n.Edge("europe-1", withStore(memory))
+	memoryTier, text := memory.New(memory.Config{}), idList(ids[:40]...)
+	e := n.Edge("europe-1", withTiers(tiered.Tiers{Memory: memoryTier}))
 
 	expect(t, e, lookupID, text, "40 origin", 40)
 	purgeTags(t, e, "other")
-	before := memory.Stats().Stores
+	before := memoryTier.Stats().Stores
 	for range 3 {
 		expect(t, e, lookupID, text, "; hit")
 	}
-	if writes := memory.Stats().Stores - before; writes != 1 {
+	if writes := memoryTier.Stats().Stores - before; writes != 1 {
 		t.Errorf("three hits renewed the stamp %d times, want once", writes)
 	}
 	purgeTags(t, e, "id:"+ids[7])

@@ -11,7 +11,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
@@ -41,11 +43,11 @@ func TestMartQueriesThroughEdges(t *testing.T) {
 				addMart(t, n, h)
 
 				for _, node := range []string{"europe-1", "europe-2", "asia-1"} {
-					disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Bytes: 256 << 20})
+					diskTier, err := disk.Open(disk.Config{Dir: t.TempDir(), Bytes: 256 << 20})
 					must(t, err)
-					t.Cleanup(func() { disk.Close() })
+					t.Cleanup(func() { diskTier.Close() })
 
-					n.Edge(node, withStore(store.NewTiered(store.NewMemory(store.MemoryConfig{}), disk)))
+					n.Edge(node, withTiers(tiered.Tiers{Memory: memory.New(memory.Config{}), Disk: diskTier}))
 				}
 				check(t, n, n.Node("europe-1"))
 			})

@@ -13,7 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -101,7 +102,7 @@ func (w *oracle) checkPairs(t *testing.T, v *values, seed uint64, first, n int) 
 			addOrigin(t, network, w.origin)
 
 			// The cache holds a full round, because evictions would look like key mismatches.
-			e := network.Edge("europe-1", withStore(store.NewMemory(store.MemoryConfig{Bytes: 4 << 30})))
+			e := network.Edge("europe-1", withTiers(tiered.Tiers{Memory: memory.New(memory.Config{Bytes: 4 << 30})}))
 
 			var wg sync.WaitGroup
 			for k := range workers {

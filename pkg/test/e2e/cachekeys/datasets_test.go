@@ -10,7 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/fastpath"
 )
@@ -57,10 +58,11 @@ func (w *oracle) checkDatasets(t *testing.T, v *values, seed uint64, first, end 
 
 	conns := map[*rig.Edge]*rig.FastPathConn{}
 	for _, name := range []string{"europe-1", "europe-2"} {
-		memory := store.NewMemory(store.MemoryConfig{Bytes: 512 << 20})
-		go memory.Run(t.Context())
+		memoryTier := memory.New(memory.Config{Bytes: 512 << 20})
+		go memoryTier.Run(t.Context())
 
-		e := n.Edge(name, withStore(memory), func(c *rig.Config) { c.Aliases = fastpath.NewTable(64 << 20) })
+		e := n.Edge(name, withTiers(tiered.Tiers{Memory: memoryTier}),
+			func(c *rig.Config) { c.Aliases = fastpath.NewTable(64 << 20) })
 		conns[e] = e.DialFastPath("127.0.0.1")
 	}
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/batch/elements"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl/all"
@@ -76,8 +76,8 @@ func switchGenome(t *testing.T, n *rig.Network, h *origin.Handler, genome *genom
 	time.Sleep(6 * time.Second)
 }
 
-func withStore(s store.Store) rig.Option {
-	return func(c *rig.Config) { c.Store = s }
+func withTiers(t tiered.Tiers) rig.Option {
+	return func(c *rig.Config) { c.Tiers = t }
 }
 
 // call sends JSON by POST, or a GET if text is empty.

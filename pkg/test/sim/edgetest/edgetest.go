@@ -17,7 +17,7 @@ import (
 
 	"mirrornet/pkg/cache/cachekey"
 	"mirrornet/pkg/cache/purge"
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/region"
@@ -141,14 +141,14 @@ func Content(n int) []byte {
 }
 
 // OpenDisk opens a disk tier until the test ends.
-func OpenDisk(t *testing.T, c store.DiskConfig) *store.Disk {
-	disk, err := store.OpenDisk(c)
+func OpenDisk(t *testing.T, c disk.Config) *disk.Store {
+	diskTier, err := disk.Open(c)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	t.Cleanup(func() { disk.Close() })
-	return disk
+	t.Cleanup(func() { diskTier.Close() })
+	return diskTier
 }
 
 // Flushing sends each write at once.

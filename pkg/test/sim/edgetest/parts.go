@@ -19,6 +19,7 @@ import (
 
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/gzipbody"
 )
@@ -38,7 +39,7 @@ type FileScene struct {
 	t    *testing.T
 	n    *rig.Network
 	Dir  string
-	Disk *store.Disk
+	Disk *disk.Store
 	Text []byte
 
 	whole, ranges, unchanged atomic.Int32 // the origin's responses
@@ -46,8 +47,8 @@ type FileScene struct {
 
 func NewFileScene(t *testing.T, n *rig.Network, diskBytes int64, options ...rig.Option) *FileScene {
 	s := &FileScene{t: t, n: n, Dir: t.TempDir(), Text: LongText()}
-	s.Disk = OpenDisk(t, store.DiskConfig{Dir: s.Dir, Bytes: diskBytes})
-	s.Edge = n.Edge("europe-1", append(options, func(c *rig.Config) { c.Store = store.NewTiered(c.Store, s.Disk) })...)
+	s.Disk = OpenDisk(t, disk.Config{Dir: s.Dir, Bytes: diskBytes})
+	s.Edge = n.Edge("europe-1", append(options, func(c *rig.Config) { c.Tiers.Disk = s.Disk })...)
 	return s
 }
 

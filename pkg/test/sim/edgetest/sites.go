@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -148,9 +148,9 @@ func (f pacedFile) Read(p []byte) (int, error) {
 
 // Edge starts a node with a store for files.
 func (s *MirroredSite) Edge(name string, options ...rig.Option) *rig.Edge {
-	disk := OpenDisk(s.T, store.DiskConfig{Dir: s.T.TempDir(), Bytes: 128 << 20, Synchronous: true})
+	diskTier := OpenDisk(s.T, disk.Config{Dir: s.T.TempDir(), Bytes: 128 << 20, Synchronous: true})
 	withStore := func(c *rig.Config) {
-		c.Files.Open = func() *store.Disk { return disk }
+		c.Files.Open = func() *disk.Store { return diskTier }
 		c.Files.IsOpen = func() bool { return true }
 	}
 	return s.N.Edge(name, append([]rig.Option{withStore}, options...)...)

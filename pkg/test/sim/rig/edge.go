@@ -14,6 +14,8 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/cache/store/memory"
+	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/protocol/status"
@@ -38,6 +40,9 @@ func (n *Network) Configure(options ...Option) { n.options = append(n.options, o
 
 // NoCatalogue makes an edge a plain RFC 9111 cache.
 func NoCatalogue(c *Config) { c.Catalogue = edge.None }
+
+// SetStore makes s the only tier. It suits a test's own store, which may wrap the memory tier.
+func (c *Config) SetStore(s store.Store) { c.Tiers = tiered.Tiers{Memcached: s} }
 
 // Probing gives an edge real health checks. They need some seconds for their first verdicts. An origin is probed only
 // if it has a canary or a health path, or is a site.
@@ -169,7 +174,7 @@ func (e *Edge) defaults() Config {
 		Members: e.view, Health: e.view, Statements: e.view, Copies: savedFiles{e.Server},
 
 		HopKeys: func() *fetch.HopKeys { return keys },
-		Store:   store.NewMemory(store.MemoryConfig{}),
+		Tiers:   tiered.Tiers{Memory: memory.New(memory.Config{})},
 		Metrics: observe.NewMetrics(e.Name, string(home)),
 		Logger:  slog.New(slog.NewTextHandler(&e.Log, &slog.HandlerOptions{Level: slog.LevelWarn})),
 

@@ -1,0 +1,7 @@
+//go:build !linux
+
+package disk
+
+func cacheAccess(string) readAccess { return mayBlock }
+
+func readCached(string, readAccess) ([]byte, int64, error) { return nil, 0, errNotCached }

@@ -1,7 +1,0 @@
-//go:build !linux
-
-package store
-
-func cacheAccess(string) readAccess { return mayBlock }
-
-func readCached(string, readAccess) ([]byte, int64, error) { return nil, 0, errNotCached }
