@@ -43,6 +43,10 @@ func (s countingStore) Delete(ctx context.Context, key string) {
 	s.writes.of(key).Add(1)
 }
 
+func (s countingStore) AboveDisk() store.Store {
+	return countingStore{store.AboveDisk(s.Store), s.writes}
+}
+
 func (s countingStore) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
 	return store.ReadAhead(ctx, s.Store, keys)
 }

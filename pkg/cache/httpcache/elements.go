@@ -28,12 +28,19 @@ func (b InBatch) subject(dataset string) purge.Subject {
 
 // Peek returns the stored response, fresh or stale, or nil. It never fetches.
 func (c *Cache) Peek(ctx context.Context, req *Request) *Response {
+	return c.PeekIn(ctx, c.Settings().Store, req)
+}
+
+// PeekIn is like Peek, but reads a store that was derived from [Settings.Store], as by [store.AboveDisk].
+func (c *Cache) PeekIn(ctx context.Context, from store.Store, req *Request) *Response {
+	now := c.Settings().Now
+
 	// A GET is for an element, which is never long. It saves the read for the newer formats.
 	var lookup Lookup
 	if req.Method == http.MethodGet {
-		lookup = c.storage.lookUpOlderFormats(ctx, req)
+		lookup = c.storage.lookUpOlderFormats(ctx, from, req, now)
 	} else {
-		lookup = c.storage.lookUp(ctx, req)
+		lookup = c.storage.lookUpFrom(ctx, from, req, now)
 	}
 	req.writes = lookup.writes
 
@@ -51,6 +58,7 @@ func (c *Cache) StoredSincePeek(req *Request) bool {
 // Adopter adopts the elements of one response. It judges a header once for a run of elements that share it.
 type Adopter struct {
 	cache  *Cache
+	to     store.Store
 	outer  *fetch.Answer
 	status int
 
@@ -61,8 +69,11 @@ type Adopter struct {
 
 // NewAdopter returns an Adopter for responses of a status. Their requests must differ only in the element.
 func (c *Cache) NewAdopter(outer *fetch.Answer, status int) *Adopter {
-	return &Adopter{cache: c, outer: outer, status: status}
+	return &Adopter{cache: c, to: c.Settings().Store, outer: outer, status: status}
 }
+
+// SkipDisk makes Adopt use only the tiers above the disk; see [store.DiskSkipper].
+func (ad *Adopter) SkipDisk() { ad.to = store.AboveDisk(ad.to) }
 
 // Adopt stores a response to req that arrived inside another response. It takes ownership of header and body.
 // It returns nil if the response is purged or not storable. A softly purged one comes back stale. A response with other
@@ -83,7 +94,7 @@ func (ad *Adopter) Adopt(ctx context.Context, req *Request, header http.Header, 
 		return nil
 	}
 
-	c.keep(ctx, req, resp, resp.Entry.Body)
+	c.keepIn(ctx, ad.to, req, resp, resp.Entry.Body)
 	return resp
 }
 

@@ -54,7 +54,7 @@ func (c *Cache) keepHead(ctx context.Context, req *Request, resp *Response) {
 
 	if resp.Stored {
 		head := *resp.Entry
-		c.storage.put(context.WithoutCancel(ctx), req, resp, &head)
+		c.storage.put(context.WithoutCancel(ctx), c.Settings().Store, req, resp, &head)
 	}
 }
 

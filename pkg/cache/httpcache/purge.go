@@ -133,12 +133,12 @@ func (s *storage) mayStore(req *Request, resp *Response) bool {
 
 // isOvertaken reports whether a softly purged response would replace that of a later fetch, which has ended sooner. In
 // any other case it is worth storing, because it serves in outages, and a 304 can spare a long download.
-func (s *storage) isOvertaken(ctx context.Context, req *Request, fetched *store.Response) bool {
+func (s *storage) isOvertaken(ctx context.Context, in store.Store, req *Request, fetched *store.Response) bool {
 	if req.purged(req.Since.Stamp(), fetched) == purge.Valid {
 		return false
 	}
 
-	lookup := s.lookUp(ctx, req)
+	lookup := s.lookUpFrom(ctx, in, req, s.Settings().Now)
 	if !lookup.Found() {
 		lookup = lookup.fileHead()
 	}

@@ -39,14 +39,20 @@ type storage struct {
 
 // lookUp reads the response that the request selects and evaluates its freshness.
 func (s *storage) lookUp(ctx context.Context, req *Request) Lookup {
-	lookup := s.lookUpOlderFormats(ctx, req)
+	cfg := s.Settings()
+	return s.lookUpFrom(ctx, cfg.Store, req, cfg.Now)
+}
+
+// lookUpFrom is lookUp with from in place of [Settings.Store].
+func (s *storage) lookUpFrom(ctx context.Context, from store.Store, req *Request, now func() time.Time) Lookup {
+	lookup := s.lookUpOlderFormats(ctx, from, req, now)
 
 	// Only the disk tier holds the newer formats.
 	if lookup.Found() || s.Disk == nil {
 		return lookup
 	}
 
-	newer := req.lookUpIn(ctx, s.Disk, req.fetchKey()+newerFormats, s.Settings().Now)
+	newer := req.lookUpIn(ctx, s.Disk, req.fetchKey()+newerFormats, now)
 	if !newer.Found() {
 		return lookup
 	}
@@ -61,17 +67,15 @@ func (s *storage) lookUp(ctx context.Context, req *Request) Lookup {
 	return newer
 }
 
-// lookUpOlderFormats is lookUp for the first two keys only.
-func (s *storage) lookUpOlderFormats(ctx context.Context, req *Request) Lookup {
-	cfg := s.Settings()
-
+// lookUpOlderFormats is lookUpFrom for the first two keys only.
+func (s *storage) lookUpOlderFormats(ctx context.Context, from store.Store, req *Request, now func() time.Time) Lookup {
 	// The count is read first, so that a flight notices any write that the reads below have missed.
 	writes := s.writes.of(req.fetchKey())
-	lookup := req.lookUpIn(ctx, cfg.Store, req.Key, cfg.Now)
+	lookup := req.lookUpIn(ctx, from, req.Key, now)
 
 	// A neighbour may have written to memcached, or the disk's own record has been copied there without a label.
 	if lookup.foreign && lookup.tier != store.TierDisk && s.Disk != nil {
-		own := req.lookUpIn(ctx, s.Disk, req.Key, cfg.Now)
+		own := req.lookUpIn(ctx, s.Disk, req.Key, now)
 		if own.Found() && !own.foreign {
 			lookup = own
 			lookup.hidden = true
@@ -80,7 +84,7 @@ func (s *storage) lookUpOlderFormats(ctx context.Context, req *Request) Lookup {
 
 	// A long body is stored once for all hostnames.
 	if !lookup.Found() && req.fileKey != "" {
-		long := req.lookUpIn(ctx, s.Disk, req.fileKey, cfg.Now)
+		long := req.lookUpIn(ctx, s.Disk, req.fileKey, now)
 		if long.Found() {
 			lookup = long
 		}

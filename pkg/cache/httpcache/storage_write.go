@@ -35,6 +35,11 @@ func (req *Request) retention(r *store.Response, lifetime time.Duration) time.Du
 // keep stores a fetched response with its complete body, if it is storable. After a 304, that writes the whole record
 // again, but does not copy a body file.
 func (c *Cache) keep(ctx context.Context, req *Request, resp *Response, body store.Body) {
+	c.keepIn(ctx, c.Settings().Store, req, resp, body)
+}
+
+// keepIn is keep with to in place of [Settings.Store].
+func (c *Cache) keepIn(ctx context.Context, to store.Store, req *Request, resp *Response, body store.Body) {
 	// The stored response stays for outages, unless the caller knows that it is wrong.
 	if !resp.storable {
 		if resp.Replaces {
@@ -57,7 +62,7 @@ func (c *Cache) keep(ctx context.Context, req *Request, resp *Response, body sto
 	// The waiters share resp.Entry, so put gets a copy. It is stored even if they have all left.
 	entry := *resp.Entry
 	entry.Body = body
-	c.storage.put(context.WithoutCancel(ctx), req, resp, &entry)
+	c.storage.put(context.WithoutCancel(ctx), to, req, resp, &entry)
 	c.storage.writes.add(req.fetchKey(), time.Time{})
 }
 
@@ -72,12 +77,11 @@ func (s *storage) isCurrent(req *Request) bool {
 
 // put writes entry, which is a copy of resp.Entry with its body, and deletes earlier versions. It changes the entry's
 // key and tags.
-func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *store.Response) {
-	if s.isOvertaken(ctx, req, entry) {
+func (s *storage) put(ctx context.Context, allTiers store.Store, req *Request, resp *Response, entry *store.Response) {
+	if s.isOvertaken(ctx, allTiers, req, entry) {
 		return
 	}
 
-	allTiers := s.Settings().Store
 	lifetime := resp.Reuse.Age + resp.Reuse.TTL
 	retention := req.retention(entry, lifetime)
 
@@ -184,7 +188,7 @@ func (s *storage) putResponse(ctx context.Context, req *Request, got rfc9111.Res
 	resp.Stored = s.mayStore(req, resp) && s.fits(body)
 	if resp.Stored {
 		entry := *resp.Entry
-		s.put(ctx, req, resp, &entry)
+		s.put(ctx, s.Settings().Store, req, resp, &entry)
 	}
 	return resp
 }

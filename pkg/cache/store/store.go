@@ -86,6 +86,22 @@ func ReadAhead(ctx context.Context, s Store, keys iter.Seq[string]) context.Cont
 	return ctx
 }
 
+// DiskSkipper is a [Store] that may have a disk below other tiers. A Store that wraps another must implement it too.
+type DiskSkipper interface {
+	// AboveDisk returns a Store whose Get and Put use only the tiers above the disk. That suits responses which cost
+	// less to fetch again than a file does. An earlier record on the disk stays until Delete. A disk without a tier above
+	// it is used as ever, and so is one for a long body.
+	AboveDisk() Store
+}
+
+// AboveDisk calls the method of s if that is a [DiskSkipper]. Otherwise it returns s.
+func AboveDisk(s Store) Store {
+	if skipper, ok := s.(DiskSkipper); ok {
+		return skipper.AboveDisk()
+	}
+	return s
+}
+
 // TTLStore is a Store that also returns a record's remaining lifetime, so that a copy in another tier expires with it.
 type TTLStore interface {
 	Store

@@ -174,6 +174,8 @@ func (s watchedStore) Get(ctx context.Context, key string) (*store.Response, sto
 	return r, tier, ok
 }
 
+func (s watchedStore) AboveDisk() store.Store { return watchedStore{store.AboveDisk(s.Store), s.usage} }
+
 func (s watchedStore) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
 	return store.ReadAhead(ctx, s.Store, keys)
 }

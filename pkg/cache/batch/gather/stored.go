@@ -9,7 +9,7 @@ import (
 
 	"mirrornet/pkg/cache/cachekey"
 	"mirrornet/pkg/cache/httpcache"
-	"mirrornet/pkg/cache/store/tiered"
+	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/protocol/rfc9111"
 )
 
@@ -32,8 +32,9 @@ const workers = 32
 
 // Read looks up the elements. The caller closes the Results.
 func (j *Job) Read(ctx context.Context) *Results {
+	from := j.Cache.Settings().Store
 	if j.SkipsDisk {
-		ctx = tiered.AboveDisk(ctx)
+		from = store.AboveDisk(from)
 	}
 
 	r := &Results{Job: j, Began: j.Cache.Settings().Now()}
@@ -46,7 +47,7 @@ func (j *Job) Read(ctx context.Context) *Results {
 
 	// Read each GET's key, and settle the elements that have a response there.
 	InParallel(positions, func(i int) {
-		get := r.lookUpGet(getKeysCtx, i)
+		get := r.lookUpGet(getKeysCtx, from, i)
 		if get == nil {
 			return
 		}
@@ -55,7 +56,7 @@ func (j *Job) Read(ctx context.Context) *Results {
 		// it or lets it go. It runs at once, so that such responses do not pile up. The price is that memcached is also
 		// asked for the second keys of other elements, which may not need them.
 		if r.Elements[i].From == Missing {
-			r.lookUpSecond(allSecondKeysCtx, i, get)
+			r.lookUpSecond(allSecondKeysCtx, from, i, get)
 		}
 		isSettled[i] = true
 	})
@@ -63,7 +64,7 @@ func (j *Job) Read(ctx context.Context) *Results {
 	// The remaining elements are known by now, so only their second keys are read ahead.
 	remaining := slices.DeleteFunc(slices.Clone(positions), func(i int) bool { return isSettled[i] })
 	remainingSecondKeysCtx := j.readAhead(ctx, remaining, underSecondKey)
-	InParallel(remaining, func(i int) { r.lookUpSecond(remainingSecondKeysCtx, i, nil) })
+	InParallel(remaining, func(i int) { r.lookUpSecond(remainingSecondKeysCtx, from, i, nil) })
 
 	return r
 }
@@ -102,18 +103,20 @@ func InParallel(positions []int, f func(i int)) {
 
 // lookUp gives element i the better of its two stored responses.
 func (r *Results) lookUp(ctx context.Context, i int) {
-	get := r.lookUpGet(ctx, i)
+	from := r.Cache.Settings().Store
+
+	get := r.lookUpGet(ctx, from, i)
 	if r.Elements[i].From == Missing {
-		r.lookUpSecond(ctx, i, get)
+		r.lookUpSecond(ctx, from, i, get)
 	}
 }
 
 // lookUpGet returns the stored response to the GET of element i, or nil. A fresh answer completes the element.
 // The client's cache directives apply.
-func (r *Results) lookUpGet(ctx context.Context, i int) *httpcache.Response {
+func (r *Results) lookUpGet(ctx context.Context, from store.Store, i int) *httpcache.Response {
 	request := r.NewRequest(i, underGetKey)
 
-	get := r.Cache.Peek(ctx, request)
+	get := r.Cache.PeekIn(ctx, from, request)
 	if isAnswer(get) && isFresh(get) {
 		r.Put(i, get, underGetKey, FromStore)
 		return get
@@ -151,8 +154,8 @@ func (r *Results) makeMissing(i int, request *httpcache.Request) {
 
 // lookUpSecond reads the second key of element i, and gives the element the better of that response and get. get is the
 // response under the GET's key. It may be nil, and it is not a fresh answer.
-func (r *Results) lookUpSecond(ctx context.Context, i int, get *httpcache.Response) {
-	second := r.Cache.Peek(ctx, r.Elements[i].Second)
+func (r *Results) lookUpSecond(ctx context.Context, from store.Store, i int, get *httpcache.Response) {
+	second := r.Cache.PeekIn(ctx, from, r.Elements[i].Second)
 	hasUsableGetAnswer := isAnswer(get) && isUsableResult(get)
 
 	if !isUsableResult(second) {

@@ -40,7 +40,7 @@ func New(t Tiers) store.Store {
 		return all[0]
 	}
 
-	s := &stack{Tiers: t, all: all}
+	s := &stack{Tiers: t, all: all, usesDisk: t.Disk != nil}
 	if t.Memory != nil {
 		s.recent = new(recentKeys)
 	}
@@ -52,19 +52,15 @@ type stack struct {
 	Tiers
 	all    []store.Store // the tiers that are not nil, the topmost first
 	recent *recentKeys   // of the hits below Memory
+
+	usesDisk bool // for Get, and for Put of a short body
 }
 
-type aboveDiskKey struct{}
-
-// AboveDisk returns a context with which Get and Put of a store from [New] use only the tiers above its disk.
-// That suits responses which cost less to fetch again than a file does. An earlier record on the disk stays. A disk
-// without a tier above it is used as ever, and so is one for a long body.
-func AboveDisk(ctx context.Context) context.Context {
-	return context.WithValue(ctx, aboveDiskKey{}, true)
-}
-
-func (s *stack) usesDisk(ctx context.Context) bool {
-	return s.Disk != nil && ctx.Value(aboveDiskKey{}) == nil
+// AboveDisk implements [store.DiskSkipper].
+func (s *stack) AboveDisk() store.Store {
+	above := *s
+	above.usesDisk = false
+	return &above
 }
 
 // Get copies a hit to the tiers above it, for the record's remaining lifetime.
@@ -97,7 +93,7 @@ func (s *stack) getBelowMemory(ctx context.Context, key string) (*store.Response
 			return r, left, from, true
 		}
 	}
-	if !s.usesDisk(ctx) {
+	if !s.usesDisk {
 		return nil, 0, "", false
 	}
 
@@ -145,7 +141,7 @@ func (s *stack) Put(ctx context.Context, r *store.Response, keep time.Duration) 
 	if s.Memcached != nil {
 		s.Memcached.Put(ctx, r, keep)
 	}
-	if s.usesDisk(ctx) {
+	if s.usesDisk {
 		s.Disk.Put(ctx, r, keep)
 	}
 }

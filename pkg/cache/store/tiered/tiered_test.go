@@ -42,21 +42,21 @@ func TestAboveDisk(t *testing.T) {
 	memoryTier, shared := memory.New(memory.Config{}), memory.New(memory.Config{})
 	diskTier := storetest.OpenDisk(t, disk.Config{})
 	s := tiered.New(tiered.Tiers{Memory: memoryTier, Memcached: shared, Disk: diskTier})
-	above := tiered.AboveDisk(t.Context())
+	above := store.AboveDisk(s)
 
 	earlier, later := storetest.Sample("k", 10), storetest.Sample("k", 20)
 	diskTier.Put(t.Context(), earlier, time.Hour)
-	if _, tier, found := s.Get(above, "k"); found {
+	if _, tier, found := above.Get(t.Context(), "k"); found {
 		t.Errorf("got a record from %s, want none", tier)
 	}
 
-	s.Put(above, later, time.Hour)
+	above.Put(t.Context(), later, time.Hour)
 	storetest.Present(t, memoryTier, later)
 	storetest.Present(t, shared, later)
 	storetest.Present(t, diskTier, earlier)
 
 	// No other tier could take the record.
-	tiered.New(tiered.Tiers{Disk: diskTier}).Put(above, later, time.Hour)
+	store.AboveDisk(tiered.New(tiered.Tiers{Disk: diskTier})).Put(t.Context(), later, time.Hour)
 	storetest.Present(t, diskTier, later)
 }
 

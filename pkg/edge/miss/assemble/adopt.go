@@ -10,7 +10,6 @@ import (
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/transport/fetch"
 )
@@ -36,10 +35,8 @@ func (c candidate) keepAsFallback(gathered *gather.Results) { c.putInto(gathered
 func (s *Source) adopt(ctx context.Context, gathered *gather.Results, answer *fetch.Answer,
 	results []elements.Result) error {
 	adopter := gathered.Cache.NewAdopter(answer, http.StatusOK)
-
-	storing := ctx
 	if s.StaysOffDisk(answer.Source) {
-		storing = tiered.AboveDisk(ctx)
+		adopter.SkipDisk()
 	}
 
 	for _, r := range results {
@@ -74,7 +71,7 @@ func (s *Source) adopt(ctx context.Context, gathered *gather.Results, answer *fe
 		}
 
 		// The body is copied, or the store would keep the whole list in memory.
-		response := adopter.Adopt(storing, request, r.Header, bytes.Clone(r.Body))
+		response := adopter.Adopt(ctx, request, r.Header, bytes.Clone(r.Body))
 		if err := s.use(gathered, answer.Source, candidate{Result: r, position: i, response: response}); err != nil {
 			return err
 		}
