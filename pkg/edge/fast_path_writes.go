@@ -47,6 +47,6 @@ func (s countingStore) AboveDisk() store.Store {
 	return countingStore{store.AboveDisk(s.Store), s.writes}
 }
 
-func (s countingStore) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
-	return store.ReadAhead(ctx, s.Store, keys)
+func (s countingStore) ReadAhead(keys iter.Seq[string]) store.Store {
+	return countingStore{store.ReadAhead(s.Store, keys), s.writes}
 }

@@ -72,18 +72,18 @@ type Store interface {
 
 // ReadAheader is a [Store] that reads many keys faster together than one by one.
 type ReadAheader interface {
-	// ReadAhead returns a context for the Gets of about these keys, in about this order. The first Get of a key with
-	// that context may return what the store had at an earlier Get with it, unless this process has written the key
-	// since. So the context should serve one pass over the keys. keys is used only during one of the Gets.
-	ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context
+	// ReadAhead returns a Store for the Gets of about these keys, in about this order. Its first Get of a key may return
+	// what the store had at an earlier Get, unless this process has written the key since. So it should serve one pass
+	// over the keys. keys is used only during one of the Gets.
+	ReadAhead(keys iter.Seq[string]) Store
 }
 
-// ReadAhead calls the method of s if that is a [ReadAheader]. Otherwise it returns ctx.
-func ReadAhead(ctx context.Context, s Store, keys iter.Seq[string]) context.Context {
+// ReadAhead calls the method of s if that is a [ReadAheader]. Otherwise it returns s.
+func ReadAhead(s Store, keys iter.Seq[string]) Store {
 	if reader, ok := s.(ReadAheader); ok {
-		return reader.ReadAhead(ctx, keys)
+		return reader.ReadAhead(keys)
 	}
-	return ctx
+	return s
 }
 
 // DiskSkipper is a [Store] that may have a disk below other tiers. A Store that wraps another must implement it too.

@@ -176,8 +176,8 @@ func (s watchedStore) Get(ctx context.Context, key string) (*store.Response, sto
 
 func (s watchedStore) AboveDisk() store.Store { return watchedStore{store.AboveDisk(s.Store), s.usage} }
 
-func (s watchedStore) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
-	return store.ReadAhead(ctx, s.Store, keys)
+func (s watchedStore) ReadAhead(keys iter.Seq[string]) store.Store {
+	return watchedStore{store.ReadAhead(s.Store, keys), s.usage}
 }
 
 func (s watchedStore) Put(ctx context.Context, r *store.Response, keep time.Duration) {

@@ -274,17 +274,18 @@ type readingAhead struct {
 	keys atomic.Int64
 }
 
-type announcedKeys struct{}
-
-func (s *readingAhead) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
+func (s *readingAhead) ReadAhead(keys iter.Seq[string]) store.Store {
 	count := sync.OnceFunc(func() { s.keys.Add(int64(len(slices.Collect(keys)))) })
-	return context.WithValue(ctx, announcedKeys{}, count)
+	return announced{s.Store, count}
 }
 
-func (s *readingAhead) Get(ctx context.Context, key string) (*store.Response, store.Tier, bool) {
-	if count, announced := ctx.Value(announcedKeys{}).(func()); announced {
-		count()
-	}
+type announced struct {
+	store.Store
+	count func()
+}
+
+func (s announced) Get(ctx context.Context, key string) (*store.Response, store.Tier, bool) {
+	s.count()
 	return s.Store.Get(ctx, key)
 }
 

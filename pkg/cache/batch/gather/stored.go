@@ -41,13 +41,13 @@ func (j *Job) Read(ctx context.Context) *Results {
 	r.Elements = make([]Element, len(j.Batch.IDs))
 
 	positions := r.Missing()
-	getKeysCtx := j.readAhead(ctx, positions, underGetKey)
-	allSecondKeysCtx := j.readAhead(ctx, positions, underSecondKey)
+	getKeys := j.readAhead(from, positions, underGetKey)
+	allSecondKeys := j.readAhead(from, positions, underSecondKey)
 	isSettled := make([]bool, len(positions)) // the element needs no further read
 
 	// Read each GET's key, and settle the elements that have a response there.
 	InParallel(positions, func(i int) {
-		get := r.lookUpGet(getKeysCtx, from, i)
+		get := r.lookUpGet(ctx, getKeys, i)
 		if get == nil {
 			return
 		}
@@ -56,25 +56,25 @@ func (j *Job) Read(ctx context.Context) *Results {
 		// it or lets it go. It runs at once, so that such responses do not pile up. The price is that memcached is also
 		// asked for the second keys of other elements, which may not need them.
 		if r.Elements[i].From == Missing {
-			r.lookUpSecond(allSecondKeysCtx, from, i, get)
+			r.lookUpSecond(ctx, allSecondKeys, i, get)
 		}
 		isSettled[i] = true
 	})
 
 	// The remaining elements are known by now, so only their second keys are read ahead.
 	remaining := slices.DeleteFunc(slices.Clone(positions), func(i int) bool { return isSettled[i] })
-	remainingSecondKeysCtx := j.readAhead(ctx, remaining, underSecondKey)
-	InParallel(remaining, func(i int) { r.lookUpSecond(remainingSecondKeysCtx, from, i, nil) })
+	remainingSecondKeys := j.readAhead(from, remaining, underSecondKey)
+	InParallel(remaining, func(i int) { r.lookUpSecond(ctx, remainingSecondKeys, i, nil) })
 
 	return r
 }
 
-// readAhead returns a context in which the store reads one key of several elements together. It costs nothing until the
-// first of these keys is read.
-func (j *Job) readAhead(ctx context.Context, positions []int, isSecondKey bool) context.Context {
-	return j.Cache.ReadAhead(ctx, j.Request.Dataset, func(yield func(string) bool) {
+// readAhead returns a store for one pass over one key of several elements, so that memcached gets a few requests for
+// all of them. The keys are computed only if the memory tier lacks one.
+func (j *Job) readAhead(from store.Store, positions []int, isSecondKey bool) store.Store {
+	return store.ReadAhead(from, func(yield func(string) bool) {
 		for _, i := range positions {
-			wantsMore := yield(j.keyOf(i, isSecondKey))
+			wantsMore := yield(httpcache.KeyIn(j.Request.Dataset, j.keyOf(i, isSecondKey)))
 			if !wantsMore {
 				return
 			}

@@ -1,7 +1,6 @@
 package gather_test
 
 import (
-	"context"
 	"fmt"
 	"iter"
 	"net/http"
@@ -177,11 +176,11 @@ func TestMissingElementIsStoredWithTheTagsOfItsGet(t *testing.T) {
 // readingOneAhead is a store that takes only the first of the announced keys.
 type readingOneAhead struct{ store.Store }
 
-func (readingOneAhead) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
+func (s readingOneAhead) ReadAhead(keys iter.Seq[string]) store.Store {
 	for range keys {
 		break
 	}
-	return ctx
+	return s
 }
 
 func TestStoreMayStopReadingAhead(t *testing.T) {

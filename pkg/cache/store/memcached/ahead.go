@@ -7,8 +7,11 @@ import (
 	"iter"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/bradfitz/gomemcache/memcache"
+
+	"mirrornet/pkg/cache/store"
 )
 
 const (
@@ -28,16 +31,14 @@ func (v *keyVersions) of(key string) *atomic.Uint32 {
 	return &v[maphash.String(versionSeed, key)%uint64(len(v))]
 }
 
-// readAhead holds the keys that a caller has announced. The first Get of a key fetches its whole group, so a caller
-// that stops early has read little in vain.
+// readAhead is the tier for a caller that has announced its keys. The first Get of a key fetches its whole group, so a
+// caller that stops early has read little in vain.
 type readAhead struct {
+	*Store
 	plan func() map[string]*keyAhead // by key; computed once
 	// ended is set after an incomplete reply. The remaining keys are then read as if they had not been announced.
 	ended atomic.Bool
 }
-
-// readAheadOf is the key of a readAhead in a context.
-type readAheadOf struct{ tier *Store }
 
 // keyGroup is the keys of one round trip.
 type keyGroup struct {
@@ -58,10 +59,19 @@ type keyAhead struct {
 	item    *memcache.Item // nil on a miss
 }
 
-// ReadAhead implements [store.ReadAheader]. A Get with the result may wait for one more round trip.
-func (m *Store) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
+// ReadAhead implements [store.ReadAheader]. A Get of the result may wait for one more round trip.
+func (m *Store) ReadAhead(keys iter.Seq[string]) store.Store {
 	plan := sync.OnceValue(func() map[string]*keyAhead { return m.group(keys) })
-	return context.WithValue(ctx, readAheadOf{m}, &readAhead{plan: plan})
+	return &readAhead{Store: m, plan: plan}
+}
+
+func (a *readAhead) Get(ctx context.Context, key string) (*store.Response, store.Tier, bool) {
+	r, _, from, ok := a.GetWithTTL(ctx, key)
+	return r, from, ok
+}
+
+func (a *readAhead) GetWithTTL(ctx context.Context, key string) (*store.Response, time.Duration, store.Tier, bool) {
+	return a.get(ctx, a, key)
 }
 
 // group divides keys into round trips.
@@ -89,8 +99,9 @@ func (m *Store) group(keys iter.Seq[string]) map[string]*keyAhead {
 
 // takeReadAhead returns the item of an announced key, which is nil on a miss. Unless known is set, the caller must ask
 // the server.
-func (m *Store) takeReadAhead(ctx context.Context, name, key string) (item *memcache.Item, known bool) {
-	ahead, _ := ctx.Value(readAheadOf{m}).(*readAhead)
+func (m *Store) takeReadAhead(
+	ctx context.Context, ahead *readAhead, name, key string,
+) (item *memcache.Item, known bool) {
 	if ahead == nil {
 		return nil, false
 	}

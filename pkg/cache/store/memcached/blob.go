@@ -10,7 +10,7 @@ import (
 // LoadBlob is like [Store.GetBlob], but tells failures apart. It returns nil for a missing blob, an empty
 // slice for a damaged one, and an error if the server does not respond. It is not counted in Stats.
 func (m *Store) LoadBlob(ctx context.Context, name string) ([]byte, error) {
-	r, _, err := m.read(ctx, m.place(store.BlobKey(name)), store.BlobKey(name))
+	r, _, err := m.read(ctx, nil, m.place(store.BlobKey(name)), store.BlobKey(name))
 	if errors.Is(err, errTorn) || store.IsUnusable(err) {
 		return []byte{}, nil
 	}

@@ -38,8 +38,8 @@ var (
 
 // read fetches and decodes the record for key. On a miss it returns nil and no error. It starts no further request once
 // the timeout has elapsed.
-func (m *Store) read(ctx context.Context, at slot, key string) (*store.Response, time.Time, error) {
-	item, known := m.takeReadAhead(ctx, at.name, key)
+func (m *Store) read(ctx context.Context, ahead *readAhead, at slot, key string) (*store.Response, time.Time, error) {
+	item, known := m.takeReadAhead(ctx, ahead, at.name, key)
 	began := time.Now()
 
 	var err error
@@ -59,7 +59,7 @@ func (m *Store) read(ctx context.Context, at slot, key string) (*store.Response,
 		if budget.AwaitStored(ctx, memory) != nil {
 			return nil, time.Time{}, nil
 		}
-		return m.read(ctx, at, key)
+		return m.read(ctx, ahead, at, key)
 	}
 
 	if chunked {

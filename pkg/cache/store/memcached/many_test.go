@@ -206,14 +206,14 @@ func TestReadingAheadMissesNoOwnWrite(t *testing.T) {
 				storetest.RunInBackground(t, m)
 			}
 
-			ctx := m.ReadAhead(t.Context(), slices.Values(keys))
-			m.Get(ctx, "first")
+			ahead := m.ReadAhead(slices.Values(keys))
+			ahead.Get(t.Context(), "first")
 			storetest.PutAll(t, m, []string{"first", "replaced", "added"}, 20)
 			m.Delete(t.Context(), "deleted")
 			drained(t, m)
 
 			for key, want := range map[string]int{"first": 20, "replaced": 20, "added": 20, "deleted": -1} {
-				if got := storetest.LengthOf(ctx, m, key); got != want {
+				if got := storetest.LengthOf(t.Context(), ahead, key); got != want {
 					t.Errorf("%s has the length %d, want %d", key, got, want)
 				}
 			}

@@ -140,14 +140,22 @@ func (m *Store) Run(ctx context.Context) error {
 
 // Get implements [store.Store]. It returns within 2.5 times the Timeout.
 func (m *Store) Get(ctx context.Context, key string) (*store.Response, store.Tier, bool) {
-	r, _, from, ok := m.GetWithTTL(ctx, key)
+	r, _, from, ok := m.get(ctx, nil, key)
 	return r, from, ok
 }
 
 // GetWithTTL implements [store.TTLStore].
 func (m *Store) GetWithTTL(ctx context.Context, key string) (*store.Response, time.Duration, store.Tier, bool) {
+	return m.get(ctx, nil, key)
+}
+
+// get looks in the queue, and then asks the server. ahead is nil unless the caller has announced its keys.
+func (m *Store) get(
+	ctx context.Context, ahead *readAhead, key string,
+) (*store.Response, time.Duration, store.Tier, bool) {
 	now := m.now()
 	at := m.place(key)
+
 	if op := at.server.queue.find(key); op != nil {
 		if left := op.until.Sub(now); op.response != nil && left > 0 {
 			m.hits.Add(1)
@@ -156,16 +164,19 @@ func (m *Store) GetWithTTL(ctx context.Context, key string) (*store.Response, ti
 		m.misses.Add(1)
 		return nil, 0, "", false
 	}
+
 	if m.suspended.Load() && !strings.HasPrefix(key, store.BlobKey("")) {
 		m.misses.Add(1)
 		return nil, 0, "", false
 	}
-	r, until, err := m.read(ctx, at, key)
+
+	r, until, err := m.read(ctx, ahead, at, key)
 	if err != nil {
 		m.count(err)
 		m.misses.Add(1)
 		return nil, 0, "", false
 	}
+
 	left := until.Sub(now)
 	if r == nil || left <= 0 {
 		m.misses.Add(1)

@@ -212,13 +212,13 @@ func TestNewSecretStartsColdButKeepsBlobs(t *testing.T) {
 	m.PutBlob(t.Context(), "catalogue", []byte("text"))
 	storetest.RunInBackground(t, m)
 
-	ahead := m.ReadAhead(t.Context(), slices.Values(keys))
-	if _, _, found := m.Get(ahead, "a"); !found {
+	ahead := m.ReadAhead(slices.Values(keys))
+	if _, _, found := ahead.Get(t.Context(), "a"); !found {
 		t.Error("a miss under the old secret")
 	}
 
 	current.Store([]byte("new"))
-	if _, _, found := m.Get(ahead, "b"); found || m.Stats().Foreign > 0 {
+	if _, _, found := ahead.Get(t.Context(), "b"); found || m.Stats().Foreign > 0 {
 		t.Errorf("under the new secret: found %t, %+v", found, m.Stats())
 	}
 

@@ -115,8 +115,13 @@ func (s *stack) noteHitAboveDisk(key string) {
 func isLong(r *store.Response) bool { return r.Body.Source() != nil }
 
 // ReadAhead implements [store.ReadAheader]. Memcached is not asked for the keys that the memory tier has.
-func (s *stack) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
-	return store.ReadAhead(ctx, s.Memcached, func(yield func(string) bool) {
+func (s *stack) ReadAhead(keys iter.Seq[string]) store.Store {
+	if s.Memcached == nil {
+		return s
+	}
+
+	ahead := *s
+	ahead.Memcached = store.ReadAhead(s.Memcached, func(yield func(string) bool) {
 		for key := range keys {
 			isInMemory := s.Memory != nil && s.Memory.Has(key)
 			if !isInMemory && !yield(key) {
@@ -124,6 +129,7 @@ func (s *stack) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Co
 			}
 		}
 	})
+	return &ahead
 }
 
 func (s *stack) Put(ctx context.Context, r *store.Response, keep time.Duration) {

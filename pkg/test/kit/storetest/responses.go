@@ -84,14 +84,14 @@ func Sequence(key string, n int) *store.Response {
 
 // FoundAhead reads keys concurrently, as a batch does. It returns the number of hits.
 func FoundAhead(t *testing.T, s store.Store, keys []string) int {
-	ctx := store.ReadAhead(t.Context(), s, slices.Values(keys))
+	ahead := store.ReadAhead(s, slices.Values(keys))
 	hits := make(chan string, len(keys))
 
 	var all sync.WaitGroup
 	for first := range 8 {
 		all.Go(func() {
 			for i := first; i < len(keys); i += 8 {
-				if _, _, ok := s.Get(ctx, keys[i]); ok {
+				if _, _, ok := ahead.Get(t.Context(), keys[i]); ok {
 					hits <- keys[i]
 				}
 			}
