@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/util/singleflight"
 )
 
 // A miss can bring new data before a poll does. This file holds such a response until the node has decided whether to
@@ -162,11 +163,13 @@ func (v *View) mayLeadForMiss(name string) (now, ifAway bool) {
 
 // catchUpWithRegion follows a node of another region. All requests that have got the same data from it share one call.
 func (p *poller) catchUpWithRegion(node fetch.Source, got label) {
-	// After an error the node has not switched, so the response is refused.
-	_, _, _ = p.regionQueries.Do(p.ctx, got.keyAt(node.Name), func(ctx context.Context) (struct{}, error) {
+	query := func(ctx context.Context, _ func(struct{}) bool) (struct{}, error) {
 		_, err := p.queryPeer(ctx, node, overdueAfter, false)
 		return struct{}{}, err
-	})
+	}
+
+	// After an error the node has not switched, so the response is refused.
+	_, _, _ = p.regionQueries.Do(p.ctx, got.keyAt(node.Name), singleflight.Work[struct{}]{Run: query})
 }
 
 // CheckLeader returns once the node knows whether the leading origin has just failed, if the verdict on a source's

@@ -9,7 +9,7 @@ import (
 
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/transport/fetch"
-	"mirrornet/pkg/util/singleflight/collapse"
+	"mirrornet/pkg/util/singleflight"
 	"mirrornet/pkg/util/ttlmap"
 )
 
@@ -30,7 +30,7 @@ type inquiries struct {
 
 // sharedResults lets all requests with the same key share one inquiry, even one that has failed.
 type sharedResults[V any] struct {
-	running collapse.Group[string, V]
+	running singleflight.Group[string, V]
 	recent  ttlmap.Map[V]
 }
 
@@ -39,14 +39,16 @@ func (s *sharedResults[V]) get(key string, inquire func(context.Context) V) V {
 		return result
 	}
 
-	result, _, _ := s.running.Do(context.Background(), key, func(ctx context.Context) (V, error) { // it cannot fail
+	run := func(ctx context.Context, _ func(V) bool) (V, error) {
 		ctx, cancel := context.WithTimeout(ctx, inquiryTimeout)
 		defer cancel()
 
 		result := inquire(ctx)
 		s.recent.Put(key, result, time.Now().Add(pollInterval), time.Now())
 		return result, nil
-	})
+	}
+
+	result, _, _ := s.running.Do(context.Background(), key, singleflight.Work[V]{Run: run}) // it cannot fail
 	return result
 }
 

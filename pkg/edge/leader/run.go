@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/status"
-	"mirrornet/pkg/util/singleflight/collapse"
+	"mirrornet/pkg/util/singleflight"
 	"mirrornet/pkg/util/ttlmap"
 )
 
@@ -31,8 +31,8 @@ type poller struct {
 	started       time.Time
 	messages      chan message
 	running       sync.WaitGroup
-	regionQueries collapse.Group[string, struct{}] // calls to other regions' nodes
-	unexplained   ttlmap.Map[bool]                 // labels of responses that a poll could not confirm
+	regionQueries singleflight.Group[string, struct{}] // calls to other regions' nodes
+	unexplained   ttlmap.Map[bool]                     // labels of responses that a poll could not confirm
 
 	// Only Run uses these.
 	adviceUntil   time.Time // until when the node looks for an adviser although it has a catalogue; may be zero

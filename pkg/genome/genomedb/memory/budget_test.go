@@ -9,7 +9,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"mirrornet/pkg/util/singleflight/collapse"
+	"mirrornet/pkg/util/singleflight"
 )
 
 // useBudget starts a test with empty caches.
@@ -172,7 +172,7 @@ func TestFailedLoadsAreNotCached(t *testing.T) {
 		t.Errorf("after an error: %v, cached %v", err, holds(&m, 1))
 	}
 
-	var panicked *collapse.PanicError
+	var panicked *singleflight.PanicError
 	_, err = m.Get(t.Context(), 1, func(context.Context) (any, int64, error) { panic("index out of range") })
 	if !errors.As(err, &panicked) || len(m.loading) > 0 {
 		t.Errorf("after a panic: %v, %d loads", err, len(m.loading))

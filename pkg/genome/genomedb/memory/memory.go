@@ -18,7 +18,7 @@ import (
 	"sync"
 	"unsafe"
 
-	"mirrornet/pkg/util/singleflight/collapse"
+	"mirrornet/pkg/util/singleflight"
 )
 
 // LRU is a loading cache. The zero value is limited only by the budget. A value larger than the limit or the budget is
@@ -63,7 +63,7 @@ func (lru *LRU[K]) Lookup(key K) (data any, ok bool) {
 }
 
 // Get returns the value for key. On a miss it calls read, which returns the value and its approximate size in bytes.
-// Concurrent misses of one key share one call. If read panics, the error is a [*collapse.PanicError].
+// Concurrent misses of one key share one call. If read panics, the error is a [*singleflight.PanicError].
 func (lru *LRU[K]) Get(ctx context.Context, key K, read func(context.Context) (data any, size int64, err error)) (any,
 	error) {
 	for {
@@ -120,7 +120,7 @@ func (lru *LRU[K]) run(ctx context.Context, key K, l *load, read func(context.Co
 	l.abandoned = true // stays if read ends the goroutine
 	defer func() {
 		if p := recover(); p != nil {
-			l.err, l.abandoned = &collapse.PanicError{Value: p, Stack: debug.Stack()}, false
+			l.err, l.abandoned = &singleflight.PanicError{Value: p, Stack: debug.Stack()}, false
 		}
 
 		lru.mu.Lock()

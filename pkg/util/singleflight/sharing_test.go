@@ -1,4 +1,4 @@
-package collapse
+package singleflight_test
 
 import (
 	"context"
@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"mirrornet/pkg/util/singleflight"
 )
 
 type result struct {
@@ -21,11 +23,18 @@ type result struct {
 	err    error
 }
 
+// plain returns work that does not publish its result early.
+func plain(fn func(context.Context) (int, error)) singleflight.Work[int] {
+	return singleflight.Work[int]{Run: func(ctx context.Context, _ func(int) bool) (int, error) { return fn(ctx) }}
+}
+
 // do starts a Do and returns the channel of its result.
-func do(g *Group[string, int], ctx context.Context, key string, fn func(context.Context) (int, error)) <-chan result {
+func do(
+	g *singleflight.Group[string, int], ctx context.Context, key string, fn func(context.Context) (int, error),
+) <-chan result {
 	ch := make(chan result, 1)
 	go func() {
-		v, shared, err := g.Do(ctx, key, fn)
+		v, shared, err := g.Do(ctx, key, plain(fn))
 		ch <- result{v, shared, err}
 	}()
 	return ch
@@ -33,12 +42,9 @@ func do(g *Group[string, int], ctx context.Context, key string, fn func(context.
 
 type traceKey struct{}
 
-// running is the number of keys with a call that is waited for.
-func (g *Group[K, V]) running() int { return g.flights.Len() }
-
 func TestConcurrentCallersShareOneCall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var g Group[string, int]
+		var g singleflight.Group[string, int]
 		var calls atomic.Int32
 		fn := func(context.Context) (int, error) {
 			<-time.After(time.Second)
@@ -68,7 +74,7 @@ func TestConcurrentCallersShareOneCall(t *testing.T) {
 		if r := <-do(&g, t.Context(), "k", fn); r != (result{2, false, nil}) {
 			t.Errorf("afterwards: %+v", r)
 		}
-		if g.running() != 0 {
+		if g.Len() != 0 {
 			t.Error("a finished call is still registered")
 		}
 	})
@@ -76,7 +82,7 @@ func TestConcurrentCallersShareOneCall(t *testing.T) {
 
 func TestWaitersCancelIndependently(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var g Group[string, int]
+		var g singleflight.Group[string, int]
 		mine := errors.New("mine")
 		first, leave := context.WithCancelCause(context.WithValue(t.Context(), traceKey{}, "v"))
 		short, stop := context.WithTimeout(t.Context(), time.Second)
@@ -112,7 +118,7 @@ func TestWaitersCancelIndependently(t *testing.T) {
 
 func TestAbandonedIsCancelledAndFreesItsKey(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var g Group[string, int]
+		var g singleflight.Group[string, int]
 		cause := make(chan error, 1)
 		slow := func(ctx context.Context) (int, error) {
 			<-ctx.Done()
@@ -126,7 +132,7 @@ func TestAbandonedIsCancelledAndFreesItsKey(t *testing.T) {
 		cancel()
 		<-a
 		<-b
-		if err := <-cause; err != ErrAbandoned {
+		if err := <-cause; err != singleflight.ErrAbandoned {
 			t.Errorf("cause %v", err)
 		}
 		// The key is free. The end of the old call must not remove the new call.
@@ -140,20 +146,20 @@ func TestAbandonedIsCancelledAndFreesItsKey(t *testing.T) {
 }
 
 func TestEndedContextStartsNothing(t *testing.T) {
-	var g Group[string, int]
+	var g singleflight.Group[string, int]
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(io.EOF)
-	_, shared, err := g.Do(ctx, "k", func(context.Context) (int, error) { t.Error("called"); return 0, nil })
-	if err != io.EOF || shared || g.running() != 0 {
+	_, shared, err := g.Do(ctx, "k", plain(func(context.Context) (int, error) { t.Error("called"); return 0, nil }))
+	if err != io.EOF || shared || g.Len() != 0 {
 		t.Errorf("%v %v", shared, err)
 	}
 }
 
 func TestContextEndsAfterReturn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var g Group[string, int]
+		var g singleflight.Group[string, int]
 		var work context.Context
-		_, _, _ = g.Do(t.Context(), "k", func(ctx context.Context) (int, error) { work = ctx; return 0, nil })
+		_, _, _ = g.Do(t.Context(), "k", plain(func(ctx context.Context) (int, error) { work = ctx; return 0, nil }))
 		synctest.Wait()
 		if work.Err() == nil {
 			t.Error("the function's context was never cancelled")
@@ -167,17 +173,17 @@ func TestPanicAndGoexit(t *testing.T) {
 		check func(error) bool
 	}{
 		"value": {func() { panic("boom") }, func(err error) bool {
-			var p *PanicError
-			return errors.As(err, &p) && p.Value == "boom" && strings.Contains(string(p.Stack), "collapse_test.go") &&
+			var p *singleflight.PanicError
+			return errors.As(err, &p) && p.Value == "boom" && strings.Contains(string(p.Stack), "sharing_test.go") &&
 				!strings.Contains(err.Error(), "boom")
 		}},
 		"error":  {func() { panic(fmt.Errorf("x: %w", io.EOF)) }, func(err error) bool { return errors.Is(err, io.EOF) }},
 		"nil":    {func() { panic(nil) }, func(err error) bool { var p *runtime.PanicNilError; return errors.As(err, &p) }},
-		"Goexit": {runtime.Goexit, func(err error) bool { return err == ErrGoexit }},
+		"Goexit": {runtime.Goexit, func(err error) bool { return err == singleflight.ErrGoexit }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				var g Group[string, int]
+				var g singleflight.Group[string, int]
 				fn := func(context.Context) (int, error) { <-time.After(time.Nanosecond); c.fn(); return 1, nil }
 				a, b := do(&g, t.Context(), "k", fn), do(&g, t.Context(), "k", fn)
 				for _, ch := range []<-chan result{a, b} {
@@ -194,12 +200,12 @@ func TestPanicAndGoexit(t *testing.T) {
 }
 
 // A published result reaches current and later callers. The function continues after all callers have left.
-func TestShare(t *testing.T) {
+func TestPublish(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var g Group[string, int]
+		var g singleflight.Group[string, int]
 		finish := make(chan struct{})
 		ended := make(chan error, 1)
-		fn := func(ctx context.Context, publish func(int)) (int, error) {
+		fn := func(ctx context.Context, publish func(int) bool) (int, error) {
 			<-time.After(time.Second)
 			publish(1)
 			<-finish
@@ -209,7 +215,7 @@ func TestShare(t *testing.T) {
 		share := func(ctx context.Context) <-chan result {
 			ch := make(chan result, 1)
 			go func() {
-				v, shared, err := g.Share(ctx, "k", fn)
+				v, shared, err := g.Do(ctx, "k", singleflight.Work[int]{Run: fn})
 				ch <- result{v, shared, err}
 			}()
 			return ch
@@ -228,7 +234,7 @@ func TestShare(t *testing.T) {
 		if r := <-share(t.Context()); r != (result{1, true, nil}) {
 			t.Errorf("later caller: %+v", r)
 		}
-		if g.running() != 1 {
+		if g.Len() != 1 {
 			t.Error("the key is free while the function runs")
 		}
 		close(finish)
@@ -236,7 +242,7 @@ func TestShare(t *testing.T) {
 			t.Errorf("cancelled after its callers received the result: %v", err)
 		}
 		synctest.Wait()
-		if g.running() != 0 {
+		if g.Len() != 0 {
 			t.Error("a finished call is still registered")
 		}
 	})
@@ -245,15 +251,16 @@ func TestShare(t *testing.T) {
 // A panic after publication reaches no caller.
 func TestPanicAfterPublish(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var g Group[string, int]
-		v, _, err := g.Share(t.Context(), "k", func(_ context.Context, publish func(int)) (int, error) {
+		var g singleflight.Group[string, int]
+		run := func(_ context.Context, publish func(int) bool) (int, error) {
 			publish(1)
 			publish(2)
 			return 0, nil
-		})
+		}
+		v, _, err := g.Do(t.Context(), "k", singleflight.Work[int]{Run: run})
 		synctest.Wait()
-		if v != 1 || err != nil || g.running() != 0 {
-			t.Errorf("%d %v, %d kept", v, err, g.running())
+		if v != 1 || err != nil || g.Len() != 0 {
+			t.Errorf("%d %v, %d kept", v, err, g.Len())
 		}
 	})
 }
@@ -280,7 +287,7 @@ type modelCaller struct {
 }
 
 func model(rt *rapid.T, steps []int) {
-	var g Group[string, int]
+	var g singleflight.Group[string, int]
 	current := map[string]*modelCall{} // by key, waited for
 	callers := map[int]modelCaller{}
 	nextCall, nextCaller := 0, 0
@@ -359,8 +366,8 @@ func model(rt *rapid.T, steps []int) {
 			}
 			synctest.Wait()
 		}
-		if g.running() != len(current) {
-			rt.Fatalf("%d calls are waited for, the group has %d", len(current), g.running())
+		if g.Len() != len(current) {
+			rt.Fatalf("%d calls are waited for, the group has %d", len(current), g.Len())
 		}
 	}
 	for _, c := range open {
@@ -384,10 +391,9 @@ func pick(callers map[int]modelCaller, n int) int {
 }
 
 func ExampleGroup() {
-	var g Group[string, string]
-	v, shared, err := g.Do(context.Background(), "/info/ping", func(context.Context) (string, error) {
-		return "asked the origin", nil
-	})
+	var g singleflight.Group[string, string]
+	ask := func(context.Context, func(string) bool) (string, error) { return "asked the origin", nil }
+	v, shared, err := g.Do(context.Background(), "/info/ping", singleflight.Work[string]{Run: ask})
 	fmt.Println(v, shared, err)
 	// Output: asked the origin false <nil>
 }
