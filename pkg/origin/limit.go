@@ -21,11 +21,9 @@ type LimitConfig struct {
 	Limiter *ratelimit.Limiter
 	// Exempt lists the clients that are not limited.
 	Exempt []netip.Prefix
-	// Edges lists the addresses of edges. If EdgeKeys is set, an edge may name its client in a signed header, and the
-	// edge's own requests are not counted.
-	Edges    []netip.Prefix
-	EdgeKeys *clientsig.Keys
-	// EdgeKeyFile, if not nil, replaces EdgeKeys.
+	// Edges lists the addresses of edges. If EdgeKeyFile is set, an edge may name its client in a signed header, and
+	// the edge's own requests are not counted.
+	Edges       []netip.Prefix
 	EdgeKeyFile *clientsig.File
 	Now         func() time.Time // nil: time.Now
 }
@@ -33,7 +31,6 @@ type LimitConfig struct {
 // limiter responds with 429 to clients that exceed the rate limit.
 type limiter struct {
 	LimitConfig
-	verify func(field string, now time.Time) (netip.Addr, error) // nil without keys
 	logger *slog.Logger
 	warned atomic.Int64 // Unix time of the last warning
 }
@@ -43,14 +40,7 @@ func newLimiter(c LimitConfig, logger *slog.Logger) *limiter {
 		c.Now = time.Now
 	}
 
-	l := &limiter{LimitConfig: c, logger: logger}
-	switch {
-	case c.EdgeKeyFile != nil:
-		l.verify = c.EdgeKeyFile.Verify
-	case c.EdgeKeys != nil:
-		l.verify = c.EdgeKeys.Verify
-	}
-	return l
+	return &limiter{LimitConfig: c, logger: logger}
 }
 
 // client returns the client's address and reports whether the request is an edge's own. It always removes the signed
@@ -63,7 +53,7 @@ func (l *limiter) client(r *http.Request) (client netip.Addr, edge bool) {
 		return netip.Addr{}, false
 	}
 	from := peer.Addr().Unmap()
-	if l.verify == nil || !within(l.Edges, from) {
+	if l.EdgeKeyFile == nil || !within(l.Edges, from) {
 		return from, false
 	}
 	if len(fields) == 0 {
@@ -76,7 +66,7 @@ func (l *limiter) client(r *http.Request) (client netip.Addr, edge bool) {
 	if len(fields) > 1 {
 		field = ""
 	}
-	who, err := l.verify(field, l.Now())
+	who, err := l.EdgeKeyFile.Verify(field, l.Now())
 	if err != nil {
 		l.warn(from, err.Error())
 		return from, false

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -18,10 +20,7 @@ import (
 // TestLimits checks which client each request counts against, and the X-RateLimit headers.
 func TestLimits(t *testing.T) {
 	now := time.Date(2026, 11, 25, 12, 59, 57, 500e6, time.UTC)
-	keys, err := clientsig.New([][]byte{[]byte("a key of the edges")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	keys := edgeKeyFile(t)
 	l, err := ratelimit.New(ratelimit.Config{Windows: ratelimit.Ensembl(3, 0), Now: func() time.Time { return now }})
 	if err != nil {
 		t.Fatal(err)
@@ -31,14 +30,14 @@ func TestLimits(t *testing.T) {
 		Modules: []ensembl.Module{testModule()},
 		Genome:  tiny(t),
 		Logger:  slog.New(slog.NewTextHandler(&log, nil)),
-		Rate: LimitConfig{Limiter: l, Edges: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}, EdgeKeys: keys,
+		Rate: LimitConfig{Limiter: l, Edges: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}, EdgeKeyFile: keys,
 			Exempt: []netip.Prefix{netip.MustParsePrefix("198.51.100.0/24")}, Now: func() time.Time { return now }},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	as := func(client string) string { return keys.Sign(netip.MustParseAddr(client), now) }
-	self := keys.Sign(netip.Addr{}, now)
+	as := func(client string) string { return keys.Keys().Sign(netip.MustParseAddr(client), now) }
+	self := keys.Keys().Sign(netip.Addr{}, now)
 	for i, tc := range []struct {
 		from, field, target string
 		code                int
@@ -91,15 +90,12 @@ func TestLimits(t *testing.T) {
 
 func TestWhichRequestsOfAnEdgeAreWarnedOf(t *testing.T) {
 	now := time.Unix(1e9, 0)
-	keys, err := clientsig.New([][]byte{[]byte("a key of the edges")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	keys := edgeKeyFile(t)
 
 	var log bytes.Buffer
-	l := newLimiter(LimitConfig{Edges: []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")}, EdgeKeys: keys,
+	l := newLimiter(LimitConfig{Edges: []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")}, EdgeKeyFile: keys,
 		Now: func() time.Time { return now }}, slog.New(slog.NewTextHandler(&log, nil)))
-	signed := keys.Sign(netip.MustParseAddr("198.51.100.7"), now)
+	signed := keys.Keys().Sign(netip.MustParseAddr("198.51.100.7"), now)
 
 	for i, c := range []struct {
 		later         time.Duration
@@ -126,4 +122,18 @@ func TestWhichRequestsOfAnEdgeAreWarnedOf(t *testing.T) {
 			t.Errorf("request %d: %s, %v: %s", i, client, isOwn, &log)
 		}
 	}
+}
+
+func edgeKeyFile(t *testing.T) *clientsig.File {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "origin.key")
+	if err := os.WriteFile(path, []byte("YSBrZXkgb2YgdGhlIGVkZw==\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	keys, err := clientsig.OpenFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return keys
 }
