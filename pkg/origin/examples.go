@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/genome/genomedb"
-	"mirrornet/pkg/origin/coverage"
 	"mirrornet/pkg/origin/describe"
 	"mirrornet/pkg/origin/examples"
 	"mirrornet/pkg/protocol/apispec"
@@ -51,7 +50,7 @@ func (d *dispatcher) tryExamples(
 	defer cancel()
 	unserved := map[string]bool{}
 	for id, e := range d.endpoints {
-		unserved[id] = coverage.IsUnserved(ctx, e, d.cfg.call(genome))
+		unserved[id] = e.IsUnserved(ctx, d.cfg.call(genome))
 		for _, target := range e.Spec.Canaries {
 			s.canaries[target] = true
 		}

@@ -119,9 +119,10 @@ func TestHasContent(t *testing.T) {
 
 // An endpoint whose database is missing still responds, but is not listed.
 func TestNeeds(t *testing.T) {
-	for kind, want := range map[string]int{"": 1, "core": 1, "wibble": 0} {
+	for kind, want := range map[ensembl.Data]int{"": 1, "core": 1, "funcgen": 0} {
 		m := exampleModule([]string{"/said/works"}, nil)
-		m.Endpoints[0].Needs = kind
+		m.Endpoints[0].Uses = ensembl.Uses{Essential: kind}.Always
+		m = ensembl.NewModule(m.Name, m.Endpoints)
 		h, err := New(Config{Modules: []ensembl.Module{m}, Genome: tinyOf(t, 115)})
 		if err != nil {
 			t.Fatal(err)

@@ -85,7 +85,7 @@ func testFallback(t *testing.T, genome *genomedb.Registry) {
 		{"/any/h1", far},
 		{"/any/y1?species=yeti", local},
 		{"/gene/human/h1", local},
-		{"/gene/human/h1?reads=Variation", local},
+		{"/gene/human/h1?db_type=Variation", local},
 		{"/gene/human/h1?reads=cdna", local},
 		{"/gene/human/h1?odd=0&even=", local},
 		{"/gene/human/h1?reads=funcgen", far},

@@ -97,7 +97,7 @@ func misdirected(absent *genomedb.AbsentError) *ensembl.Error {
 // request. sure is false if the request may read other databases too, because it names no species.
 func checkDeclaredReads(e *ensembl.Endpoint, call ensembl.Call) (sure bool, err error) {
 	species, named := call.Genome.Resolve(call.Path["species"])
-	if coverage.ReadsAllSpecies(e) || !named {
+	if e.ReadsAllSpecies() || !named {
 		return false, nil
 	}
 	reads := coverage.ReadsOf(e, call)

@@ -115,19 +115,17 @@ func findGenes(ctx context.Context, c ensembl.Call) (batch ensembl.Answer, _ err
 	return batch, nil
 }
 
-// readsOf lets a request say what it reads.
-func readsOf(c ensembl.Call) ensembl.Reads {
+// usesOf lets a request say what it reads.
+func usesOf(c ensembl.Call) ensembl.Uses {
 	switch kind := c.Query.Get("reads"); kind {
-	case "ontology", "compara":
-		return ensembl.Reads{Shared: []string{kind}}
 	case "cache":
-		return ensembl.Reads{OtherRelease: true}
+		return ensembl.Uses{From: ensembl.Dumps, OtherRelease: true}
 	case "plugin":
-		return ensembl.Reads{LackingOptions: []string{kind}}
+		return ensembl.Uses{From: ensembl.Dumps, Optional: []ensembl.Data{"option:plugin"}}
 	case "files":
-		return ensembl.Reads{FromFiles: true}
+		return ensembl.Uses{From: ensembl.Files}
 	default:
-		return ensembl.Reads{Species: []string{kind}}
+		return ensembl.Uses{From: ensembl.Dumps, Consulted: []ensembl.Data{ensembl.Data(kind)}}
 	}
 }
 
@@ -151,15 +149,16 @@ func declare(route string, handle func(context.Context, ensembl.Call) (ensembl.A
 		spec.Body = &apispec.Body{ListOf: "ids", Safe: true,
 			Fields: []apispec.Param{{Name: "ids", In: apispec.InQuery, Type: apispec.String, Repeated: true}}}
 	}
-	return ensembl.Endpoint{Spec: spec, Handle: handle, Reads: readsOf}
+	return ensembl.NewModule("genes", []ensembl.Endpoint{{Spec: spec, Handle: handle, Uses: usesOf}}).Endpoints[0]
 }
 
 func geneModule() ensembl.Module {
 	one := func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) { return findGene(ctx, c.Path["id"]) }
 
-	batch, anywhere, own := declare("POST /id", findGenes), declare("GET /any/{id}", one), declare("GET /own/{id}", one)
+	batch, own := declare("POST /id", findGenes), declare("GET /own/{id}", one)
+	anywhere := ensembl.Endpoint{Spec: declare("GET /any/{id}", nil).Spec, Handle: one}
 	batch.Spec.Body.Elements = &apispec.Elements{Get: "GET_id_id", Param: "id", Join: apispec.JoinList}
-	anywhere.Reads, anywhere.Spec.Tags, own.NeverForward = nil, nil, true
+	anywhere.Spec.Tags, own.NeverForward = nil, true
 
 	stream := declare("POST /stream/{species}", findGenes)
 	stream.Spec.Formats = []string{apispec.JSON, apispec.NDJSON}

@@ -122,7 +122,7 @@ func (c *Coverage) MayHideDiffering(call ensembl.Call, gap Gap) bool {
 
 // Before returns the gap to the complete data that is known before the handler runs.
 func (c *Coverage) Before(ctx context.Context, e *ensembl.Endpoint, call ensembl.Call) (Gap, error) {
-	mayStayLocal := !ReadsAllSpecies(e) || len(c.conflicts) > 0
+	mayStayLocal := !e.ReadsAllSpecies() || len(c.conflicts) > 0
 	if c.alone || (mayStayLocal && speciesName(call) == "") { // the IDs will tell the species
 		return Gap{Final: c.alone}, nil
 	}
@@ -174,7 +174,7 @@ func (c *Coverage) compare(r *request, unloaded Unloaded) Gap {
 		return Gap{Final: true}
 	}
 
-	if ReadsAllSpecies(e) {
+	if e.ReadsAllSpecies() {
 		gap.Lacking = []string{OtherSpecies}
 	}
 	reads := ReadsOf(e, call)

@@ -112,7 +112,7 @@ func (c *Coverage) speciesOf(r *request, database ensembl.Data) (list []*genomed
 }
 
 func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err error) {
-	u = Unloaded{genome: c.genome, needsGenes: !ReadsAllSpecies(r.endpoint), database: "core",
+	u = Unloaded{genome: c.genome, needsGenes: !r.endpoint.ReadsAllSpecies(), database: "core",
 		unsearched: r.unsearched, empty: r.empty}
 
 	named := speciesName(r.call)
@@ -125,14 +125,14 @@ func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err er
 	switch {
 	case named == "":
 		u.speciesOfID = c.unloadedSpeciesOf(r)
-	case Essential(r.endpoint) == "compara" && r.call.Path["id"] != "" && knownspecies.Named(named) == named:
+	case r.endpoint.Essential() == "compara" && r.call.Path["id"] != "" && knownspecies.Named(named) == named:
 		// A compara database knows the IDs and production names of its species by itself.
 	case !c.isOwner(named):
 		u.species, u.meant = named, datakind.FindSpecies(ctx, named)
 	}
 
 	if awaitsSpecies {
-		missesID := named == "" && Essential(r.endpoint) == "" && slices.ContainsFunc(r.missed, hidesSpecies)
+		missesID := named == "" && r.endpoint.Essential() == "" && slices.ContainsFunc(r.missed, hidesSpecies)
 		isUnknownAlias := u.species != "" && u.meant.Name == ""
 		u.otherSpecies = missesID || isUnknownAlias || slices.Contains(r.wanted, OtherSpecies)
 	}
@@ -156,7 +156,7 @@ func hidesSpecies(id string) bool { return knownspecies.OfID(id) == "" }
 
 // database returns the kind of a species' database without which its genes would be loaded in vain, or else core.
 func (r *request) database() string {
-	for _, data := range append(slices.Clip(r.uses.Named), ensembl.Data(Essential(r.endpoint))) {
+	for _, data := range append(slices.Clip(r.uses.Named), ensembl.Data(r.endpoint.Essential())) {
 		if kind := datakind.DatabaseOf(data); kind != "core" && slices.Contains(speciesKinds, kind) {
 			return kind
 		}

@@ -13,8 +13,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
-	"strings"
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/reader/annotation/cached"
@@ -74,41 +72,12 @@ type Endpoint struct {
 	// then tries that target at start-up.
 	ExampleProbe func(target string) string
 
-	// [NewModule] derives the remaining fields from Uses.
-
-	// Needs is the kind of database without which the catalogue omits the endpoint.
-	Needs string
-	// If CheckTables returns an [*Error], the catalogue omits the endpoint.
-	CheckTables func(context.Context, *genomedb.Registry) error
-	// If Available returns false, the catalogue omits the endpoint.
-	Available func(Call) bool
-	// Reads returns the databases of a request, and nil stands for [AllSpecies].
-	Reads func(Call) Reads
-
-	alwaysNamed []Data // the data that each request names, if the catalogue lists the endpoint without it
+	derived derived // from Uses, by [NewModule]
 }
 
 // Upstream requests a path and query from the upstream server, and decodes its JSON into value. If the status is not
 // 200, it returns an [*Error] with the server's status and message. It is safe for concurrent use.
 type Upstream func(ctx context.Context, target string, value any) error
-
-// Lacks reports whether genome lacks the kind of database that is essential to e.
-func (e *Endpoint) Lacks(genome *genomedb.Registry) bool { return lacksDatabase(genome, e.Needs) }
-
-// Awaits returns a kind of database that genome lacks and e needs although the catalogue lists it, or "".
-func (e *Endpoint) Awaits(genome *genomedb.Registry) string {
-	for _, data := range e.alwaysNamed {
-		if lacksDatabase(genome, data.Database()) {
-			return data.Database()
-		}
-	}
-	return ""
-}
-
-func lacksDatabase(genome *genomedb.Registry, kind string) bool {
-	isOfKind := func(d *genomedb.Database) bool { return strings.EqualFold(d.Kind, kind) }
-	return kind != "" && !slices.ContainsFunc(genome.Databases(), isOfKind)
-}
 
 // HasVariantFiles reports whether the origin has a VCF collection.
 func HasVariantFiles(c Call) bool { return len(c.VariantFiles) > 0 }

@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/util/lists"
 )
 
-// NewModule returns a module whose endpoints declare their needs in [Endpoint.Uses], and derives the fields that
-// follow from it. It calls each Uses once without parameters or data. That result decides Essential, Check,
+// NewModule returns a module whose endpoints declare their needs in [Endpoint.Uses], and derives what
+// follows from it. It calls each Uses once without parameters or data. That result decides Essential, Check,
 // ServerFiles, and whether From is AllSpecies.
 func NewModule(name string, endpoints []Endpoint) Module {
 	m := Module{Name: name, Endpoints: slices.Clone(endpoints)}
@@ -24,7 +24,16 @@ func NewModule(name string, endpoints []Endpoint) Module {
 	return m
 }
 
-// derive returns e with the fields that follow from its Uses.
+// derived is what holds for all requests of an endpoint.
+type derived struct {
+	essential   string           // a kind of database, or ""
+	alwaysNamed []Data           // the data that each request names, if the catalogue lists the endpoint without it
+	reads       func(Call) Reads // nil for [AllSpecies]
+	check       func(context.Context, Call) error
+	serverFiles bool
+}
+
+// derive returns e with what follows from its Uses.
 func derive(e Endpoint) Endpoint {
 	noData := new(genomedb.Registry)
 	uses := func(c Call) Uses {
@@ -33,15 +42,16 @@ func derive(e Endpoint) Endpoint {
 	}
 
 	u := uses(Call{})
+	e.derived = derived{check: u.Check, serverFiles: u.ServerFiles}
 	if u.From != AllSpecies {
-		e.Reads = func(c Call) Reads { return uses(c).reads() }
+		e.derived.reads = func(c Call) Reads { return uses(c).reads() }
 	}
 
 	switch {
 	case u.Essential != "":
-		e.Needs = u.Essential.Database()
+		e.derived.essential = u.Essential.Database()
 	case u.Check == nil:
-		e.alwaysNamed = u.Named
+		e.derived.alwaysNamed = u.Named
 	}
 
 	if handle := e.Handle; u.Check != nil && handle != nil {
@@ -52,16 +62,58 @@ func derive(e Endpoint) Endpoint {
 			return handle(ctx, c)
 		}
 	}
-
-	switch {
-	case u.ServerFiles:
-		e.Available = func(c Call) bool {
-			return u.Check == nil || !errors.As(u.Check(context.Background(), c), new(*Error))
-		}
-	case u.Check != nil:
-		e.CheckTables = func(ctx context.Context, r *genomedb.Registry) error { return u.Check(ctx, Call{Genome: r}) }
-	}
 	return e
+}
+
+// Essential returns the kind of database without which the catalogue omits e, or "".
+func (e *Endpoint) Essential() string { return e.derived.essential }
+
+// ReadsAllSpecies reports whether a response of e may depend on any species.
+func (e *Endpoint) ReadsAllSpecies() bool { return e.derived.reads == nil }
+
+// ReadsServerFiles reports whether a response of e may depend on the VCF collections or the reference sets.
+func (e *Endpoint) ReadsServerFiles() bool { return e.derived.serverFiles }
+
+// Reads returns the databases that hold the data of a request. It names none if e reads all species.
+func (e *Endpoint) Reads(c Call) Reads {
+	if e.ReadsAllSpecies() {
+		return Reads{}
+	}
+	return e.derived.reads(c)
+}
+
+// IsUnserved reports whether a database, table or file that e requires is missing. A failed query does not count.
+func (e *Endpoint) IsUnserved(ctx context.Context, server Call) bool {
+	if e.Lacks(server.Genome) {
+		return true
+	}
+	if e.derived.check == nil {
+		return false
+	}
+
+	// Only an endpoint whose cached responses end with the server's files may be listed because of them.
+	if !e.ReadsServerFiles() {
+		server = Call{Genome: server.Genome}
+	}
+	return errors.As(e.derived.check(ctx, server), new(*Error))
+}
+
+// Lacks reports whether genome lacks the kind of database that is essential to e.
+func (e *Endpoint) Lacks(genome *genomedb.Registry) bool { return lacksDatabase(genome, e.Essential()) }
+
+// Awaits returns a kind of database that genome lacks and e needs although the catalogue lists it, or "".
+func (e *Endpoint) Awaits(genome *genomedb.Registry) string {
+	for _, data := range e.derived.alwaysNamed {
+		if lacksDatabase(genome, data.Database()) {
+			return data.Database()
+		}
+	}
+	return ""
+}
+
+func lacksDatabase(genome *genomedb.Registry, kind string) bool {
+	isOfKind := func(d *genomedb.Database) bool { return strings.EqualFold(d.Kind, kind) }
+	return kind != "" && !slices.ContainsFunc(genome.Databases(), isOfKind)
 }
 
 // reads returns the databases that hold the data of u.

@@ -195,7 +195,7 @@ func TestEveryBatchWithAnUnknownElementIsForwarded(t *testing.T) {
 		for _, e := range m.Endpoints {
 			// A VCF line is no ID. The upstream server would skip an invalid one too.
 			// A table omits no ID, but marks it as not found.
-			if e.Reads == nil || e.Spec.Body == nil || e.Spec.ID == "vep_region_post" || e.Spec.IsTable() {
+			if e.ReadsAllSpecies() || e.Spec.Body == nil || e.Spec.ID == "vep_region_post" || e.Spec.IsTable() {
 				continue
 			}
 
