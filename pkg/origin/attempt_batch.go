@@ -75,9 +75,9 @@ func (a *attempt) explainFailedLines(lines ensembl.Lines) ensembl.Lines {
 			return nil, a.lineGapError(ctx, groupTrace, told, err)
 		}
 
-		return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
+		return func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
 			ctx, trace := genomedb.WithTrace(ctx)
-			out, err := appendLine(ctx, dst, i)
+			out, err := appendLine(ctx, dst, i, deferLong)
 			return out, a.lineGapError(ctx, trace, told, err)
 		}, nil
 	}

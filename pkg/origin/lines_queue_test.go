@@ -20,7 +20,7 @@ func TestLinesStalledMemory(t *testing.T) {
 			a := newAdmission(cfg, []apispec.Endpoint{{ID: "echo"}})
 			var buffered atomic.Int64
 			answers := ensembl.Lines{Prepare: func(context.Context, []ensembl.Line) (ensembl.AppendLine, error) {
-				return func(_ context.Context, dst []byte, _ int) ([]byte, error) {
+				return func(_ context.Context, dst []byte, _ int, _ bool) ([]byte, error) {
 					buffered.Add(8 << 10)
 					return append(dst, make([]byte, 8<<10)...), nil
 				}, nil

@@ -82,7 +82,7 @@ func linesServer(t *testing.T, n *simnet.Network, set func(*Config)) {
 				err = json.Unmarshal(c.Body["things"], &l.Given)
 			}
 			l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
-				return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
+				return func(ctx context.Context, dst []byte, i int, _ bool) ([]byte, error) {
 					values, err := echo(ctx, lines[i])
 					if err != nil {
 						return nil, err

@@ -40,7 +40,7 @@ func copyInput(cfg *Config) {
 			return []byte(strings.Join(comments, "\n") + "\n"), nil
 		}
 		l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
-			return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
+			return func(ctx context.Context, dst []byte, i int, _ bool) ([]byte, error) {
 				if _, err := echo(ctx, lines[i]); err != nil {
 					return nil, err
 				}
@@ -57,8 +57,8 @@ func TestOneLongResultAtATime(t *testing.T) {
 		linesServer(t, n, func(cfg *Config) {
 			cfg.Modules[0].Endpoints[0].Lines = func(context.Context, ensembl.Call) (l ensembl.Lines, _ error) {
 				l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
-					return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
-						if ensembl.DefersLongResults(ctx) {
+					return func(_ context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
+						if deferLong {
 							return nil, ensembl.ErrLongResult
 						}
 						if done.Add(1) != int64(lines[i].Number) {

@@ -94,12 +94,12 @@ func (w *worker) process() (err error) {
 			return err
 		}
 
-		longer, err := appendLine(w.timeout.deferring, chunk, i)
+		longer, err := appendLine(w.timeout.ctx, chunk, i, true)
 		if err != nil && errors.Is(err, ensembl.ErrLongResult) {
 			if err := w.prepareForLongResult(); err != nil {
 				return err
 			}
-			longer, err = appendLine(w.timeout.ctx, chunk, i)
+			longer, err = appendLine(w.timeout.ctx, chunk, i, false)
 		}
 
 		if err == nil {
@@ -239,10 +239,9 @@ func (w *worker) appendError(chunk []byte, line ensembl.Line, err error) ([]byte
 // stepTimeout cancels a context if one step of a series takes too long. It polls a counter, which is cheaper than
 // resetting a timer for each step.
 type stepTimeout struct {
-	ctx       context.Context
-	deferring context.Context // ctx with [ensembl.DeferLongResults]
-	cancel    context.CancelCauseFunc
-	polls     atomic.Int64 // since the step began; negative after the timeout
+	ctx    context.Context
+	cancel context.CancelCauseFunc
+	polls  atomic.Int64 // since the step began; negative after the timeout
 
 	mu    sync.Mutex // guards timer
 	timer *time.Timer
@@ -254,7 +253,6 @@ const pollsPerTimeout = 16
 func newStepTimeout(ctx context.Context, limit time.Duration) *stepTimeout {
 	t := &stepTimeout{}
 	t.ctx, t.cancel = context.WithCancelCause(ctx)
-	t.deferring = ensembl.DeferLongResults(t.ctx)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.timer = time.AfterFunc(limit/pollsPerTimeout, func() {

@@ -165,7 +165,7 @@ func geneModule() ensembl.Module {
 	stream.Lines = func(_ context.Context, c ensembl.Call) (l ensembl.Lines, _ error) {
 		json.Unmarshal(c.Body["ids"], &l.Given)
 		l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
-			return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
+			return func(ctx context.Context, dst []byte, i int, _ bool) ([]byte, error) {
 				a, err := findGene(ctx, lines[i].Text)
 				if err != nil {
 					return nil, err

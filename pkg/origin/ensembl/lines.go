@@ -61,22 +61,12 @@ type Notice struct {
 }
 
 // AppendLine appends the result of line i of a group to dst: any number of complete lines, usually one. It
-// must not retain dst. An [*Error] fails only this line.
-type AppendLine func(ctx context.Context, dst []byte, i int) ([]byte, error)
+// must not retain dst. An [*Error] fails only this line. With deferLong, it may return [ErrLongResult].
+type AppendLine func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error)
 
-// ErrLongResult is the error of an [AppendLine] whose result would take megabytes, if [DefersLongResults] holds. The
-// line is passed again when all earlier results are sent, so that a batch has only one such result in memory.
+// ErrLongResult is the error of an [AppendLine] whose result would take megabytes. The line is passed again
+// without deferLong when all earlier results are sent, so that a batch has only one such result in memory.
 var ErrLongResult = errors.New("the result is long")
-
-type defersKey struct{}
-
-// DeferLongResults returns a context for an [AppendLine] whose caller handles [ErrLongResult].
-func DeferLongResults(ctx context.Context) context.Context {
-	return context.WithValue(ctx, defersKey{}, true)
-}
-
-// DefersLongResults reports whether a context derives from [DeferLongResults].
-func DefersLongResults(ctx context.Context) bool { return ctx.Value(defersKey{}) != nil }
 
 // AppendNDJSON appends each value to dst as one line of JSON.
 func AppendNDJSON[T any](dst []byte, values ...T) ([]byte, error) {

@@ -226,7 +226,7 @@ func (e *examples) asFile(q *request, input string) (results []string, err error
 
 	var body []byte
 	for i, line := range lines {
-		longer, err := appendLine(e.Context(), body, i)
+		longer, err := appendLine(e.Context(), body, i, false)
 		if err != nil {
 			longer = s.AppendError(body, line, err.Error())
 		}

@@ -118,8 +118,8 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 	g := &lineGroup{stream: s, lines: lines, inputs: inputs, found: found}
 	verdicts := s.checker.Verdicts()
 
-	return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
-		out, err := g.appendLine(ctx, dst, i, verdicts.At(lines[i].Number))
+	return func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
+		out, err := g.appendLine(ctx, dst, i, deferLong, verdicts.At(lines[i].Number))
 		if i == len(lines)-1 {
 			g.finish()
 		}
@@ -152,7 +152,9 @@ func (g *lineGroup) finish() {
 }
 
 // appendLine appends the results of the i-th line.
-func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, verdict input.Verdict) ([]byte, error) {
+func (g *lineGroup) appendLine(
+	ctx context.Context, dst []byte, i int, deferLong bool, verdict input.Verdict,
+) ([]byte, error) {
 	line, in := &g.lines[i], &g.inputs[i]
 	switch {
 	case line.Row != "" && textfile.IsComment(line.Text):
@@ -168,6 +170,7 @@ func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, verdict i
 	}
 
 	w, claims := g.worker, g.claimsOf(*line)
+	w.annotator.Size = result.Size{DeferLong: deferLong}
 	err := g.read(ctx, line, in)
 	if g.isJudged && g.local.Assembly != nil {
 		g.counts.Add(w.reader.All, claims)
@@ -210,7 +213,6 @@ func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, verdict i
 func (g *lineGroup) read(ctx context.Context, line *ensembl.Line, in *inputLine) error {
 	r := &g.worker.reader
 	r.Reset(*line)
-	g.worker.annotator.Size = result.Size{}
 
 	if line.Unordered {
 		ordered, err := r.OrderedElement(ctx, *line, g.list)

@@ -24,7 +24,7 @@ type recoder struct {
 	vcf, synonyms, ga4gh bool     // fields that have their own parameters
 	reported             int      // number of omitted IDs that are already in the response
 
-	size   result.Size
+	size   result.Size         // of the JSON request, or of the current line
 	listed map[listedName]bool // see add
 }
 
@@ -61,7 +61,7 @@ func (r *recoder) lookUpEntries(ctx context.Context, all []spelling.Entry) (inpu
 // first reason as an error. judge rejects the variants of another assembly.
 func (r *recoder) recodeAll(ctx context.Context, all []spelling.Entry, found input.IDLookup,
 	judge func([]*variant.Variant)) ([]recoding, error) {
-	r.size, r.listed = result.Size{}, map[listedName]bool{}
+	r.listed = map[listedName]bool{}
 
 	variants, err := r.readAll(ctx, all, found)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/origin/ensembl/shared/spelling"
 	"mirrornet/pkg/origin/ensembl/vep/annotate"
 	"mirrornet/pkg/origin/ensembl/vep/input"
+	"mirrornet/pkg/origin/ensembl/vep/result"
 	"mirrornet/pkg/origin/ensembl/vep/source"
 	"mirrornet/pkg/origin/ensembl/vep/varfile"
 	"mirrornet/pkg/origin/ensembl/vep/variant"
@@ -209,12 +210,13 @@ func (r *recoder) prepareLines(ctx context.Context, s *judgedStream, lines []ens
 	found, err := r.lookUpEntries(ctx, slices.Concat(each...))
 	verdicts := s.checker.Verdicts()
 
-	return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
+	return func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
 		if errs[i] != nil {
 			return nil, errs[i]
 		}
 		r.reader.Reset(lines[i])
 		r.reported = 0
+		r.size = result.Size{DeferLong: deferLong}
 
 		list, err := r.recodeAll(ctx, each[i], found, func(all []*variant.Variant) {
 			r.reader.ApplyVerdict(all, verdicts.At(lines[i].Number), s.claimsOf(lines[i]))

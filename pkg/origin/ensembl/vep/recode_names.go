@@ -65,7 +65,7 @@ func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) 
 	if result.MustShortenAlleles(v, len(v.Each), len(input)) {
 		input = variant.Abridged(input)
 	}
-	if err := r.size.Add(ctx, v, len(v.Each)*len(input)+result.SizePerFeature(v)); err != nil {
+	if err := r.size.Add(v, len(v.Each)*len(input)+result.SizePerFeature(v)); err != nil {
 		return err
 	}
 
@@ -157,7 +157,7 @@ func (r *recoder) transcriptNames(ctx context.Context, v *variant.Variant, genom
 		return err
 	}
 
-	if err := r.size.Add(ctx, v, len(found)*result.SizePerFeature(v)/namesPerConsequence); err != nil {
+	if err := r.size.Add(v, len(found)*result.SizePerFeature(v)/namesPerConsequence); err != nil {
 		return err
 	}
 

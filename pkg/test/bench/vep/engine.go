@@ -61,7 +61,7 @@ func engine(ctx context.Context, db, variants string, to io.Writer) error {
 				}
 			}
 
-			b, err := annotate(ctx, out.AvailableBuffer(), i)
+			b, err := annotate(ctx, out.AvailableBuffer(), i, false)
 			if err != nil {
 				return err
 			}

@@ -82,7 +82,7 @@ func (an *Annotator) consequences(ctx context.Context, v *variant.Variant, genom
 	if err != nil {
 		return nil, err
 	}
-	if err := an.Size.AddTranscripts(ctx, v, transcripts); err != nil {
+	if err := an.Size.AddTranscripts(v, transcripts); err != nil {
 		return nil, err
 	}
 
@@ -230,7 +230,7 @@ func (an *Annotator) regulation(ctx context.Context, v *variant.Variant, low, hi
 	}
 
 	overlapped := len(features) + len(motifs)
-	if err := an.Size.AddFeatures(ctx, v, overlapped, overlapped); err != nil {
+	if err := an.Size.AddFeatures(v, overlapped, overlapped); err != nil {
 		return nil, err
 	}
 

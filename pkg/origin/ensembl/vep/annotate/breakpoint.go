@@ -57,7 +57,7 @@ func (an *Annotator) onMates(ctx context.Context, v *variant.Variant, genome *so
 			return nil, err
 		}
 
-		if err := cmp.Or(ctx.Err(), an.Size.Add(ctx, v, len(transcripts)*(result.ConsequenceSize+len(a.Text)))); err != nil {
+		if err := cmp.Or(ctx.Err(), an.Size.Add(v, len(transcripts)*(result.ConsequenceSize+len(a.Text)))); err != nil {
 			return nil, err
 		}
 
@@ -131,7 +131,7 @@ func (an *Annotator) regulationOfMates(ctx context.Context, v *variant.Variant) 
 		}
 
 		size := (len(features) + len(motifs)) * len(partners) * (result.ConsequenceSize + len(at.Text))
-		if err := cmp.Or(ctx.Err(), an.Size.Add(ctx, v, size)); err != nil {
+		if err := cmp.Or(ctx.Err(), an.Size.Add(v, size)); err != nil {
 			return nil, nil, err
 		}
 

@@ -45,7 +45,7 @@ func (an *Annotator) loadPlugins(ctx context.Context, v *variant.Variant, all []
 		}
 
 		for _, rows := range a.Rows {
-			if err := size.Add(ctx, v, len(rows)*result.ConsequenceSize); err != nil {
+			if err := size.Add(v, len(rows)*result.ConsequenceSize); err != nil {
 				return err
 			}
 		}

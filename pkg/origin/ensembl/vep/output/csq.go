@@ -103,7 +103,7 @@ func (w *Writer) appendConsequences(ctx context.Context, b []byte, v *variant.Va
 	r.variant, r.result = v, w.Result
 	r.chosen = all
 	if r.file.namesVariants {
-		if r.variantName, err = w.nameForRows(ctx, v, len(all)); err != nil {
+		if r.variantName, err = w.nameForRows(v, len(all)); err != nil {
 			return nil, nil, err
 		}
 	}

@@ -40,7 +40,7 @@ var inputColumns = []column{
 }
 
 // nameForRows returns the value of nameColumn for a variant with a number of rows.
-func (w *Writer) nameForRows(ctx context.Context, v *variant.Variant, rows int) (string, error) {
+func (w *Writer) nameForRows(v *variant.Variant, rows int) (string, error) {
 	name := v.Name
 	if name == "" || name == "." || strings.ContainsAny(name, ", \t") {
 		name = v.Sequence + "_" + strconv.Itoa(v.Start) + "_" + v.AlleleString()
@@ -49,7 +49,7 @@ func (w *Writer) nameForRows(ctx context.Context, v *variant.Variant, rows int) 
 	if result.MustShortenAlleles(v, rows, len(name)) {
 		name = variant.Abridged(name)
 	}
-	return name, w.Size.Add(ctx, v, rows*max(len(name)-result.ConsequenceSize, 0))
+	return name, w.Size.Add(v, rows*max(len(name)-result.ConsequenceSize, 0))
 }
 
 // chosenColumns returns the columns of a file in their order.

@@ -30,7 +30,7 @@ func (w *Writer) AppendLine(ctx context.Context, dst []byte, f *File, line *Line
 		earlier := len(dst)
 		record := line.Record
 		if !line.IsVCF || w.Data.Lift != nil { // a table has the sites of one assembly
-			if err := w.Size.Add(ctx, v, len(line.Text)); err != nil {
+			if err := w.Size.Add(v, len(line.Text)); err != nil {
 				return nil, err
 			}
 
@@ -117,7 +117,7 @@ func (w *Writer) appendRows(ctx context.Context, b []byte, line *Line, r varfile
 	}
 
 	// The estimate of a consequence includes a usual start and end.
-	if err := w.Size.Add(ctx, v, len(chosen)*max(repeated+len(end)-result.ConsequenceSize, 0)); err != nil {
+	if err := w.Size.Add(v, len(chosen)*max(repeated+len(end)-result.ConsequenceSize, 0)); err != nil {
 		return nil, err
 	}
 

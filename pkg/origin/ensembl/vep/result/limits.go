@@ -29,32 +29,34 @@ const (
 // Size estimates the bytes of the results of a JSON request, or of a line of a stream.
 type Size struct {
 	Total int
+	// DeferLong makes a result over [LongResult] end with [ensembl.ErrLongResult].
+	DeferLong bool
 	// exempt is the part that the limit leaves out: one consequence for each feature that a structural variant spans.
 	// The largest size of a variant bounds that part.
 	exempt int
 }
 
 // Add counts a part of v's result before it is computed. It returns an error if there is no room for it.
-func (s *Size) Add(ctx context.Context, v *variant.Variant, size int) error {
+func (s *Size) Add(v *variant.Variant, size int) error {
 	s.Total += size
 	if s.Total <= LongResult {
 		return nil
 	}
-	return s.checkLong(ctx, v)
+	return s.checkLong(v)
 }
 
 // AddFeatures counts v's consequences for some features, of which it overlaps a number.
-func (s *Size) AddFeatures(ctx context.Context, v *variant.Variant, features, overlapped int) error {
+func (s *Size) AddFeatures(v *variant.Variant, features, overlapped int) error {
 	if v.Structural && len(v.Each) > 0 {
 		s.exempt += overlapped * (ConsequenceSize + len(variant.Abridged(v.Each[0].Text)))
 	}
-	return s.Add(ctx, v, features*SizePerFeature(v))
+	return s.Add(v, features*SizePerFeature(v))
 }
 
 // AddTranscripts counts v's consequences for the transcripts near its interval.
-func (s *Size) AddTranscripts(ctx context.Context, v *variant.Variant, near []*annotation.Transcript) error {
+func (s *Size) AddTranscripts(v *variant.Variant, near []*annotation.Transcript) error {
 	if !v.Structural {
-		return s.Add(ctx, v, max(len(near), 1)*SizePerFeature(v))
+		return s.Add(v, max(len(near), 1)*SizePerFeature(v))
 	}
 
 	low, high := v.Span()
@@ -66,18 +68,18 @@ func (s *Size) AddTranscripts(ctx context.Context, v *variant.Variant, near []*a
 	}
 
 	least := (high - low) / basesPerFeature
-	return s.AddFeatures(ctx, v, max(len(near), least, 1), max(overlapped, least))
+	return s.AddFeatures(v, max(len(near), least, 1), max(overlapped, least))
 }
 
 // checkLong is the rare part of add, which can thus be inlined.
-func (s *Size) checkLong(ctx context.Context, v *variant.Variant) error {
+func (s *Size) checkLong(v *variant.Variant) error {
 	switch {
 	case s.Total-s.exempt > maxConsequences*ConsequenceSize:
 		return ensembl.BadRequest("The results would exceed %d consequences at '%s', which has %d alternative alleles. "+
 			"Each %d repeated bases count as one more. Send fewer variants at once or use a stream, split the line with "+
 			"bcftools norm -m-, lower distance, or write a long allele as <DEL>, <DUP> or <INS>", maxConsequences,
 			variant.Abridged(v.Input), len(v.Each), ConsequenceSize)
-	case ensembl.DefersLongResults(ctx):
+	case s.DeferLong:
 		return ensembl.ErrLongResult
 	}
 	return nil
