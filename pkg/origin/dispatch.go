@@ -59,9 +59,6 @@ func (d *dispatcher) serve(
 		d.serveUnmatched(w, r, s, methods)
 		return
 	}
-	if s.lacksDatabases() || (s.genome != nil && len(s.genome.Incomplete()) > 0) {
-		r = r.WithContext(genomedb.WatchAbsence(r.Context()))
-	}
 
 	if attemptOf(r.Context()) == nil && s.genome != nil { // no upstream server will be asked
 		a := &attempt{coverage: coverage.Alone(s.genome), endpoint: d.endpoints[req.Endpoint.ID], header: w.Header(),

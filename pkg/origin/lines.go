@@ -126,7 +126,7 @@ func (d *dispatcher) serveLines(
 	}
 
 	answers = partial.explainFailedLines(answers)
-	ctx = genomedb.WithoutTrace(ctx) // it would grow with each line
+	genomedb.TraceOf(ctx).EndLookups()
 
 	if lines.object != nil {
 		lines = &lineReader{given: answers.Given}

@@ -56,7 +56,10 @@ func (b Batch) Run(ctx context.Context, cfg Config, in io.Reader, out io.Writer)
 		return err
 	}
 
-	ctx, cancel := context.WithCancel(genomedb.WatchAbsence(ctx))
+	ctx, trace := genomedb.WithTrace(ctx) // only absent data matters here
+	trace.EndLookups()
+
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	body := spool.New(in, &d.spooled) // closing it ends a read that waits for in
 	context.AfterFunc(ctx, func() { body.Close() })

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"sync/atomic"
 
 	"mirrornet/pkg/genome/genomedb/sqlwatch"
 )
@@ -43,24 +42,17 @@ func (d *Database) readAbsent(ctx context.Context) (*details, error) {
 	return nil, d.CheckHeld(ctx)
 }
 
-type absenceKey struct{}
-
-// WatchAbsence returns a context that remembers its first [*AbsentError], even if a reader ignores that error.
-// It does the same for a query on a table that is not loaded yet (see [Database.Defers]).
-func WatchAbsence(ctx context.Context) context.Context {
-	return context.WithValue(ctx, absenceKey{}, new(atomic.Pointer[error]))
-}
-
-// AbsenceIn returns the error that a context of [WatchAbsence] remembers, or nil.
+// AbsenceIn returns the first [*AbsentError] of a request with a [Trace], even if a reader has ignored that error. It
+// does the same for a query on a table that is not loaded yet (see [Database.Defers]).
 func AbsenceIn(ctx context.Context) error {
-	first, watched := ctx.Value(absenceKey{}).(*atomic.Pointer[error])
-	if !watched || first.Load() == nil {
+	t := traceOfRequest(ctx)
+	if t == nil || t.absence.Load() == nil {
 		return nil
 	}
-	return *first.Load()
+	return *t.absence.Load()
 }
 
-// noteAbsence makes a watched context remember err, if that is about an absent database or a deferred table.
+// noteAbsence makes the request's Trace remember err, if that is about an absent database or a deferred table.
 func noteAbsence(ctx context.Context, err error) {
 	var cause error
 	if absent, ok := errors.AsType[*AbsentError](err); ok {
@@ -70,9 +62,9 @@ func noteAbsence(ctx context.Context, err error) {
 		cause = deferred
 	}
 
-	first, watched := ctx.Value(absenceKey{}).(*atomic.Pointer[error])
-	if watched && cause != nil {
-		first.CompareAndSwap(nil, &cause)
+	t := traceOfRequest(ctx)
+	if t != nil && cause != nil {
+		t.absence.CompareAndSwap(nil, &cause)
 	}
 }
 

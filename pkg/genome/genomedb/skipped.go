@@ -61,7 +61,7 @@ func (r *Registry) Incomplete() []*Database { return r.incomplete }
 
 // Defers reports whether a table belongs to a group that is not loaded yet.
 //
-// Such a table counts as present for all other methods, and a context of [WatchAbsence] remembers the error of its
+// Such a table counts as present for all other methods, and the request's [Trace] remembers the error of its
 // query. So a request either takes the same path as with the whole database, or is refused.
 func (d *Database) Defers(table string) bool {
 	return slices.ContainsFunc(d.deferred, func(name string) bool { return strings.EqualFold(name, table) })

@@ -1,15 +1,21 @@
 package genomedb
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 )
 
 // Trace records what one request has looked for. A server with partial data uses it to tell whether its response is
 // complete. It is safe for concurrent use. A nil Trace records nothing.
 type Trace struct {
+	request *Trace                // the outermost Trace, which may be this one
+	absence atomic.Pointer[error] // of the outermost Trace; see [AbsenceIn]
+	ended   atomic.Bool
+
 	mu     sync.Mutex
 	found  map[string]string
 	missed []string
@@ -20,16 +26,37 @@ type Trace struct {
 
 type traceKey struct{}
 
-// WithTrace returns a context whose lookups are recorded in a new Trace.
+// WithTrace returns a context whose lookups are recorded in a new Trace. Within a request that has a Trace
+// already, absent data still counts for the whole request.
 func WithTrace(ctx context.Context) (context.Context, *Trace) {
 	t := &Trace{}
+	t.request = cmp.Or(traceOfRequest(ctx), t)
 	return context.WithValue(ctx, traceKey{}, t), t
 }
 
-// TraceOf returns the Trace of a context, or nil.
+// TraceOf returns the Trace that records the lookups of a context, or nil.
 func TraceOf(ctx context.Context) *Trace {
 	t, _ := ctx.Value(traceKey{}).(*Trace)
+	if t == nil || t.ended.Load() {
+		return nil
+	}
 	return t
+}
+
+// traceOfRequest returns the outermost Trace of a context, or nil.
+func traceOfRequest(ctx context.Context) *Trace {
+	t, _ := ctx.Value(traceKey{}).(*Trace)
+	if t == nil {
+		return nil
+	}
+	return t.request
+}
+
+// EndLookups keeps the Trace of a stream from growing with each line. It still remembers absent data.
+func (t *Trace) EndLookups() {
+	if t != nil {
+		t.ended.Store(true)
+	}
 }
 
 // Find records the species of a stable ID.
@@ -125,9 +152,4 @@ func (t *Trace) OwnNames() []string {
 	defer t.mu.Unlock()
 
 	return slices.Clone(t.own)
-}
-
-// WithoutTrace returns a context whose lookups are not recorded.
-func WithoutTrace(ctx context.Context) context.Context {
-	return context.WithValue(ctx, traceKey{}, (*Trace)(nil))
 }
