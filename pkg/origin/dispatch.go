@@ -51,26 +51,27 @@ func (d *dispatcher) neverForwards(id string) bool {
 	return e != nil && e.NeverForward
 }
 
-// serve handles one API request. req, methods and ok are the results of [apispec.Index.Resolve].
-func (d *dispatcher) serve(
-	w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, methods []string, ok bool,
-) {
-	if !ok {
-		d.serveUnmatched(w, r, s, methods)
+// serve handles one API request. partial judges the response. It is nil if no upstream server will be asked.
+func (d *dispatcher) serve(w http.ResponseWriter, r *http.Request, s *state, m match, partial *attempt) {
+	if !m.ok {
+		d.serveUnmatched(w, r, s, m.methods)
 		return
 	}
+	req := m.Request
 
-	if attemptOf(r.Context()) == nil && s.genome != nil { // no upstream server will be asked
-		a := &attempt{coverage: coverage.Alone(s.genome), endpoint: d.endpoints[req.Endpoint.ID], header: w.Header(),
+	if partial == nil && s.genome != nil {
+		partial = &attempt{coverage: coverage.Alone(s.genome), endpoint: d.endpoints[req.Endpoint.ID], header: w.Header(),
 			kept: true}
-		r = r.WithContext(withAttempt(r.Context(), a))
+	}
+	if partial != nil {
+		r = r.WithContext(partial.traced(r.Context()))
 	}
 
 	if req.Format == apispec.HTML {
 		req.Root = linkRoot(r)
 	}
 
-	res, err := d.execute(w, r, s, req)
+	res, err := d.execute(w, r, s, req, partial)
 	defer res.reserved.Release()
 	if res.after != nil {
 		defer res.after()
@@ -80,7 +81,7 @@ func (d *dispatcher) serve(
 		err = preferAbsence(r.Context(), err)
 	}
 	if err != nil && !res.begun && !errors.Is(err, errCallback) {
-		err = attemptOf(r.Context()).after(r.Context(), err)
+		err = partial.after(r.Context(), err)
 	}
 
 	switch {
@@ -117,16 +118,15 @@ type result struct {
 // A stream of known length is generated here only to hash it. With a strong ETag, an edge can resume an interrupted
 // download.
 func (d *dispatcher) execute(
-	w http.ResponseWriter, r *http.Request, s *state, req apispec.Request,
+	w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, partial *attempt,
 ) (res result, err error) {
-	partial := attemptOf(r.Context())
 	call, err := d.newCall(w.Header(), r, s, req)
 	partial.read(call)
 	if err != nil {
 		return res, err
 	}
 	if req.Streams() {
-		err = d.serveLines(w, r, s, call, &res)
+		err = d.serveLines(w, r, s, call, partial, &res)
 		return res, err
 	}
 	if err := partial.before(r.Context(), &call); err != nil {
@@ -146,7 +146,7 @@ func (d *dispatcher) execute(
 	}
 	defer p.leave()
 
-	if err = d.serveElements(ctx, w, r, s, call, &res, p); err != nil || res.begun {
+	if err = d.serveElements(ctx, w, r, s, call, partial, &res, p); err != nil || res.begun {
 		return res, err
 	}
 	if res.Answer, err = d.endpoints[p.id].Handle(ctx, call); err != nil {

@@ -49,13 +49,14 @@ func declareElements(spec *apispec.Endpoint, e *ensembl.Endpoint, cfg *Config) e
 // serveElements sends one result for each element of a batch, if an edge requested that. Unless it sets res.begun or
 // fails, the caller sends the ordinary response.
 func (d *dispatcher) serveElements(
-	ctx context.Context, w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, res *result, p *permit,
+	ctx context.Context, w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, partial *attempt,
+	res *result, p *permit,
 ) error {
 	mode := r.Header.Get(elements.Field)
 	if call.Body == nil || (mode != elements.Whole && mode != elements.Part) {
 		return nil
 	}
-	out, err := d.encodeElements(ctx, s, call, r.Header)
+	out, err := d.encodeElements(ctx, s, call, partial, r.Header)
 	err = preferAbsence(ctx, err)
 
 	var refused *ensembl.Error
@@ -81,7 +82,7 @@ func (d *dispatcher) serveElements(
 
 // encodeElements calls the batch's handler. An [*ensembl.Error] means that the batch cannot be split.
 func (d *dispatcher) encodeElements(
-	ctx context.Context, s *state, call ensembl.Call, request http.Header,
+	ctx context.Context, s *state, call ensembl.Call, partial *attempt, request http.Header,
 ) (*elements.Encoder, error) {
 	batch, spec := elements.Split(s.index, call.Request, call.Body), call.Endpoint.Body
 	if batch == nil || checkParams(batch.Request) != nil {
@@ -104,7 +105,6 @@ func (d *dispatcher) encodeElements(
 	out := &elementEncoder{Encoder: elements.NewEncoder(request), state: s, batch: batch, added: map[string]bool{},
 		mayCut: request[elements.MoreField] != nil}
 
-	partial := attemptOf(ctx)
 	out.missing, err = partial.beforeElements(ctx)
 	if err != nil {
 		return nil, err

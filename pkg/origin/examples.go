@@ -236,7 +236,7 @@ func (d *dispatcher) runExample(ctx context.Context, s *state, method string, x 
 
 	// Like a canary, an example does not queue behind clients.
 	own := &state{catalogue: s.catalogue, index: s.index, genome: s.genome, canaries: map[string]bool{x.Target: true}}
-	return d.selfRequest(ctx, own, method, x.Target, strings.NewReader(x.Body), fields)
+	return d.selfRequest(ctx, own, method, x.Target, strings.NewReader(x.Body), fields, nil)
 }
 
 // hasContent reports whether the response has the given type and is not empty.

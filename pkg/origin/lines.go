@@ -40,7 +40,7 @@ var headAfter = 5 * time.Second
 
 // serveLines responds to a batch of lines while its lines arrive. It sets res.begun when it sends the header.
 func (d *dispatcher) serveLines(
-	w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, res *result,
+	w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, partial *attempt, res *result,
 ) (err error) {
 	c := http.NewResponseController(w)
 	_ = c.EnableFullDuplex() // only HTTP/1 needs this
@@ -96,7 +96,6 @@ func (d *dispatcher) serveLines(
 	}
 	call.Body = lines.object
 
-	partial := attemptOf(ctx)
 	partial.read(call)
 	if err := partial.before(ctx, &call); err != nil {
 		return err

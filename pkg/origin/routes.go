@@ -202,7 +202,7 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 	if h.forwards() {
 		w.Header().Set(SourceField, fromLocal)
 	}
-	h.dispatcher.serve(w, r, s, m.Request, m.methods, m.ok)
+	h.dispatcher.serve(w, r, s, m, nil)
 }
 
 // enter takes a slot for a request, which leave gives back. If none is free, enter responds.

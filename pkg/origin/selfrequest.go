@@ -12,12 +12,12 @@ import (
 
 // canary returns the status of a GET for target in state s.
 func (d *dispatcher) canary(ctx context.Context, s *state, target string) int {
-	return d.selfRequest(ctx, s, http.MethodGet, target, http.NoBody, nil).status
+	return d.selfRequest(ctx, s, http.MethodGet, target, http.NoBody, nil, nil).status
 }
 
-// selfRequest runs an internal request against state s.
+// selfRequest runs an internal request against state s. partial is as for [dispatcher.serve].
 func (d *dispatcher) selfRequest(
-	ctx context.Context, s *state, method, target string, body io.Reader, fields http.Header,
+	ctx context.Context, s *state, method, target string, body io.Reader, fields http.Header, partial *attempt,
 ) (a capture) {
 	ctx, cancel := context.WithTimeout(ctx, d.cfg.Timeout)
 	defer cancel()
@@ -31,7 +31,9 @@ func (d *dispatcher) selfRequest(
 	}
 	a.header = http.Header{}
 	rec := &recorder{ResponseWriter: &a}
-	req, methods, ok := s.index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
+
+	var m match
+	m.Request, m.methods, m.ok = s.index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
 	func() {
 		defer func() {
 			v := recover()
@@ -41,7 +43,7 @@ func (d *dispatcher) selfRequest(
 				rec.status = http.StatusInternalServerError
 			}
 		}()
-		d.serve(rec, r, s, req, methods, ok)
+		d.serve(rec, r, s, m, partial)
 	}()
 
 	a.status = cmp.Or(rec.status, http.StatusServiceUnavailable) // without a status, it timed out
