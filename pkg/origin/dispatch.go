@@ -52,7 +52,10 @@ func (d *dispatcher) neverForwards(id string) bool {
 }
 
 // serve handles one API request. partial judges the response. It is nil if no upstream server will be asked.
-func (d *dispatcher) serve(w http.ResponseWriter, r *http.Request, s *state, m match, partial *attempt) {
+// loadable becomes [ensembl.Call.Loadable].
+func (d *dispatcher) serve(
+	w http.ResponseWriter, r *http.Request, s *state, m match, partial *attempt, loadable ensembl.Loadable,
+) {
 	if !m.ok {
 		d.serveUnmatched(w, r, s, m.methods)
 		return
@@ -71,7 +74,7 @@ func (d *dispatcher) serve(w http.ResponseWriter, r *http.Request, s *state, m m
 		req.Root = linkRoot(r)
 	}
 
-	res, err := d.execute(w, r, s, req, partial)
+	res, err := d.execute(w, r, s, req, partial, loadable)
 	defer res.reserved.Release()
 	if res.after != nil {
 		defer res.after()
@@ -118,9 +121,10 @@ type result struct {
 // A stream of known length is generated here only to hash it. With a strong ETag, an edge can resume an interrupted
 // download.
 func (d *dispatcher) execute(
-	w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, partial *attempt,
+	w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, partial *attempt, loadable ensembl.Loadable,
 ) (res result, err error) {
 	call, err := d.newCall(w.Header(), r, s, req)
+	call.Loadable = loadable
 	partial.read(call)
 	if err != nil {
 		return res, err

@@ -117,8 +117,8 @@ func (d *dispatcher) serveLines(
 	}
 
 	// Any later line may have a RefSeq name, except in a VCF file.
-	if datakind.OffersSpecies(ctx) && !lines.startsVCF() {
-		datakind.ConsultRefSeq(ctx)
+	if call.OnDemand() && !lines.startsVCF() {
+		genomedb.TraceOf(ctx).Want(datakind.RefSeqModels)
 	}
 	if err := partial.after(ctx, nil); err != nil {
 		return err

@@ -10,7 +10,6 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"mirrornet/pkg/origin/ensembl"
-	"mirrornet/pkg/origin/ensembl/shared/datakind"
 	"mirrornet/pkg/origin/render"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/martquery"
@@ -162,10 +161,6 @@ func (m match) id() string {
 
 // serveMatch passes a request to the modules or the upstream.
 func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m match) {
-	if h.cfg.Loadable != nil {
-		r = r.WithContext(datakind.WithLoadable(r.Context(), h.cfg.Loadable))
-	}
-
 	if h.forwards() && urlpath.HasParentSegment(r.URL.Path) {
 		writeError(w, r, s, apispec.JSON, errParentSegment)
 		return
@@ -202,7 +197,7 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 	if h.forwards() {
 		w.Header().Set(SourceField, fromLocal)
 	}
-	h.dispatcher.serve(w, r, s, m, nil)
+	h.dispatcher.serve(w, r, s, m, nil, h.cfg.Loadable)
 }
 
 // enter takes a slot for a request, which leave gives back. If none is free, enter responds.

@@ -43,7 +43,7 @@ func (d *dispatcher) selfRequest(
 				rec.status = http.StatusInternalServerError
 			}
 		}()
-		d.serve(rec, r, s, m, partial)
+		d.serve(rec, r, s, m, partial, nil)
 	}()
 
 	a.status = cmp.Or(rec.status, http.StatusServiceUnavailable) // without a status, it timed out

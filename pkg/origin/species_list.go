@@ -21,7 +21,9 @@ type speciesList struct {
 // entry, because that is the release and assembly of its answers.
 //
 // A genome that the fallback lacks is answered locally, but is not listed.
-func (h *Handler) serveSpeciesList(w http.ResponseWriter, r *http.Request, s *state, m match) {
+func (h *Handler) serveSpeciesList(
+	w http.ResponseWriter, r *http.Request, s *state, m match, loadable ensembl.Loadable,
+) {
 	local := h.dispatcher.endpoints[m.id()]
 
 	merge := func(ctx context.Context, call ensembl.Call, upstream ensembl.Upstream) (ensembl.Answer, error) {
@@ -30,6 +32,7 @@ func (h *Handler) serveSpeciesList(w http.ResponseWriter, r *http.Request, s *st
 			return ensembl.Answer{}, err
 		}
 
+		call.Loadable = loadable
 		own, err := localSpecies(ctx, local, call)
 		if err != nil {
 			return ensembl.Answer{}, err

@@ -183,6 +183,7 @@ func (sub *substitution) compute(e *ensembl.Endpoint) (answer ensembl.Answer, bo
 
 	call := cfg.call(sub.state.genome)
 	call.Request = sub.match.Request
+	call.Loadable = sub.handler.withoutSpeciesLists()
 	if err := checkParams(call.Request); err != nil {
 		return answer, nil, err
 	}

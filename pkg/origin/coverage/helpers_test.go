@@ -78,6 +78,8 @@ type query struct {
 	missed  []string
 	wanted  string
 	failed  bool
+
+	onDemand bool
 }
 
 func dumpsWith(named ...ensembl.Data) ensembl.Uses {
@@ -93,6 +95,10 @@ func (q query) call(genome *genomedb.Registry) (*ensembl.Endpoint, ensembl.Call)
 	call.Endpoint, call.Path = &e.Spec, map[string]string{"species": q.species}
 	if len(q.missed) > 0 {
 		call.Path["id"] = q.missed[0]
+	}
+
+	if q.onDemand {
+		call.Loadable = func(context.Context, string) ([]string, error) { return []string{"rara_avis"}, nil }
 	}
 
 	options, _ := url.ParseQuery(q.options)

@@ -1,7 +1,6 @@
 package coverage
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -13,10 +12,6 @@ import (
 )
 
 const chickenGene = "ENSGALG00010000001"
-
-func onDemand(ctx context.Context) context.Context {
-	return datakind.WithLoadable(ctx, func(context.Context, string) ([]string, error) { return []string{"rara_avis"}, nil })
-}
 
 // loadsOf returns the species and kinds that lacks name, such as "homo_sapiens:variation".
 func loadsOf(lacks []advice.Lack) string {
@@ -57,11 +52,8 @@ func TestUnloadedData(t *testing.T) {
 		"an ID without a species":           {query: query{uses: genes, missed: []string{"snR19"}}},
 		"such an ID, on demand":             {query{uses: genes, missed: []string{"snR19"}}, true, "", OtherSpecies},
 	} {
-		ctx := t.Context()
-		if c.isOnDemand {
-			ctx = onDemand(ctx)
-		}
-		gap, call := c.query.gap(ctx, t, cov)
+		c.query.onDemand = c.isOnDemand
+		gap, call := c.query.gap(t.Context(), t, cov)
 
 		var own *ensembl.Error
 		if c.query.failed {
@@ -108,7 +100,7 @@ func TestOptionalLoads(t *testing.T) {
 		{exons, false, "homo_sapiens:core"},
 		{exons, true, "homo_sapiens:core"},
 	} {
-		gap, _ := query{uses: dumpsWith(), species: "human", wanted: c.wanted}.gap(onDemand(t.Context()), t, cov)
+		gap, _ := query{uses: dumpsWith(), species: "human", wanted: c.wanted, onDemand: true}.gap(t.Context(), t, cov)
 		if got := loadsOf(gap.Unloaded.OptionalLoads(c.isRefused)); got != c.loads {
 			t.Errorf("a request that wants %s, refused: %v, loads %q, want %q", c.wanted, c.isRefused, got, c.loads)
 		}

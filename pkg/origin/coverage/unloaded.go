@@ -116,7 +116,7 @@ func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err er
 		unsearched: r.unsearched, empty: r.empty}
 
 	named := speciesName(r.call)
-	awaitsSpecies := datakind.AwaitsSpecies(ctx, c.genome)
+	awaitsSpecies := datakind.AwaitsSpecies(r.call)
 	if awaitsSpecies {
 		named = cmp.Or(named, fixedSpecies(r.endpoint))
 		u.database, u.groups = r.database(), groupsOf(r.endpoint, r.call)
@@ -128,7 +128,7 @@ func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err er
 	case r.endpoint.Essential() == "compara" && r.call.Path["id"] != "" && knownspecies.Named(named) == named:
 		// A compara database knows the IDs and production names of its species by itself.
 	case !c.isOwner(named):
-		u.species, u.meant = named, datakind.FindSpecies(ctx, named)
+		u.species, u.meant = named, datakind.FindSpecies(ctx, r.call.Loadable, named)
 	}
 
 	if awaitsSpecies {

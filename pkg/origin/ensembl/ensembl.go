@@ -114,6 +114,8 @@ type Call struct {
 	VariantFiles vcf.Collections
 	// ReferenceSets holds the GA4GH reference sets. It may be empty.
 	ReferenceSets refset.Sets
+	// Loadable lists the species that the origin offers. It is nil unless the origin loads data [Call.OnDemand].
+	Loadable Loadable
 	// PerElement means that only [Answer.Elements] will be used. The elements are then distinct and not blank.
 	PerElement bool
 	// Missing lists what the origin's upstream server could add to the response, if it cannot be asked. These are

@@ -48,7 +48,7 @@ func searchAliases(ctx context.Context, db *genomedb.Database, ids []string, f F
 
 		search := func(ctx context.Context, stableIDs []string) (map[string]Location, error) {
 			found := map[string]Location{}
-			return found, searchStableIDs(ctx, db, stableIDs, Filter{Type: t.name}, false, found)
+			return found, searchStableIDs(ctx, db, stableIDs, Filter{Type: t.name, onDemand: f.onDemand}, false, found)
 		}
 		if err := addByAlias(ctx, db, t.name, ids, search, out); err != nil {
 			return err

@@ -11,7 +11,7 @@ import (
 )
 
 // needsExons reports whether a search for some IDs must be refused until a database's deferred exons are loaded.
-func needsExons(ctx context.Context, db *genomedb.Database, ids []string, f Filter) bool {
+func needsExons(db *genomedb.Database, ids []string, f Filter) bool {
 	for _, id := range ids {
 		if isOfOtherType(id) {
 			continue
@@ -23,7 +23,7 @@ func needsExons(ctx context.Context, db *genomedb.Database, ids []string, f Filt
 		}
 
 		// Another request may have loaded this species. That must not make this one fail; see noteUnsearchedExons.
-		if coregroup.IsOnDemand(ctx) {
+		if f.onDemand {
 			continue
 		}
 
@@ -37,7 +37,7 @@ func needsExons(ctx context.Context, db *genomedb.Database, ids []string, f Filt
 // noteUnsearchedExons records the species whose deferred exons might include an ID that was not found. These are loaded
 // if the download site can be reached.
 func noteUnsearchedExons(ctx context.Context, reg *genomedb.Registry, id string, f Filter) {
-	if !coregroup.IsOnDemand(ctx) || !f.admitsExonsOfAllSpecies() {
+	if !f.onDemand || !f.admitsExonsOfAllSpecies() {
 		return
 	}
 

@@ -13,6 +13,8 @@ import (
 // Finder finds objects of a registry by stable ID.
 type Finder struct {
 	Genome *genomedb.Registry
+	// OnDemand means that Genome holds whatever earlier requests have needed. A search must not depend on that.
+	OnDemand bool
 }
 
 // Object is the feature that an ID names. One of Gene, Transcript, Protein and Exon is set.
@@ -64,6 +66,7 @@ func (f *Finder) Reader(ctx context.Context, species, kind string) (*Reader, err
 
 // Locate returns the location of each known ID. If the filter sets species, kind and type, every ID gets that location.
 func (f *Finder) Locate(ctx context.Context, ids []string, filter Filter) (map[string]Location, error) {
+	filter.onDemand = f.OnDemand
 	return locate(ctx, f.Genome, ids, filter)
 }
 
@@ -82,7 +85,7 @@ func (f *Finder) Known(species string) bool {
 func (f *Finder) Find(ctx context.Context, ids []string, filter Filter) (found map[string]*Object,
 	failed map[string]*genomedb.Refusal, err error) {
 	found, failed = map[string]*Object{}, map[string]*genomedb.Refusal{}
-	located, err := locate(ctx, f.Genome, ids, filter)
+	located, err := f.Locate(ctx, ids, filter)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -18,6 +18,8 @@ type Filter struct {
 	// Listed limits the search to the stable_ids database. The Perl server does this if the type parameter is present
 	// but empty.
 	Listed bool
+
+	onDemand bool // see [Finder.OnDemand]
 }
 
 // NewFilter builds a Filter from request parameters. typed is true if the type parameter was present, even if empty. As
@@ -295,7 +297,7 @@ func searchDatabase(ctx context.Context, db *genomedb.Database, ids []string, f 
 		}
 
 		otherType := f.Type != "" && !strings.EqualFold(f.Type, t.name)
-		isInVain := db.Defers(t.table) && !needsExons(ctx, db, keys, f)
+		isInVain := db.Defers(t.table) && !needsExons(db, keys, f)
 		isUnfilled := db.CheckFilled(t.table) != nil // searchSpecies reports it
 		if otherType || isInVain || isUnfilled || !db.HasColumn(t.table, "stable_id") {
 			continue

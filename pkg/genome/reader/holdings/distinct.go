@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genome/genomedb"
-	"mirrornet/pkg/genome/genomedb/schema/coregroup"
 )
 
 // column is a column with few distinct values in a large table.
@@ -22,10 +21,10 @@ func Sources(ctx context.Context, db *genomedb.Database, object string) ([]strin
 }
 
 // EvidenceCodes returns the codes, such as IEA, with which features are linked to the terms of ontologies.
-func EvidenceCodes(ctx context.Context, db *genomedb.Database) ([]string, error) {
+// onDemand means that the database is loaded when a request needs it.
+func EvidenceCodes(ctx context.Context, db *genomedb.Database, onDemand bool) ([]string, error) {
 	// Any code of the Gene Ontology may occur in a deferred table. A download must not change the list.
-	isDownloaded := coregroup.IsOnDemand(ctx) && !db.FromAnnotation()
-	if db.Defers("ontology_xref") || isDownloaded {
+	if db.Defers("ontology_xref") || onDemand {
 		const all = "EXP HDA HEP HGI HMP HTP IBA IBD IC IDA IEA IEP IGC IGI IKR IMP IPI IRD ISA ISM ISO ISS NAS ND RCA TAS"
 		return strings.Fields(all), nil
 	}

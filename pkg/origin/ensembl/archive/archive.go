@@ -183,7 +183,7 @@ func find(
 	filter := feature.NewFilter(c.Query.Get("species"), c.Query.Get("db_type"), c.Query.Get("object_type"),
 		c.Query.Has("object_type"))
 	filter.Archived = true
-	located, err := (&feature.Finder{Genome: c.Genome}).Locate(ctx, ids, filter)
+	located, err := c.Finder().Locate(ctx, ids, filter)
 	if err != nil {
 		return nil, nil, nil, err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/genome/bio/knownspecies"
 	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
 )
 
 // mart is a list of datasets.
@@ -67,10 +68,11 @@ func (m *mart) has(s *genomedb.Species) bool {
 }
 
 // datasets returns the mart's datasets, sorted by name. It opens no database.
-func (m *mart) datasets(genome *genomedb.Registry) (list []*dataset) {
-	for prefix, s := range speciesByPrefix(genome) {
+func (m *mart) datasets(c ensembl.Call) (list []*dataset) {
+	for prefix, s := range speciesByPrefix(c.Genome) {
 		if m.has(s) {
-			list = append(list, &dataset{name: prefix + m.suffix, prefix: prefix, species: s, genome: genome})
+			d := &dataset{name: prefix + m.suffix, prefix: prefix, species: s, genome: c.Genome, loadable: c.Loadable}
+			list = append(list, d)
 		}
 	}
 
@@ -126,7 +128,7 @@ func speciesByPrefix(genome *genomedb.Registry) map[string]*genomedb.Species {
 
 // findDataset returns the dataset with a name, or nil. Each species answers to both suffixes, and also to its
 // production name in place of the abbreviation.
-func findDataset(genome *genomedb.Registry, name string) *dataset {
+func findDataset(c ensembl.Call, name string) *dataset {
 	start, hasSuffix := strings.CutSuffix(name, mainSuffix)
 	if !hasSuffix {
 		start, hasSuffix = strings.CutSuffix(name, genomesSuffix)
@@ -135,9 +137,9 @@ func findDataset(genome *genomedb.Registry, name string) *dataset {
 		return nil
 	}
 
-	for prefix, s := range speciesByPrefix(genome) {
+	for prefix, s := range speciesByPrefix(c.Genome) {
 		if prefix == start || s.Name == start {
-			return &dataset{name: name, prefix: prefix, species: s, genome: genome}
+			return &dataset{name: name, prefix: prefix, species: s, genome: c.Genome, loadable: c.Loadable}
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/reader/genetable"
+	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/shared/datakind"
 )
 
@@ -15,6 +16,8 @@ type dataset struct {
 	prefix  string // hsapiens
 	species *genomedb.Species
 	genome  *genomedb.Registry
+
+	loadable ensembl.Loadable // the request's
 }
 
 // schema holds the attributes and filters of a dataset. Metadata and queries both read it.

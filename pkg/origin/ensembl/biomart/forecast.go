@@ -25,8 +25,8 @@ import (
 // The second row keeps a script's second run like its first.
 
 // loadsOnDemand reports whether downloads add to the dataset. They never add to the core of annotation files.
-func (d *dataset) loadsOnDemand(ctx context.Context) bool {
-	return datakind.OffersSpecies(ctx) && !d.species.Core().FromAnnotation()
+func (d *dataset) loadsOnDemand() bool {
+	return d.loadable != nil && !d.species.Core().FromAnnotation()
 }
 
 // expected returns what the dataset's species probably has.
@@ -59,7 +59,7 @@ func (d *dataset) expected(ctx context.Context) (*genetable.Summary, error) {
 // summaryForQueries returns what a query may ask for.
 func (d *dataset) summaryForQueries(ctx context.Context) (*genetable.Summary, error) {
 	held, err := genetable.SummaryOf(ctx, d.species.Core())
-	if err != nil || !d.loadsOnDemand(ctx) {
+	if err != nil || !d.loadsOnDemand() {
 		return held, err
 	}
 
@@ -77,7 +77,7 @@ func (d *dataset) summaryForLists(ctx context.Context) (*genetable.Summary, erro
 	if err != nil {
 		return nil, err
 	}
-	if !d.loadsOnDemand(ctx) && !slices.Contains(d.genome.Incomplete(), core) {
+	if !d.loadsOnDemand() && !slices.Contains(d.genome.Incomplete(), core) {
 		return held, nil
 	}
 
@@ -98,7 +98,7 @@ func (d *dataset) summaryForLists(ctx context.Context) (*genetable.Summary, erro
 	if core.Defers(coregroup.GeneLinks) {
 		listed.Databases = expected.Databases
 	}
-	if !d.loadsOnDemand(ctx) {
+	if !d.loadsOnDemand() {
 		return &listed, nil
 	}
 
@@ -135,7 +135,7 @@ func mergeByName[T any](first, second []T, name func(T) string) []T {
 // checkForecastFilters refuses a filter whose data the species turns out not to have, as any other origin does. The
 // filter would match nothing, and a client would take that for a result.
 func (p *plan) checkForecastFilters(ctx context.Context) error {
-	if len(p.applied) == 0 || !p.loadsOnDemand(ctx) {
+	if len(p.applied) == 0 || !p.loadsOnDemand() {
 		return nil
 	}
 
@@ -167,7 +167,7 @@ func (p *plan) checkForecastFilters(ctx context.Context) error {
 // noteWrongForecasts has Ensembl-Missing name the data that a plan reads, but that the species turns out not to have.
 func (p *plan) noteWrongForecasts(ctx context.Context) error {
 	held, err := genetable.SummaryOf(ctx, p.species.Core())
-	if err != nil || !p.loadsOnDemand(ctx) {
+	if err != nil || !p.loadsOnDemand() {
 		return err
 	}
 

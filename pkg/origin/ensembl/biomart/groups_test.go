@@ -41,7 +41,7 @@ func TestQueriesDoNotDependOnGroups(t *testing.T) {
 		}
 	}
 
-	s, err := findDataset(whole, humanDataset).schema(t.Context())
+	s, err := findDataset(ensembl.Call{Genome: whole}, humanDataset).schema(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

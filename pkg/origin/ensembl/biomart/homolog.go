@@ -11,7 +11,6 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/reader/compara/homology"
 	"mirrornet/pkg/genome/reader/genetable"
-	"mirrornet/pkg/origin/ensembl/shared/datakind"
 )
 
 // homologColumn is an attribute that each other species has. In the display names, "@" stands for that species.
@@ -89,13 +88,13 @@ type partner struct {
 
 // partner gives a species its title. A download must not change it, because biomaRt finds a result's columns by the
 // titles that it has listed before the query.
-func (d *dataset) partner(ctx context.Context, name string) partner {
+func (d *dataset) partner(name string) partner {
 	if slices.Contains(usualPartners, name) { // scripts have these titles as the names of columns
 		return partner{name, knownspecies.DisplayName(name, knownspecies.MartRelease)}
 	}
 
 	s, isLoaded := d.genome.Resolve(name)
-	if isLoaded && s.Name == name && (s.Core().FromAnnotation() || !datakind.OffersSpecies(ctx)) {
+	if isLoaded && s.Name == name && (s.Core().FromAnnotation() || d.loadable == nil) {
 		return partner{name, cmp.Or(s.DisplayName, s.ScientificName, name)}
 	}
 	return partner{name, knownspecies.DisplayName(name, d.species.Release)}
@@ -110,7 +109,7 @@ func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
 
 	byPrefix, listed := map[string]partner{}, map[string]bool{}
 	for prefix, s := range speciesByPrefix(d.genome) {
-		byPrefix[prefix] = d.partner(ctx, s.Name)
+		byPrefix[prefix] = d.partner(s.Name)
 		listed[s.Name] = true
 	}
 
@@ -119,10 +118,10 @@ func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
 			continue
 		}
 
-		loadable, _ := m.loadable(ctx, d.genome) // a query for a partner that is not listed is refused
+		loadable, _ := m.loadable(ctx, d.genome, d.loadable) // a query for a partner that is not listed is refused
 		for prefix, name := range loadable {
 			if _, isTaken := byPrefix[prefix]; !isTaken {
-				byPrefix[prefix] = d.partner(ctx, name)
+				byPrefix[prefix] = d.partner(name)
 				listed[name] = true
 			}
 		}
@@ -138,7 +137,7 @@ func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
 		if _, isTaken := byPrefix[prefix]; isTaken {
 			prefix = name
 		}
-		byPrefix[prefix] = d.partner(ctx, name)
+		byPrefix[prefix] = d.partner(name)
 	}
 	return byPrefix, nil
 }
@@ -189,7 +188,7 @@ func (s *schema) declarePartner(prefix string, other partner) {
 
 	sourceOf := func(needs homology.Details) provider {
 		return provider{level: geneLevel, table: table, check: func(ctx context.Context, d *dataset) error {
-			if needs == homology.WithAncestor && d.cannotGetAncestors(ctx) {
+			if needs == homology.WithAncestor && d.cannotGetAncestors() {
 				refusal := d.genome.RefuseWithout("compara").After("Homology files do not name the ancestor.")
 				if !knownspecies.Compares(d.species.Name, other.name) {
 					return unlisted{refusal}
@@ -253,9 +252,9 @@ func (s *schema) declarePartner(prefix string, other partner) {
 
 // cannotGetAncestors reports whether the dataset depends on downloads for its homologies. These are files without the
 // last common ancestors, because a compara database is too large.
-func (d *dataset) cannotGetAncestors(ctx context.Context) bool {
+func (d *dataset) cannotGetAncestors() bool {
 	isCompara := func(db *genomedb.Database) bool { return db.Kind == "compara" }
-	return d.loadsOnDemand(ctx) && !slices.ContainsFunc(d.genome.Databases(), isCompara)
+	return d.loadsOnDemand() && !slices.ContainsFunc(d.genome.Databases(), isCompara)
 }
 
 // explainHomolog explains a name that asks for the orthologues in a species that is no listed partner.
@@ -272,7 +271,7 @@ func (s *schema) explainHomolog(ctx context.Context, name string) error {
 	if strings.HasSuffix(s.name, genomesSuffix) {
 		suffix = genomesSuffix
 	}
-	if other, isKnown := speciesOfDataset(ctx, s.genome, prefix+suffix); isKnown {
+	if other, isKnown := speciesOfDataset(ctx, s.genome, s.loadable, prefix+suffix); isKnown {
 		_, err := homology.Open(ctx, s.genome, s.species, other.Name, 0)
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/genome/bio/knownspecies"
 	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/shared/datakind"
 )
 
@@ -19,8 +20,10 @@ func (m *mart) site() string {
 }
 
 // loadable returns the production names that the origin offers in a mart, by prefix. Some may be loaded.
-func (m *mart) loadable(ctx context.Context, genome *genomedb.Registry) (map[string]string, error) {
-	names, err := datakind.Loadable(ctx, m.site())
+func (m *mart) loadable(
+	ctx context.Context, genome *genomedb.Registry, offered ensembl.Loadable,
+) (map[string]string, error) {
+	names, err := offered.In(ctx, m.site())
 	if len(names) == 0 {
 		return nil, err
 	}
@@ -59,9 +62,11 @@ func namesByPrefix(genome *genomedb.Registry, names []string) map[string]string 
 }
 
 // speciesOfDataset returns the loadable or else the known species of a dataset's name, unless that fits several.
-func speciesOfDataset(ctx context.Context, genome *genomedb.Registry, dataset string) (datakind.Species, bool) {
+func speciesOfDataset(
+	ctx context.Context, genome *genomedb.Registry, offered ensembl.Loadable, dataset string,
+) (datakind.Species, bool) {
 	loadable := func(site string) []string {
-		names, _ := datakind.Loadable(ctx, site) // the known species stand in
+		names, _ := offered.In(ctx, site) // the known species stand in
 		return names
 	}
 
@@ -89,15 +94,15 @@ func speciesOfDataset(ctx context.Context, genome *genomedb.Registry, dataset st
 }
 
 // listedMarts returns the marts that may have a dataset. Without any, it returns all, whose lists then say what to load.
-func listedMarts(ctx context.Context, genome *genomedb.Registry) []mart {
-	species := genome.Species()
+func listedMarts(ctx context.Context, c ensembl.Call) []mart {
+	species := c.Genome.Species()
 
 	listed := slices.DeleteFunc(slices.Clone(marts), func(m mart) bool {
 		if slices.ContainsFunc(species, m.has) {
 			return false
 		}
 
-		names, err := datakind.Loadable(ctx, m.site())
+		names, err := c.Loadable.In(ctx, m.site())
 		return err == nil && len(names) == 0
 	})
 	if len(listed) == 0 {

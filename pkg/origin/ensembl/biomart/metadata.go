@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/genome/bio/knownspecies"
 	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/martquery"
 )
 
@@ -39,17 +40,17 @@ var defaultAttributes = []string{"ensembl_gene_id", "ensembl_gene_id_version", "
 	"ensembl_transcript_id_version"}
 
 // appendRegistry lists the marts. Clients compare its first bytes, so it has no XML declaration.
-func appendRegistry(ctx context.Context, b []byte, genome *genomedb.Registry, r martquery.Metadata) []byte {
+func appendRegistry(ctx context.Context, b []byte, c ensembl.Call, r martquery.Metadata) []byte {
 	var release, databaseSuffix string
-	if genome.ReleaseName() != genomedb.NoRelease {
-		release = " " + genome.ReleaseName()
-		databaseSuffix = "_" + genome.ReleaseName()
+	if c.Genome.ReleaseName() != genomedb.NoRelease {
+		release = " " + c.Genome.ReleaseName()
+		databaseSuffix = "_" + c.Genome.ReleaseName()
 	}
 
 	isDefault := "1"
 
 	b = append(b, "\n<MartRegistry>\n"...)
-	for _, m := range listedMarts(ctx, genome) {
+	for _, m := range listedMarts(ctx, c) {
 		b = append(b, "  "...)
 		b = appendTag(b, "MartURLLocation", " />\n", "database", m.database+databaseSuffix, "default", isDefault,
 			"displayName", m.title+release, "host", r.Host, "includeDatasets", "", "martUser", "", "name", m.name,
@@ -129,7 +130,7 @@ func (s *schema) describe(ctx context.Context, description string, source *provi
 		return "", nil
 
 	// A query would load the data, so the list does not tell whether an earlier one has.
-	case s.loadsOnDemand(ctx) && isDownloadable(err):
+	case s.loadsOnDemand() && isDownloadable(err):
 		return description, nil
 
 	case isUsageError(err):

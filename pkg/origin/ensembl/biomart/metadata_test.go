@@ -72,8 +72,8 @@ func TestMartsAndDatasets(t *testing.T) {
 	checkGoldenFile(t, "testdata/marts.txt", got.String())
 
 	for _, m := range marts {
-		for _, d := range m.datasets(genome) {
-			if findDataset(genome, d.name).species != d.species {
+		for _, d := range m.datasets(ensembl.Call{Genome: genome}) {
+			if findDataset(ensembl.Call{Genome: genome}, d.name).species != d.species {
 				t.Errorf("%s does not lead to %s", d.name, d.species.Name)
 			}
 		}

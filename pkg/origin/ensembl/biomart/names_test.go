@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/reader/genetable"
+	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/test/kit/goldentest"
 )
 
@@ -185,7 +186,7 @@ func TestNamesOfADataset(t *testing.T) {
 
 	for name, want := range map[string]bool{"hsapiens_gene_ensembl": true, "hsapiens_eg_gene": true,
 		"homo_sapiens_gene_ensembl": true, "hsapiens": false, "sapiens_gene_ensembl": false} {
-		d := findDataset(genome, name)
+		d := findDataset(ensembl.Call{Genome: genome}, name)
 		if got := d != nil && d.species.Name == human; got != want {
 			t.Errorf("%s is the human dataset: %v", name, got)
 		}

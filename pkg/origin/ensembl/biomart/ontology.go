@@ -118,7 +118,7 @@ func (s *schema) declareTerms() {
 	inXrefs := s.withPart(annotations, geneOntology, descriptionPart)
 	named := annotations.withCheck(func(ctx context.Context, d *dataset) error {
 		// The names must not change when another query downloads the ontology.
-		if d.loadsOnDemand(ctx) && inXrefs.check(ctx, d) == nil {
+		if d.loadsOnDemand() && inXrefs.check(ctx, d) == nil {
 			return nil
 		}
 
@@ -148,7 +148,7 @@ func (s *schema) declareTerms() {
 	byCode := s.addListFilter("go_evidence_code", "GO Evidence code", evidence)
 	byCode.operators = "=,in"
 	byCode.options = func(ctx context.Context, d *dataset) ([]string, error) {
-		return holdings.EvidenceCodes(ctx, d.species.Core())
+		return holdings.EvidenceCodes(ctx, d.species.Core(), d.loadsOnDemand())
 	}
 }
 

@@ -130,7 +130,7 @@ func refuseMetadata(
 	case r.Type == "registry":
 		return ensembl.Answer{Text: refusingRegistry(r, reason, marts)}, nil
 	case r.Type == "configuration" && c.Genome != nil:
-		if d := findDataset(c.Genome, r.Dataset); d != nil {
+		if d := findDataset(c, r.Dataset); d != nil {
 			return refusingConfiguration(ctx, d, reason)
 		}
 	}

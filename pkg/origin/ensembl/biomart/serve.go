@@ -32,11 +32,11 @@ func metadata(ctx context.Context, c ensembl.Call, r martquery.Metadata) (ensemb
 
 	switch r.Type {
 	case "registry":
-		return ensembl.Answer{Text: appendRegistry(ctx, nil, c.Genome, r)}, nil
+		return ensembl.Answer{Text: appendRegistry(ctx, nil, c, r)}, nil
 	case "version":
 		return ensembl.Answer{Text: []byte(version + "\n")}, nil
 	case "datasets":
-		return listDatasets(ctx, pinned, r.Mart)
+		return listDatasets(ctx, c, pinned, r.Mart)
 	}
 
 	describe, isKnown := map[string]func(*schema, context.Context, []byte) ([]byte, error){
@@ -49,9 +49,9 @@ func metadata(ctx context.Context, c ensembl.Call, r martquery.Metadata) (ensemb
 			"version, datasets, attributes, filters, configuration", r.Type)
 	}
 
-	d := findDataset(c.Genome, r.Dataset)
+	d := findDataset(c, r.Dataset)
 	if d == nil {
-		return ensembl.Answer{}, offerDatasets(ctx, c.Genome, r.Dataset).
+		return ensembl.Answer{}, offerDatasets(ctx, c, r.Dataset).
 			After("Problem retrieving %s for dataset '%.100s'.", r.Type, r.Dataset)
 	}
 	if reason := pinned.refusalOf(d.species); reason != nil {
@@ -83,15 +83,15 @@ func (p *plan) tags() []string {
 }
 
 // listing returns the loaded and the loadable datasets by name. With an error, it has only the loaded ones.
-func (m *mart) listing(ctx context.Context, pinned pin) (map[string]listedDataset, error) {
+func (m *mart) listing(ctx context.Context, c ensembl.Call, pinned pin) (map[string]listedDataset, error) {
 	byName := map[string]listedDataset{}
 
-	loadable, err := m.loadable(ctx, pinned.genome)
+	loadable, err := m.loadable(ctx, c.Genome, c.Loadable)
 	for prefix, species := range loadable {
 		byName[prefix+m.suffix] = loadableDataset(species, pinned.genome.Release())
 	}
 
-	for _, d := range m.datasets(pinned.genome) {
+	for _, d := range m.datasets(c) {
 		byName[d.name] = listedDataset{d.title(), d.assembly(), d.modified()}
 		if pinned.refusalOf(d.species) != nil {
 			delete(byName, d.name)
@@ -100,12 +100,12 @@ func (m *mart) listing(ctx context.Context, pinned pin) (map[string]listedDatase
 	return byName, err
 }
 
-func listDatasets(ctx context.Context, pinned pin, name string) (ensembl.Answer, error) {
+func listDatasets(ctx context.Context, c ensembl.Call, pinned pin, name string) (ensembl.Answer, error) {
 	const problem = "Problem retrieving datasets for mart '%.100s'. "
 
 	var others []string
-	for _, m := range listedMarts(ctx, pinned.genome) {
-		datasets, err := m.listing(ctx, pinned)
+	for _, m := range listedMarts(ctx, c) {
+		datasets, err := m.listing(ctx, c, pinned)
 		awaitsSpecies := err != nil || !pinned.genome.HasSpecies()
 
 		switch {
@@ -117,7 +117,7 @@ func listDatasets(ctx context.Context, pinned pin, name string) (ensembl.Answer,
 				problem+"This server has none of its species, and no list of them.", name)
 		default:
 			if err != nil {
-				datakind.WantAllSpecies(ctx, pinned.genome)
+				datakind.WantAllSpecies(ctx, c)
 			}
 			return ensembl.Answer{Text: appendDatasets(nil, datasets)}, nil
 		}
@@ -141,12 +141,12 @@ func anySpecies(genome *genomedb.Registry, division string) advice.Lack {
 }
 
 // offerDatasets returns the end of the error for an unknown dataset.
-func offerDatasets(ctx context.Context, genome *genomedb.Registry, unknown string) *ensembl.Error {
+func offerDatasets(ctx context.Context, c ensembl.Call, unknown string) *ensembl.Error {
 	const mostNamed = 20
 
 	var names []string
 	for _, m := range marts {
-		for _, d := range m.datasets(genome) {
+		for _, d := range m.datasets(c) {
 			names = append(names, d.name)
 		}
 	}
@@ -158,14 +158,14 @@ func offerDatasets(ctx context.Context, genome *genomedb.Registry, unknown strin
 	offer := "This server has a dataset of genes for each loaded species, and none of variants or regulation: " +
 		cmp.Or(strings.Join(names, ", "), "no species is loaded")
 
-	species, isKnown := speciesOfDataset(ctx, genome, unknown)
-	_, isLoaded := genome.Resolve(species.Name) // under another name
+	species, isKnown := speciesOfDataset(ctx, c.Genome, c.Loadable, unknown)
+	_, isLoaded := c.Genome.Resolve(species.Name) // under another name
 
 	switch {
 	case isKnown && !isLoaded:
-		return species.Refusal(genome, "core").After("%s.", offer)
+		return species.Refusal(c.Genome, "core").After("%s.", offer)
 	case strings.HasSuffix(unknown, mainSuffix):
-		return genomedb.RefuseFor(anySpecies(genome, ""), "This server has no dataset %.100s.", unknown).
+		return genomedb.RefuseFor(anySpecies(c.Genome, ""), "This server has no dataset %.100s.", unknown).
 			After("%s.", offer)
 	}
 	return ensembl.BadRequest("%s", offer)
@@ -182,9 +182,9 @@ func answer(ctx context.Context, c ensembl.Call, q *martquery.Query) (ensembl.An
 	var tags []string
 
 	for _, asked := range q.Datasets {
-		d := findDataset(c.Genome, asked.Name)
+		d := findDataset(c, asked.Name)
 		if d == nil {
-			return ensembl.Answer{}, offerDatasets(ctx, c.Genome, asked.Name).
+			return ensembl.Answer{}, offerDatasets(ctx, c, asked.Name).
 				After("WITHIN Virtual Schema : default, Dataset %.100s NOT FOUND.", asked.Name)
 		}
 

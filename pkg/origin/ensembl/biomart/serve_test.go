@@ -138,7 +138,7 @@ func TestQueries(t *testing.T) {
 func humanSchema(t testing.TB, genome *genomedb.Registry) *schema {
 	t.Helper()
 
-	s, err := findDataset(genome, humanDataset).schema(t.Context())
+	s, err := findDataset(ensembl.Call{Genome: genome}, humanDataset).schema(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -286,7 +286,7 @@ func TestRowsNeedNoAllocation(t *testing.T) {
 	q := shortQuery(t, "UNIQUE ensembl_transcript_id_version description ensembl_exon_id cds_start hgnc_symbol "+
 		"uniprotswissprot go_id name_1006; transcript_biotype=protein_coding")
 
-	p, err := newPlan(t.Context(), findDataset(genome, humanDataset), q, q.Datasets[0])
+	p, err := newPlan(t.Context(), findDataset(ensembl.Call{Genome: genome}, humanDataset), q, q.Datasets[0])
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -158,7 +158,7 @@ func getVariant(ctx context.Context, r *request) (any, error) {
 }
 
 func variantFromHGVS(ctx context.Context, r *request) (any, error) {
-	from := vep.Sources{Genome: r.Genome, Species: human, Caches: r.VEPCache}
+	from := vep.Sources{Genome: r.Genome, Species: human, Caches: r.VEPCache, OnDemand: r.OnDemand()}
 	results, err := r.predictor.Predict(ctx, from, []string{r.id})
 	if err != nil {
 		return nil, err

@@ -65,13 +65,9 @@ func byTreeID(ctx context.Context, c ensembl.Call) (*compara.DB, *genetree.Entry
 	return nil, nil, failure
 }
 
-func finderOf(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome}
-}
-
 func byMemberID(ctx context.Context, c ensembl.Call) (*compara.DB, *genetree.Entry, error) {
 	id := c.Path["id"]
-	found, err := finderOf(c).Locate(ctx, []string{id}, feature.NewFilter(c.Path["species"], c.Query.Get("db_type"),
+	found, err := c.Finder().Locate(ctx, []string{id}, feature.NewFilter(c.Path["species"], c.Query.Get("db_type"),
 		c.Query.Get("object_type"), c.Query.Has("object_type")))
 	if err != nil {
 		return nil, nil, err
@@ -131,7 +127,7 @@ func representative(ctx context.Context, c ensembl.Call, id string, at feature.L
 	if strings.EqualFold(at.Type, "gene") {
 		return id, nil
 	}
-	found, _, err := finderOf(c).Find(ctx, []string{id}, feature.NewFilter(at.Species, at.Kind, at.Type, true))
+	found, _, err := c.Finder().Find(ctx, []string{id}, feature.NewFilter(at.Species, at.Kind, at.Type, true))
 	switch o := found[id]; {
 	case o == nil:
 		return "", err

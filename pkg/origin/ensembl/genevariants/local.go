@@ -38,7 +38,7 @@ func (m *module) serveLocal(ctx context.Context, c ensembl.Call) (ensembl.Answer
 }
 
 func (m *module) localTable(ctx context.Context, c ensembl.Call, species *genomedb.Species) (*table, error) {
-	core, err := (&feature.Finder{Genome: c.Genome}).Reader(ctx, species.Name, "core")
+	core, err := c.Finder().Reader(ctx, species.Name, "core")
 	if err != nil {
 		return nil, err
 	}

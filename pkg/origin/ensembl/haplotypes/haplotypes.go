@@ -12,7 +12,6 @@ import (
 
 	"mirrornet/pkg/genome/genomedb/memory"
 	"mirrornet/pkg/genome/reader/cohort"
-	"mirrornet/pkg/genome/reader/feature"
 	"mirrornet/pkg/genome/reader/variation"
 	"mirrornet/pkg/genome/reader/vcf"
 	"mirrornet/pkg/origin/ensembl"
@@ -55,7 +54,7 @@ func Module() ensembl.Module {
 }
 
 func (m *module) get(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err error) {
-	core, err := (&feature.Finder{Genome: c.Genome}).Reader(ctx, c.Path["species"], "core")
+	core, err := c.Finder().Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return a, err
 	}

@@ -56,7 +56,7 @@ func speciesBiotypes(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 		return ensembl.Answer{}, err
 	}
 
-	datakind.ConsultRefSeq(ctx)
+	datakind.ConsultRefSeq(ctx, c.OnDemand())
 	groups, objects := map[string]map[string]bool{}, map[string]map[string]bool{}
 	for _, kind := range geneKinds {
 		db, ok := s.Database(kind)

@@ -34,7 +34,7 @@ func versionOfGenomes(_ context.Context, _ ensembl.Call, r *metadata.Reader) gen
 
 // divisions returns those of the loaded and the offered species.
 func divisions(ctx context.Context, c ensembl.Call, r *metadata.Reader) []string {
-	names := slices.AppendSeq(r.Divisions(), maps.Values(offeredSpecies(ctx, c.Genome, "")))
+	names := slices.AppendSeq(r.Divisions(), maps.Values(offeredSpecies(ctx, c, "")))
 	slices.Sort(names)
 	return slices.Compact(names)
 }
@@ -44,7 +44,7 @@ func aboutRelease[T any](
 ) ensembl.Endpoint {
 	var response T
 	return get(id, path, summary, func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-		datakind.WantAllSpecies(ctx, c.Genome)
+		datakind.WantAllSpecies(ctx, c)
 
 		r, err := metadata.Open(ctx, c.Genome)
 		if err != nil {
@@ -114,11 +114,11 @@ func (s genomeSearch) refusal(ctx context.Context, c ensembl.Call) error {
 	refusal := ensembl.BadRequest(s.notFound, c.Path[s.param])
 
 	name := c.Path["genome_name"]
-	if name == "" || !datakind.AwaitsSpecies(ctx, c.Genome) {
+	if name == "" || !datakind.AwaitsSpecies(c) {
 		return refusal
 	}
 
-	species := datakind.FindSpecies(ctx, name)
+	species := datakind.FindSpecies(ctx, c.Loadable, name)
 	if _, isLoaded := c.Genome.Resolve(species.Name); species.Name != "" && !isLoaded {
 		return species.Refusal(c.Genome, "core").After("%s.", refusal.Message)
 	}
@@ -132,7 +132,7 @@ func (s genomeSearch) handle(ctx context.Context, c ensembl.Call) (a ensembl.Ans
 	}
 	found, err := s.find(r, ctx, c.Path[s.param])
 	if s.notFound == "" || len(found) == 0 {
-		datakind.WantAllSpecies(ctx, c.Genome)
+		datakind.WantAllSpecies(ctx, c)
 	}
 
 	expand := c.Value("expand") == "1"

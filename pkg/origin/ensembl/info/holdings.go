@@ -79,7 +79,7 @@ func listSpecies(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	n, _ := strconv.ParseFloat(c.Query.Get("hide_strain_info"), 64)
 	hide := n > 0
 
-	offered := offeredSpecies(ctx, c.Genome, division)
+	offered := offeredSpecies(ctx, c, division)
 	species := c.Genome.Species()
 	list := make([]held, 0, len(species))
 	for _, s := range species {
@@ -108,7 +108,7 @@ func listSpecies(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		list = append(list, one)
 	}
 
-	datakind.WantAllSpecies(ctx, c.Genome)
+	datakind.WantAllSpecies(ctx, c)
 	if collection == "" {
 		list = append(list, unloadedSpecies(c.Genome, offered, hide)...)
 		slices.SortStableFunc(list, func(a, b held) int { return cmp.Compare(a.Name, b.Name) })
@@ -117,11 +117,11 @@ func listSpecies(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 }
 
 // offeredSpecies returns the division of each species that is loaded on demand. The division "" selects all.
-func offeredSpecies(ctx context.Context, genome *genomedb.Registry, division string) map[string]string {
-	if !datakind.OffersSpecies(ctx) {
+func offeredSpecies(ctx context.Context, c ensembl.Call, division string) map[string]string {
+	if !c.OnDemand() {
 		return nil
 	}
-	hasDivisions := !apispec.Promise{GRCh37: true}.FitsHuman(genome.Advice("homo_sapiens").Assembly)
+	hasDivisions := !apispec.Promise{GRCh37: true}.FitsHuman(c.Genome.Advice("homo_sapiens").Assembly)
 
 	offered := map[string]string{}
 	for _, site := range datakind.Divisions {
@@ -130,8 +130,8 @@ func offeredSpecies(ctx context.Context, genome *genomedb.Registry, division str
 			continue
 		}
 
-		names, _ := datakind.Loadable(ctx, site) // the response is marked as incomplete either way
-		if len(names) == 0 && site != "" && hasDivisions && canGrow(ctx) {
+		names, _ := c.Loadable(ctx, site) // the response is marked as incomplete either way
+		if len(names) == 0 && site != "" && hasDivisions && canGrow(ctx, c.Loadable) {
 			names = knownspecies.InDivision(site) // a request can load these too
 		}
 		for _, name := range names {
@@ -142,9 +142,9 @@ func offeredSpecies(ctx context.Context, genome *genomedb.Registry, division str
 }
 
 // canGrow reports whether species can be added to the origin's data. A database server or a single file lists none.
-func canGrow(ctx context.Context) bool {
+func canGrow(ctx context.Context, loadable ensembl.Loadable) bool {
 	return slices.ContainsFunc(datakind.Divisions, func(site string) bool {
-		names, err := datakind.Loadable(ctx, site)
+		names, err := loadable(ctx, site)
 		return len(names) > 0 || err != nil
 	})
 }
@@ -184,7 +184,7 @@ func analyses(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			}
 		}
 
-		if datakind.FindSpecies(ctx, c.Path["species"]).Name != "" {
+		if datakind.FindSpecies(ctx, c.Loadable, c.Path["species"]).Name != "" {
 			_, _, err := resolve(c)
 			return ensembl.Answer{}, err
 		}
@@ -193,7 +193,7 @@ func analyses(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		return ensembl.Answer{Value: names}, nil
 	}
 
-	datakind.ConsultRefSeq(ctx)
+	datakind.ConsultRefSeq(ctx, c.OnDemand())
 	for _, kind := range analysisKinds {
 		db, ok := s.Database(kind)
 		if !ok {
@@ -267,7 +267,7 @@ func comparas(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		list = append(list, compara{db.Owner, db.SchemaVersion})
 	}
 
-	if len(list) == 0 && datakind.AwaitsSpecies(ctx, c.Genome) {
+	if len(list) == 0 && datakind.AwaitsSpecies(c) {
 		return ensembl.Answer{}, c.Genome.RefuseWithout("compara")
 	}
 	return ensembl.Answer{Value: map[string][]compara{"comparas": list}}, nil

@@ -10,7 +10,6 @@ import (
 
 	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/genome/reader/cohort"
-	"mirrornet/pkg/genome/reader/feature"
 	"mirrornet/pkg/genome/reader/variation"
 	"mirrornet/pkg/genome/reader/vcf"
 	"mirrornet/pkg/origin/ensembl"
@@ -40,7 +39,7 @@ type request struct {
 }
 
 func (m *module) newRequest(ctx context.Context, c ensembl.Call) (*request, error) {
-	finder := feature.Finder{Genome: c.Genome}
+	finder := c.Finder()
 	core, err := finder.Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return nil, err

@@ -110,10 +110,6 @@ var (
 	}
 )
 
-func finderOf(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome}
-}
-
 // options holds the parameters that shape a response.
 type options struct {
 	expand, utr, mane, phenotypes bool
@@ -148,7 +144,7 @@ func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		return ensembl.Answer{}, ensembl.BadRequest("Id must be provided as part of the URL.")
 	}
 	o := read(c)
-	found, failed, err := finderOf(c).Find(ctx, []string{id}, o.filter)
+	found, failed, err := c.Finder().Find(ctx, []string{id}, o.filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -172,7 +168,7 @@ func servePostID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	}
 	o := read(c)
 	ids = lists.SortedSet(ids)
-	found, _, err := finderOf(c).Find(ctx, ids, o.filter)
+	found, _, err := c.Finder().Find(ctx, ids, o.filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

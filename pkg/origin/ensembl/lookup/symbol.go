@@ -11,7 +11,7 @@ import (
 
 // findSymbols finds genes by symbol. The results keep the client's spelling of the species.
 func findSymbols(ctx context.Context, c ensembl.Call, labels []string) (map[string]*feature.Object, error) {
-	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
+	r, err := c.Finder().Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +69,7 @@ func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 
 // unknownSymbol returns the error for a symbol that no gene of the call's species has.
 func unknownSymbol(ctx context.Context, c ensembl.Call, symbol string) error {
-	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
+	r, err := c.Finder().Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return err
 	}

@@ -85,10 +85,6 @@ var (
 	}
 )
 
-func finderOf(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome}
-}
-
 func mapCDNA(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	return mapObject(ctx, c, "transcript", func(o *feature.Object, from, to int64) ([]pair, error) {
 		parts, err := o.Transcript.FromCDNA(from, to)
@@ -126,7 +122,7 @@ func mapObject(
 	ctx context.Context, c ensembl.Call, kind string, f func(o *feature.Object, from, to int64) ([]pair, error),
 ) (ensembl.Answer, error) {
 	id := c.Path["id"]
-	found, failed, err := finderOf(c).Find(ctx, []string{id},
+	found, failed, err := c.Finder().Find(ctx, []string{id},
 		feature.NewFilter(c.Query.Get("species"), c.Query.Get("db_type"), kind, true))
 	if err != nil {
 		return ensembl.Answer{}, err

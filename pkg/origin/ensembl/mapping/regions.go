@@ -9,7 +9,7 @@ import (
 )
 
 func mapRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
+	r, err := c.Finder().Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

@@ -113,13 +113,9 @@ type module struct {
 	onProteins map[string]onProtein
 }
 
-func (m *module) finder(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome}
-}
-
 func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	id := c.Path["id"]
-	f := m.finder(c)
+	f := c.Finder()
 	filter := feature.NewFilter(c.Query.Get("species"), c.Query.Get("db_type"), c.Query.Get("object_type"),
 		c.Query.Has("object_type"))
 	found, failed, err := f.Find(ctx, []string{id}, filter)
@@ -141,7 +137,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 }
 
 func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	f := m.finder(c)
+	f := c.Finder()
 	name := c.Path["species"]
 	if _, ok := c.Genome.Resolve(name); !ok && owns(c.Genome, name) {
 		return ensembl.Answer{}, ensembl.BadRequest("Do not know anything about the species %s and core database", name)

@@ -32,7 +32,7 @@ func serveGene(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("Species %s not found.", c.Path["species"])
 	}
-	core, err := finderOf(c).Reader(ctx, s.Name, "core")
+	core, err := c.Finder().Reader(ctx, s.Name, "core")
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genome/genomedb"
-	"mirrornet/pkg/genome/reader/feature"
 	"mirrornet/pkg/genome/reader/phenotype"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/shared/datakind"
@@ -115,10 +114,6 @@ func uses(c ensembl.Call) ensembl.Uses {
 	wantsChildren := c.Endpoint.ID == getAccession.ID && c.Query.Bool("include_children")
 	u.NameIf(c.Endpoint.ID == getTerm.ID || wantsChildren, datakind.Ontology)
 	return u
-}
-
-func finderOf(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome}
 }
 
 // hasPhenotypes reports whether a variation database can tell that something has no phenotype. One that was loaded from

@@ -21,7 +21,7 @@ type object struct {
 }
 
 func serveRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	core, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
+	core, err := c.Finder().Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

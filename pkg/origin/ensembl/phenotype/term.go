@@ -90,7 +90,7 @@ func annotated(ctx context.Context, c ensembl.Call, accessions []string) (ensemb
 		return ensembl.Answer{}, err
 	}
 
-	core, err := finderOf(c).Reader(ctx, s.Name, "core")
+	core, err := c.Finder().Reader(ctx, s.Name, "core")
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

@@ -9,7 +9,6 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/reader/assembly"
-	"mirrornet/pkg/genome/reader/feature"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/search/geneindex"
 )
@@ -40,7 +39,7 @@ func searchLocally(ctx context.Context, c ensembl.Call) (*localSearch, error) {
 		return nil, err
 	}
 
-	finder := feature.Finder{Genome: c.Genome}
+	finder := c.Finder()
 	reader, err := finder.Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return nil, err

@@ -135,17 +135,13 @@ var (
 	}
 )
 
-func finderOf(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome}
-}
-
 func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	w, err := newWorker(c)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
 	id := c.Path["id"]
-	found, failed, err := finderOf(c).Find(ctx, []string{id}, w.filter)
+	found, failed, err := c.Finder().Find(ctx, []string{id}, w.filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -177,7 +173,7 @@ func servePostID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	}
 
 	unique := slices.Clone(ids)
-	found, _, err := finderOf(c).Find(ctx, lists.SortedSet(unique), w.filter)
+	found, _, err := c.Finder().Find(ctx, lists.SortedSet(unique), w.filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -204,7 +200,7 @@ func serveGetRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
+	r, err := c.Finder().Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -226,7 +222,7 @@ func servePostRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 		return ensembl.Answer{}, err
 	}
 
-	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
+	r, err := c.Finder().Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

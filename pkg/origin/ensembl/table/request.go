@@ -12,7 +12,6 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/reader/assembly"
-	"mirrornet/pkg/genome/reader/feature"
 	"mirrornet/pkg/genome/reader/genetable"
 	"mirrornet/pkg/genome/reader/holdings"
 	"mirrornet/pkg/origin/ensembl"
@@ -50,7 +49,7 @@ func (t *table) parse(ctx context.Context, c ensembl.Call) (*request, error) {
 		return nil, err
 	}
 
-	reader, err := (&feature.Finder{Genome: c.Genome}).Reader(ctx, c.Path["species"], "core")
+	reader, err := c.Finder().Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return nil, err
 	}

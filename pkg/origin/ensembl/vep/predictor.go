@@ -25,6 +25,8 @@ type Sources struct {
 	Species string           // a name or an alias
 	Caches  *cached.Folders  // if nil, transcripts and known variants come from the databases
 	Scores  []*scores.Source // tables for the species' assembly whose values are added to each transcript
+
+	OnDemand bool // see [ensembl.Call.OnDemand]; it matters only for HGVS names
 }
 
 // Prediction is the result for one variant.
@@ -61,6 +63,7 @@ func (p *Predictor) predict(ctx context.Context, from Sources, inputs []string) 
 		return nil, err
 	}
 
+	species.OnDemand = from.OnDemand
 	wanted := defaultRequest(species)
 	for _, s := range from.Scores {
 		wanted.plugins.Scores = append(wanted.plugins.Scores, wanted.readScoreOption(s, "1"))

@@ -263,7 +263,7 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 
 	// These notations are given for RefSeq's transcripts too.
 	if slices.Contains(r.fields, "hgvsc") || slices.Contains(r.fields, "hgvsp") {
-		datakind.ConsultRefSeq(ctx)
+		datakind.ConsultRefSeq(ctx, c.OnDemand())
 	}
 	return r, req.warnOfEmptyFields(ctx, c)
 }

@@ -27,6 +27,7 @@ func speciesOf(ctx context.Context, c ensembl.Call) (source.SpeciesData, error) 
 
 	s, err := source.OpenSpecies(ctx, c.Genome, c.VEPCache, c.Path["species"])
 	s.MaxSize = int(c.Limits.StructuralVariant)
+	s.OnDemand = c.OnDemand()
 	return s, err
 }
 
@@ -92,6 +93,7 @@ func (m *module) withSources(ctx context.Context, req request) (*request, error)
 		return nil, err
 	}
 	databases = databases.Only(req.details())
+	databases.OnDemand = req.data.OnDemand
 
 	req.data.Source = databases
 	req.data.Transcripts = databases

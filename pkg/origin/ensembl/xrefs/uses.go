@@ -38,7 +38,7 @@ func traceName(ctx context.Context, c ensembl.Call, db *genomedb.Database, name 
 		return nil
 	}
 
-	r, err := finderOf(c).Reader(ctx, db.Owner, db.Kind)
+	r, err := c.Finder().Reader(ctx, db.Owner, db.Kind)
 	if err != nil {
 		return err
 	}

@@ -94,15 +94,11 @@ var (
 	}
 )
 
-func finderOf(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome}
-}
-
 func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	id := c.Path["id"]
 	filter := feature.NewFilter(c.Query.Get("species"), c.Query.Get("db_type"), c.Query.Get("object_type"),
 		c.Query.Has("object_type"))
-	found, err := finderOf(c).Locate(ctx, []string{id}, filter)
+	found, err := c.Finder().Locate(ctx, []string{id}, filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -161,7 +157,7 @@ func withoutXrefs(
 			return ensembl.Answer{}, ensembl.BadRequest("No object found for ID %s", id)
 		}
 	case !xref.Has(kind): // an exon, or a predicted transcript
-		objects, failed, err := finderOf(c).Find(ctx, []string{id}, filter)
+		objects, failed, err := c.Finder().Find(ctx, []string{id}, filter)
 		if err != nil {
 			return ensembl.Answer{}, err
 		}
@@ -278,7 +274,7 @@ func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 			}
 		}
 	}
-	r, err := finderOf(c).Reader(ctx, c.Path["species"], kind(c))
+	r, err := c.Finder().Reader(ctx, c.Path["species"], kind(c))
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

@@ -62,3 +62,7 @@ func OfExternal(name string) string {
 	}
 	return Xrefs
 }
+
+// UnsearchedExons, followed by a production name, is what a request's trace wants if an unknown ID might be among the
+// deferred exons of that species.
+const UnsearchedExons = "unsearched-exons:"

@@ -28,6 +28,9 @@ type Cache struct {
 
 // Source provides the annotations of one species and transcript collection.
 type Source struct {
+	// OnDemand means that a request may load otherfeatures later, which must not change what [Source.Named] finds.
+	OnDemand bool
+
 	*shared
 	collection annotation.Collection
 	details    Details
@@ -111,7 +114,11 @@ func (s *shared) newSource(of annotation.Collection, d Details) *Source {
 
 // Only returns a source whose transcripts may lack the details that d does not select. Those of [Source.Named] always
 // have their References. The new source reads ahead independently of s.
-func (s *Source) Only(d Details) *Source { return s.newSource(s.collection, d) }
+func (s *Source) Only(d Details) *Source {
+	only := s.newSource(s.collection, d)
+	only.OnDemand = s.OnDemand
+	return only
+}
 
 func (c *Cache) open(ctx context.Context, reg *genomedb.Registry, species *genomedb.Species) (*shared, error) {
 	core, ok := species.Database("core")

@@ -10,7 +10,6 @@ import (
 
 	"mirrornet/pkg/genome/bio/refseq"
 	"mirrornet/pkg/genome/genomedb"
-	"mirrornet/pkg/genome/genomedb/schema/coregroup"
 	"mirrornet/pkg/genome/reader/annotation"
 	"mirrornet/pkg/genome/reader/feature"
 	"mirrornet/pkg/util/boolean"
@@ -39,7 +38,7 @@ func (s *Source) Named(ctx context.Context, name string) ([]annotation.Placed, e
 	}
 
 	// A MANE name downloads nothing. It must not move to another version when another request loads otherfeatures.
-	mayComeLater := coregroup.IsOnDemand(ctx) && s.collection == annotation.Ensembl
+	mayComeLater := s.OnDemand && s.collection == annotation.Ensembl
 	if mayComeLater && refSeqAccession.MatchString(name) {
 		// RefSeq's own transcript may serve where Ensembl's is damaged. The search below meets any other error again.
 		if partners, _ := s.manePartners(ctx, name); len(partners) > 0 {

@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/genome/bio/knownspecies"
 	"mirrornet/pkg/genome/genomedb"
-	"mirrornet/pkg/genome/genomedb/schema/coregroup"
+	"mirrornet/pkg/origin/ensembl"
 )
 
 // OtherSpecies is the value of Ensembl-Missing for a response to which species that are not loaded could add.
@@ -24,28 +24,13 @@ func DivisionTitle(division string) string {
 	return "Ensembl" + strings.ToUpper(division[:1]) + division[1:]
 }
 
-// WithLoadable returns the context of a request to an origin that offers the species of a list.
-func WithLoadable(ctx context.Context, list coregroup.Lister) context.Context {
-	return coregroup.OnDemand(ctx, list)
-}
-
-// Loadable is [coregroup.Loadable].
-func Loadable(ctx context.Context, division string) ([]string, error) {
-	return coregroup.Loadable(ctx, division)
-}
-
-// OffersSpecies reports whether an origin loads species on demand.
-func OffersSpecies(ctx context.Context) bool { return coregroup.IsOnDemand(ctx) }
-
 // AwaitsSpecies reports whether an origin offers further species or has none. Its loaded species are then nobody's
 // choice, and clients take its answers to be about all of Ensembl's.
-func AwaitsSpecies(ctx context.Context, genome *genomedb.Registry) bool {
-	return OffersSpecies(ctx) || !genome.HasSpecies()
-}
+func AwaitsSpecies(c ensembl.Call) bool { return c.OnDemand() || !c.Genome.HasSpecies() }
 
 // WantAllSpecies marks the response to a request about all species, if the origin awaits some.
-func WantAllSpecies(ctx context.Context, genome *genomedb.Registry) {
-	if AwaitsSpecies(ctx, genome) {
+func WantAllSpecies(ctx context.Context, c ensembl.Call) {
+	if AwaitsSpecies(c) {
 		genomedb.TraceOf(ctx).Want(OtherSpecies)
 	}
 }
@@ -60,14 +45,14 @@ type Species struct {
 func Known(name string) Species { return Species{name, knownspecies.Division(name)} }
 
 // FindSpecies returns the known or loadable species that a request's name means.
-func FindSpecies(ctx context.Context, name string) Species {
+func FindSpecies(ctx context.Context, loadable ensembl.Loadable, name string) Species {
 	if known := knownspecies.Named(name); known != "" {
 		return Known(known)
 	}
 
 	name = strings.ReplaceAll(strings.ToLower(name), " ", "_")
 	for _, division := range Divisions {
-		names, _ := Loadable(ctx, division) // the request is refused either way
+		names, _ := loadable.In(ctx, division) // the request is refused either way
 		if slices.Contains(names, name) {
 			return Species{name, division}
 		}

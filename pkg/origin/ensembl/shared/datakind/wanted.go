@@ -16,8 +16,8 @@ const (
 
 // ConsultRefSeq records that an answer includes RefSeq's transcripts if they are loaded. An origin that loads on demand
 // then loads them, or else the answer would change as soon as another request does. Elsewhere the operator has chosen.
-func ConsultRefSeq(ctx context.Context) {
-	if OffersSpecies(ctx) {
+func ConsultRefSeq(ctx context.Context, onDemand bool) {
+	if onDemand {
 		genomedb.TraceOf(ctx).Want(RefSeqModels)
 	}
 }

@@ -53,7 +53,7 @@ func BySymbol(ctx context.Context, c ensembl.Call) ([]string, feature.Location, 
 		return nil, feature.Location{}, ensembl.BadRequest(
 			"The object_type '%s' has no symbols. Write gene, transcript or translation", kind)
 	}
-	finder := feature.Finder{Genome: c.Genome}
+	finder := c.Finder()
 	r, err := finder.Reader(ctx, c.Path["species"], cmp.Or(Option(c, "db_type"), "core"))
 	if err != nil {
 		return nil, feature.Location{}, err

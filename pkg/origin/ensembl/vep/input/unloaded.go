@@ -37,7 +37,7 @@ func (r *Reader) unknownReference(ctx context.Context, in hgvs.Input) error {
 
 	// RefSeq has genes that Ensembl lacks.
 	if !strings.HasPrefix(name, "ENS") {
-		datakind.ConsultRefSeq(ctx)
+		datakind.ConsultRefSeq(ctx, r.Data.OnDemand)
 	}
 
 	lack, err := unloaded.Name(ctx, core, name)

@@ -28,6 +28,7 @@ type SpeciesData struct {
 	Version  string          // Assembly name
 	MaxSize  int             // of a structural variant, in bases; 0 for the default, negative for no limit
 	Caches   *cached.Folders // all VEP caches of the server; may be nil
+	OnDemand bool            // see [ensembl.Call.OnDemand]
 }
 
 // Data holds the data that a request reads. It is safe for concurrent use.
