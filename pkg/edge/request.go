@@ -111,6 +111,7 @@ type exchange struct {
 	pinCheck func(http.Header) string // see [apispec.Pin.AnswerCheck]; nearly always nil
 }
 
+// exchangeKey is the context key of a request's exchange, which must cross the router and each [http.Handler].
 type exchangeKey struct{}
 
 func exchangeOf(r *http.Request) *exchange { return r.Context().Value(exchangeKey{}).(*exchange) }

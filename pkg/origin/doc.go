@@ -37,6 +37,9 @@
 // error gets a proper status. A longer response is streamed to save memory. Its ETag is weak, and an error aborts the
 // body.
 //
+// What decides an answer is an argument or a field of [ensembl.Call]. The context carries only what belongs to the
+// whole request: its client, its memory, its span and its [genomedb.Trace].
+//
 // If-None-Match applies only to GET and HEAD. A POST to this API changes nothing, so 412 would not help the client.
 //
 // A form-encoded POST body counts as an empty object, as in the Perl server. Scripts that forget Content-Type get the

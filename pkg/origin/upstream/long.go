@@ -13,7 +13,8 @@ import (
 )
 
 // clientRange is the key of a context's value: the header of a client of the handler that wants a range. The request
-// for the Transport lacks the range, because the handler cuts it from the whole body.
+// for the Transport lacks the range, because the handler cuts it from the whole body. RoundTrip has no other
+// argument that could carry it.
 type clientRange struct{}
 
 func withRange(r *http.Request) context.Context {

@@ -75,7 +75,8 @@ type Transport struct {
 	mirror *mirror // nil without Config.Mirror; only the exported methods use it
 }
 
-// inBackground is the key that marks the context of a renewal for which no client waits.
+// inBackground is the key that marks the context of a renewal for which no client waits. It crosses the cache, and
+// decides only the turn in the queue.
 type inBackground struct{}
 
 // New makes a Transport.

@@ -8,7 +8,7 @@ import (
 
 var errOnlyQueries = errors.New("a read-only database runs only queries")
 
-// fileKey is the context key of a query's *File.
+// fileKey is the context key of a query's *File. database/sql passes nothing else of ours on to a driver.
 type fileKey struct{}
 
 // handle is what database/sql takes for a driver, a connector and a connection. It has no state.

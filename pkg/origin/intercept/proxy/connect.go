@@ -160,6 +160,7 @@ type siteConn struct {
 // NetConn lets the router reset the connection below.
 func (c *siteConn) NetConn() net.Conn { return c.Conn }
 
+// siteKey is the context key of a request's connection. net/http has no other way to tell it to a handler.
 type siteKey struct{}
 
 func withSite(ctx context.Context, conn net.Conn) context.Context {
