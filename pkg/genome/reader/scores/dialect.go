@@ -1,7 +1,9 @@
 package scores
 
 import (
-	"log/slog"
+	"cmp"
+	"context"
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -55,8 +57,8 @@ var (
 )
 
 // readDecimalCommas turns 0,25 into 0.25 in a column, unless its commas may separate thousands or the items of a list.
-// isNumber rules out a list.
-func (t *table) readDecimalCommas(column int, name string, isNumber bool) {
+// It then returns such a cell. isNumber rules out a list.
+func (t *table) readDecimalCommas(column int, isNumber bool) (unread string) {
 	var found [][]string
 	isCertain, hasOthers := false, false
 
@@ -74,12 +76,46 @@ func (t *table) readDecimalCommas(column int, name string, isNumber bool) {
 	}
 
 	if len(found) > 0 && (hasOthers || !isCertain) {
-		slog.Warn("a column of scores has commas that are not read as decimal commas: write numbers with a decimal "+
-			"point and without grouping, or give the value type: number or type: text", "file", t.name, "column", name,
-			"example", found[0][column])
-		return
+		return found[0][column]
 	}
+
 	for _, cells := range found {
 		cells[column] = strings.Replace(cells[column], ",", ".", 1)
 	}
+	return ""
+}
+
+// needsNumber reports whether a value is parsed as a number, which ends at a comma. Other values are served as written.
+func (s *settings) needsNumber(t Type) bool {
+	return t == Number || s.rows == meanRow || s.rows == leastRow
+}
+
+func commaError(column, cell string) error {
+	return fmt.Errorf("column %s has %.40q, which would be cut at the comma: write numbers with a decimal point and "+
+		"without grouping", column, cell)
+}
+
+// checkCommas returns an error if a number in the first rows of an indexed table has a comma. In VCF, and in a row with
+// several alleles, commas separate the items of a list.
+func (t *table) checkCommas(s *settings) error {
+	var numbers []placed
+	for i, p := range t.values {
+		if s.needsNumber(s.values[i].Type) && p.isWholeCell() {
+			numbers = append(numbers, p)
+		}
+	}
+	if len(numbers) == 0 || t.isVCF() {
+		return nil
+	}
+
+	var misread error
+	err := t.firstRows(context.Background(), t.spellings, func(_ spelling, r *Row) {
+		hasOneAllele := !strings.Contains(at(r.cells, t.cells["alt"].at), ",")
+		for _, p := range numbers {
+			if cell := at(r.cells, p.at); hasOneAllele && commaNumber.MatchString(cell) {
+				misread = commaError(p.column.text, cell)
+			}
+		}
+	})
+	return cmp.Or(err, misread)
 }

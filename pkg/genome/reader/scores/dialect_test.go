@@ -4,6 +4,8 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/genome/format/tabix"
 )
 
 func TestTablesAsProgramsSaveThem(t *testing.T) {
@@ -26,8 +28,6 @@ func TestTablesAsProgramsSaveThem(t *testing.T) {
 		{"thousands or decimals", "gene\tscore\nABC\t1,250\n", "1,250", "column=score"},
 		{"no genes", "gene\tscore\n\t1\n", "", "no row"},
 		{"a list", "gene\tscore\nABC\t1,2\n", "1,2", "column=score"},
-		{"an untitled column", "gene\tscore\nABC\t0.25\tnote\n", "0.25", "line=2"},
-		{"a line break in a cell", "gene\tnote\tscore\nABC\t\"a\nb\"\t0.25\n", "", "line=2"},
 	} {
 		logged.Reset()
 		s, err := openOne(t, "My:\n  match: name\n  gene: gene\n  values: {my: score}", c.table, unindexed)
@@ -44,6 +44,40 @@ func TestTablesAsProgramsSaveThem(t *testing.T) {
 		log := logged.String()
 		if got != c.want || !strings.Contains(log, c.warning) || (log == "") != (c.warning == "") {
 			t.Errorf("%s gives %q and logs %q, want %q and %q", c.name, got, log, c.want, c.warning)
+		}
+	}
+}
+
+func TestTableThatWouldBeMisreadIsRefused(t *testing.T) {
+	const (
+		byGene   = "My:\n  match: name\n  gene: gene\n  values: {my: {column: score, type: number}}"
+		numbered = "My:\n  match: name\n  gene: 1\n  values: {my: 2}"
+		byAllele = "My:\n  ref: ref\n  alt: alt\n  values: {my: {column: score, type: number}}"
+		mean     = "My:\n  match: overlap\n  rows: mean\n  values: {my: score}"
+		titles   = "#chr pos ref alt score\n"
+	)
+	indexed := tabix.Columns{Sequence: 1, Start: 2, End: 2, Comment: '#'}
+
+	for _, c := range []struct {
+		name, settings, table string
+		columns               tabix.Columns
+		want                  string // in the error, or "" for none
+	}{
+		{"a shifted row", byGene, "gene\tnote\tscore\nABC\tx\t7\t0.25\n", unindexed, "line 2 has 4 cells"},
+		{"empty cells at the end", byGene, "gene\tscore\nABC\t0.25\t\t\n", unindexed, ""},
+		{"a longer row without titles", numbered, "ABC\t1\nXYZ\t2\tnote\n", unindexed, ""},
+		{"a line break in a cell", byGene, "gene\tnote\tscore\nABC\t\"a\nb\"\t0.25\n", unindexed, "line 2 has a quote"},
+		{"a quote within a cell", byGene, "gene\tnote\tscore\nABC\t5\" end\t0.25\n", unindexed, ""},
+		{"thousands or decimals", byGene, "gene\tscore\nABC\t1,250\n", unindexed, `"1,250"`},
+		{"commas and points", byGene, "gene\tscore\nABC\t0,25\nXYZ\t0.5\n", unindexed, `"0,25"`},
+		{"only decimal commas", byGene, "gene\tscore\nABC\t0,25\n", unindexed, ""},
+		{"an indexed number", byAllele, titles + "7 5 A C 0,25\n", indexed, `"0,25"`},
+		{"an indexed mean", mean, titles + "7 5 A C 0,25\n", indexed, `"0,25"`},
+		{"a number for each allele", byAllele, titles + "7 5 A C,G 1,25\n", indexed, ""},
+	} {
+		_, err := openOne(t, c.settings, c.table, c.columns)
+		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
+			t.Errorf("%s gives %v, want %q", c.name, err, c.want)
 		}
 	}
 }

@@ -126,7 +126,6 @@ func TestDecimalCommas(t *testing.T) {
 		{"v", "0,5", "a,b", "0,5"},
 		{"{column: v, type: text}", "0,5", "0,6", "0,5"},
 		{"{column: v, type: number}", "1,5", "2", "1.5"},
-		{"{column: v, type: number}", "1,500", "2", "1"},
 		{"{column: v, part: 1}", "0,5", "0,6", "0"},
 		{"{column: v, pattern: '(.+)'}", "0,5", "0,6", "0,5"},
 		{"{column: v, key: k}", "k=0,5", "k=1", "0,5"},

@@ -101,7 +101,9 @@ func (t *table) readNamed(s *settings, line int, text io.Reader) error {
 		return cmp.Or(misfit, lineError(line, "%s has no rows: copy or download it again", t.name))
 	}
 
-	rows.finish(s)
+	if err := rows.finish(s); err != nil {
+		return lineError(line, "%s: %w", t.name, err)
+	}
 	return nil
 }
 
@@ -153,13 +155,13 @@ type rowReader struct {
 	kept      []int // see compact
 
 	begun, hasRowNames bool
-	longRow, openRow   int // the first line with more cells than the header, and with a quote that does not end
 }
 
 func (r *rowReader) read(text string, number int) error {
 	cells, isOpen := splitRow(text, r.separator)
 	if isOpen {
-		r.openRow = cmp.Or(r.openRow, number)
+		return fmt.Errorf("line %d has a quote that does not end in that line, so cells would be lost: remove the quote, or "+
+			"the line breaks from its cell", number)
 	}
 
 	if r.isTitled && !r.begun {
@@ -173,12 +175,9 @@ func (r *rowReader) read(text string, number int) error {
 	}
 
 	untitled := cells[min(len(cells), len(r.names)):]
-	if strings.Join(untitled, "") != "" {
-		if r.separator != "\t" {
-			return fmt.Errorf("line %d has %d cells, and the header has %d: a cell may contain the separator %q. Save the "+
-				"table as tab-separated text", number, len(cells), len(r.names), r.separator)
-		}
-		r.longRow = cmp.Or(r.longRow, number)
+	if r.isTitled && strings.Join(untitled, "") != "" {
+		return fmt.Errorf("line %d has %d cells, and the header has %d, so its columns may be shifted: give each column a "+
+			"title, and quote a cell that contains the separator %q", number, len(cells), len(r.names), r.separator)
 	}
 
 	for _, column := range r.kept {
@@ -191,35 +190,36 @@ func (r *rowReader) read(text string, number int) error {
 	return nil
 }
 
-// finish converts the numbers of the values, and warns of what may have been misread.
-func (r *rowReader) finish(s *settings) {
+// finish converts the numbers of the values.
+func (r *rowReader) finish(s *settings) error {
 	for i, column := range r.kept {
 		var types []Type // of the values that are the column's whole cell
 		for n, p := range r.values {
-			wholeCell := p.part == 0 && p.key == "" && p.regexp == nil
-			if p.at == i+1 && wholeCell {
+			if p.at == i+1 && p.isWholeCell() {
 				types = append(types, s.values[n].Type)
 			}
 		}
 
-		isNumber := slices.Contains(types, Number)
-		if s.any || isNumber || slices.Contains(types, Scalar) {
-			// Spreadsheets separate with semicolons where the comma is the decimal sign.
-			r.readDecimalCommas(i, at(r.names, column), isNumber || r.separator == ";")
+		isNumber := slices.ContainsFunc(types, s.needsNumber)
+		if !s.any && !isNumber && !slices.Contains(types, Scalar) {
+			continue
+		}
+
+		// Spreadsheets separate with semicolons where the comma is the decimal sign.
+		unread := r.readDecimalCommas(i, isNumber || r.separator == ";")
+		if unread != "" && isNumber {
+			return commaError(at(r.names, column), unread)
+		}
+		if unread != "" {
+			slog.Warn("a column of scores has commas, and is served as text: write numbers with a decimal point and without "+
+				"grouping, or give the value type: text", "file", r.name, "column", at(r.names, column), "example", unread)
 		}
 	}
 
 	if len(r.rows) == 0 {
 		slog.Warn("a table of scores has no row with a gene or transcript: check its columns and filters", "file", r.name)
 	}
-	if r.longRow > 0 {
-		slog.Warn("a table of scores has more cells in a row than in its header, so its columns may be shifted: give each "+
-			"column a title, or save it in R with row.names = FALSE", "file", r.name, "line", r.longRow)
-	}
-	if r.openRow > 0 {
-		slog.Warn("a table of scores has a quote that does not end in its line, so cells may be missing: remove the line "+
-			"breaks from its cells", "file", r.name, "line", r.openRow)
-	}
+	return nil
 }
 
 // compact renumbers the columns in use, and returns their numbers in the file. With all, every column is in use.

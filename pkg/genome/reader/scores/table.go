@@ -48,6 +48,8 @@ type placed struct {
 	staysWhole bool   // its lists are not of the row's transcripts
 }
 
+func (p placed) isWholeCell() bool { return p.part == 0 && p.key == "" && p.regexp == nil }
+
 func (t *table) isVCF() bool {
 	return t.File != nil && (t.Columns().VCF || slices.Contains(t.names, "INFO"))
 }
@@ -97,7 +99,14 @@ func (t *table) openIndexed(s *settings, line int) (err error) {
 	if err := t.checkSorted(s.position, t.Columns().Start); err != nil {
 		return err
 	}
-	return t.placeAll(s)
+	if err := t.placeAll(s); err != nil {
+		return err
+	}
+
+	if err := t.checkCommas(s); err != nil {
+		return lineError(line, "%s: %w", t.name, err)
+	}
+	return nil
 }
 
 func columnNames(line string) []string { return strings.Split(strings.TrimLeft(line, "# "), "\t") }
