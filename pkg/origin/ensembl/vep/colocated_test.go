@@ -291,6 +291,35 @@ func TestIncompleteCache(t *testing.T) {
 	})
 }
 
+func TestLostKnownVariantsDoNotLookNovel(t *testing.T) {
+	genome, bases := sampleChromosome(t, "7")
+	cache := madeCache{genome: genome, bases: bases}
+	const target = "/vep/human/region/7:30000-30000:1/-"
+
+	cache.write(t, 20_000, false, "rs1 5 5 A/C 1 .")
+	if err := os.Remove(filepath.Join(cache.folder, "7", "20001-40000_var.gz")); err != nil {
+		t.Fatal(err)
+	}
+	goldentest.CheckResponses(t, withCache(t, genome, cache.folder), map[string]string{
+		target: `200 .*"colocated_variants":null`,
+	})
+
+	// An unpacking that has stopped leaves a part of the file.
+	cache.write(t, 20_000, true, "rs1 5 5 A/C 1 .", "rs2 30000 30000 "+bases[29_999:30_000]+"/- 1 .")
+	file := filepath.Join(cache.folder, "7", "all_vars.gz")
+	info, err := os.Stat(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for size := info.Size(); size >= 0; size-- {
+		if err := os.Truncate(file, size); err != nil {
+			t.Fatal(err)
+		}
+		goldentest.CheckResponses(t, withCache(t, genome, cache.folder), map[string]string{target: `(5\d\d |200 .*"rs2")`})
+	}
+}
+
 // Ensembl's test cache has no file for the megabase in which CROT ends.
 func TestGeneThatExtendsIntoAMissingFile(t *testing.T) {
 	folder := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/homo_sapiens")

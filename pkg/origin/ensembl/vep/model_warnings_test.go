@@ -28,6 +28,7 @@ type locus struct {
 	attributes string         // of the mRNA
 	cds        []string       // rows as "start end attributes"; nil means 201-350 and 501-650
 	matches    []string       // cDNA_match rows; @ is the accession
+	hasSibling bool           // the gene also has a transcript with the usual CDS
 	bases      map[int]string // replace random ones, which have no T and so no stop codon
 }
 
@@ -65,6 +66,12 @@ func serveLoci(t *testing.T, strand int, all ...locus) *loci {
 		row(&genes, "mRNA", "101 700 ID=rna-@;Parent=g@;transcript_id=@;"+attributes)
 		row(&genes, "exon", "101 350 Parent=rna-@")
 		row(&genes, "exon", "501 700 Parent=rna-@")
+
+		if c.hasSibling {
+			row(&genes, "mRNA", "101 700 ID=sibling@;Parent=g@")
+			row(&genes, "CDS", "201 350 Parent=sibling@")
+			row(&genes, "CDS", "501 650 Parent=sibling@")
+		}
 
 		if c.cds == nil {
 			c.cds = []string{"201 350 ", "501 650 "}
@@ -252,8 +259,6 @@ func TestDoubtfulTranscripts(t *testing.T) {
 			locus{name: "stop", bases: stop},
 			locus{name: "seleno", bases: stop, cds: []string{"201 350 transl_except=(pos:231..233%2Caa:Sec)", "501 650 "}},
 			locus{name: "pseudo", bases: stop, attributes: "transcript_biotype=polymorphic_pseudogene"},
-			locus{name: "biotype", cds: []string{}, attributes: "biotype=protein_coding"},
-			locus{name: "mrna", cds: []string{}},
 			locus{name: "note", attributes: indelNote},
 			locus{name: "exception", attributes: exception},
 			locus{name: "misfit", matches: []string{"101 350 ID=a;Target=@ 1 250 +"}},
@@ -273,7 +278,6 @@ func TestDoubtfulTranscripts(t *testing.T) {
 			at   []int
 		}{
 			"stop": {"inner_stop", []int{coding}}, "seleno": {}, "pseudo": {},
-			"biotype": {"cds_missing", []int{utr, coding}}, "mrna": {"cds_missing", []int{utr, coding}},
 			"note":         {"refseq_mismatch", []int{utr, intron, coding}},
 			"exception":    {"refseq_mismatch", []int{utr, intron, coding}},
 			"misfit":       {"refseq_mismatch", []int{utr, intron, coding}},
@@ -314,6 +318,31 @@ func TestDoubtfulTranscripts(t *testing.T) {
 		}
 		if got := l.annotate(t, "", l.accessions["note"]+":c.150+70del"); !slices.Contains(got.Codes, "refseq_mismatch") {
 			t.Errorf("a name on a doubtful transcript gives %+v", got)
+		}
+	})
+}
+
+func TestExonWithoutItsCDSGetsNoTerm(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := serveLoci(t, 1,
+			locus{name: "biotype", cds: []string{}, attributes: "biotype=protein_coding"},
+			locus{name: "mrna", cds: []string{}},
+			locus{name: "sibling", cds: []string{}, hasSibling: true},
+		)
+
+		for _, c := range []struct {
+			locus    string
+			position int
+			term     string // "" for an error
+		}{
+			{"biotype", 510, ""}, {"mrna", 150, ""}, {"mrna", 510, ""},
+			{"mrna", 50, "upstream_gene_variant"}, {"mrna", 351, "splice_donor_variant"}, {"mrna", 420, "intron_variant"},
+			{"sibling", 201, "start_lost"},
+		} {
+			got := l.annotate(t, "", l.change(c.locus, c.position, c.position, "T"))
+			if got.Term != c.term || strings.Contains(got.Error, "no CDS") != (c.term == "") {
+				t.Errorf("%+v gives %+v", c, got)
+			}
 		}
 	})
 }

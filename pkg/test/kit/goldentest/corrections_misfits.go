@@ -11,7 +11,7 @@ import (
 
 // misfit matches our errors for a variant whose consequences would be false.
 var misfit = regexp.MustCompile(`The reference allele is given as|has the positions 1 to|of another assembly|` +
-	`its bases fit two positions`)
+	`its bases fit two positions|is a position in an intron, but`)
 
 func init() {
 	corrections = append(corrections,
@@ -23,6 +23,9 @@ func init() {
 	replacements = append(replacements,
 		replacement{"a 400 for a variant that does not fit the genome", func(x exchange) bool {
 			return x.rec.Status == http.StatusOK && misfit.MatchString(errorText(x.got))
+		}, exchange.isBadRequest},
+		replacement{"a missing intron is named before a wrong base", func(x exchange) bool {
+			return x.recordHas("does not match reference allele") && strings.Contains(errorText(x.got), "has no intron there")
 		}, exchange.isBadRequest},
 		replacement{"the error about a variant adds a remedy", exchange.addsRemedy, exchange.isBadRequest},
 	)

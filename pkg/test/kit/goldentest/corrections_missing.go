@@ -14,13 +14,15 @@ func init() {
 		}, exchange.isBadRequest})
 }
 
-// maskUnloadedKnown removes our null, which is empty text in XML. The test databases have variants only of human.
+// maskUnloadedKnown removes our null, which is empty text in XML. The test databases have variants only of human,
+// and its test cache only in some megabases.
 func maskUnloadedKnown(a *answers) {
 	const field = "colocated_variants"
 
 	for _, ours := range a.ours {
 		isHuman := strings.HasPrefix(ours.text("assembly_name"), "GRCh")
-		if !isHuman && (ours[field] == nil || ours[field] == "") {
+		lacksKnown := !isHuman || isInMissingFile(ours)
+		if lacksKnown && (ours[field] == nil || ours[field] == "") {
 			delete(ours, field)
 		}
 	}

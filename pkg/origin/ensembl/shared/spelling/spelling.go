@@ -206,6 +206,41 @@ func ignored(rest []string, separator byte) string {
 	return strings.TrimSpace(strings.Join(rest, " "))
 }
 
+// IsList reports whether the ignored text consists of further variants in the entry's own notation, as in rs1, rs2. A
+// name in another notation is usually that of the same variant, and any other word makes the line a row of a table.
+func (e Entry) IsList() bool {
+	if e.Ignored == "" {
+		return false
+	}
+
+	own, hasOther := notationOf(e.Text), false
+	for _, word := range strings.Fields(e.Ignored) {
+		word = strings.Trim(word, separators)
+		if own == "" || notationOf(word) != own {
+			return false
+		}
+		hasOther = hasOther || word != e.Text
+	}
+	return hasOther
+}
+
+// numbering finds the kind of an HGVS name. A list may state the transcript only in its first name.
+var numbering = regexp.MustCompile(`(?:^|:)([cgmnp]\.)[-*(\w]`)
+
+// notationOf returns what the variants of one notation have in common, or "" for a word that is no variant.
+func notationOf(word string) string {
+	if knownID.MatchString(word) {
+		return strings.ToLower(strings.TrimRight(word, "0123456789"))
+	}
+	if m := numbering.FindStringSubmatch(word); m != nil {
+		return m[1]
+	}
+	if _, ok := readWithoutColumns(word, word); ok {
+		return "position"
+	}
+	return ""
+}
+
 var (
 	likeHGVS       = regexp.MustCompile(`^[^:]+:.*[*\-0-9]`)
 	likeChromosome = regexp.MustCompile(`(?i)^(?:chr.*|[0-9]+|[XYZWM]|MT|[IVX]+)$`)

@@ -88,6 +88,10 @@ func (an *Annotator) warnOfGaps(ctx context.Context, v *variant.Variant, needs [
 			return err
 		}
 
+		if n.part == vepcache.KnownPart && len(gaps) > 0 {
+			v.LacksKnown = true
+		}
+
 		for _, gap := range gaps {
 			place := fmt.Sprintf("%s:%d-%d", n.on.Name, gap.Start, min(int64(gap.End), n.on.Length))
 			if lacking[place] == nil {

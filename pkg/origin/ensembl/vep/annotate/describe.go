@@ -55,7 +55,7 @@ func (an *Annotator) describeVariant(ctx context.Context, v *variant.Variant, al
 
 	an.warnOfTranscripts(v, all)
 
-	res.LacksKnown = an.Data.LacksKnown
+	res.LacksKnown = an.Data.LacksKnown || v.LacksKnown
 	res.Known, err = an.knownVariants(ctx, v.WithoutStructural(), an.Genome)
 	return err
 }

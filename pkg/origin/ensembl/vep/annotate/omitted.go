@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genome/bio/effect"
+	"mirrornet/pkg/genome/reader/annotation"
 	"mirrornet/pkg/genome/reader/annotation/database"
 	"mirrornet/pkg/origin/ensembl/vep/result"
 	"mirrornet/pkg/origin/ensembl/vep/variant"
@@ -28,8 +29,15 @@ const spliceSite = 2
 // unfiltered.
 func (an *Annotator) checkModels(ctx context.Context, v *variant.Variant, all []*result.Consequence) error {
 	for _, c := range all {
-		if c.Transcript != nil && c.OnTranscript.Protein.End > 0 && !c.Allele.IsStructural() {
-			v.RejectAtInnerStop(c.Transcript, c.OnTranscript.Protein)
+		if c.Transcript == nil || c.Allele.IsStructural() {
+			continue
+		}
+
+		switch on := &c.OnTranscript; {
+		case on.Protein.End > 0:
+			v.RejectAtInnerStop(c.Transcript, on.Protein)
+		case on.Exons.Of > 0 && variant.LacksCDS(c.Transcript):
+			rejectWithoutCDS(v, c.Transcript, all)
 		}
 	}
 
@@ -65,6 +73,21 @@ func (an *Annotator) checkModels(ctx context.Context, v *variant.Variant, all []
 		}
 	}
 	return nil
+}
+
+// rejectWithoutCDS rejects a variant in an exon of a coding transcript that has no CDS, because it would be called
+// non-coding. If a transcript of the same gene has a CDS and contains the variant, that one tells the effect.
+func rejectWithoutCDS(v *variant.Variant, t *annotation.Transcript, all []*result.Consequence) {
+	tellsEffect := func(c *result.Consequence) bool {
+		other := c.Transcript
+		return other != nil && other.GeneID == t.GeneID && other.CodingStart > 0 && c.OnTranscript.Distance == 0
+	}
+	if slices.ContainsFunc(all, tellsEffect) {
+		return
+	}
+
+	v.Reject(variant.CDSMissing, "The variant lies in an exon of "+t.ID+", which is said to code for a protein, but has "+
+		"no CDS", "Load an annotation with its CDS rows, or choose another transcript with transcript_id")
 }
 
 // warnOfTranscripts warns of the unreliable transcripts that a variant's consequences use.

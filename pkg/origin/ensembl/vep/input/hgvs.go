@@ -193,7 +193,7 @@ func (r *Reader) onTranscripts(ctx context.Context, in hgvs.Input, ref hgvsRefer
 		transcripts = transcripts[:1]
 	}
 
-	var list, misfits []*variant.Variant
+	var list []*variant.Variant
 	reasons := map[*annotation.Transcript]*hgvs.Error{}
 	for _, t := range transcripts {
 		found, err := r.onOneTranscript(ctx, in, &ref, t)
@@ -206,18 +206,13 @@ func (r *Reader) onTranscripts(ctx context.Context, in hgvs.Input, ref hgvsRefer
 			return nil, err
 		case !r.Options.AmbiguousHGVS:
 			return found, nil
-		case ref.gene && found[0].Warnings.Has(variant.OtherTranscript):
-			misfits = append(misfits, found...)
 		default:
 			list = append(list, found...)
 		}
 	}
 
-	switch {
-	case len(list) > 0:
+	if len(list) > 0 {
 		return r.distinctAlleles(ctx, list)
-	case len(misfits) > 0:
-		return r.distinctAlleles(ctx, misfits)
 	}
 
 	// The reason is that of the most preferred transcript whose protein is long enough.
@@ -287,7 +282,10 @@ func locateBases(in hgvs.Input, chosen bool, t annotation.Placed, bases *source.
 	}
 
 	found, err := t.Resolve(name, bases)
-	if found.Misfit != "" && !chosen {
+	if found.Misfit != "" && chosen {
+		return nil, contradiction("%s. The name may be of another transcript of the gene: write its ID", found.Misfit)
+	}
+	if found.Misfit != "" {
 		return nil, contradiction("%s", found.Misfit)
 	}
 	return []effect.Located{found}, err
@@ -306,9 +304,6 @@ func (r *Reader) located(text, sequence string, strand int, found effect.Located
 	}
 
 	v.Warnings = doubts
-	if found.Misfit != "" {
-		v.Warn(variant.OtherTranscript, "%s. The name may be of another transcript of the gene: write its ID", found.Misfit)
-	}
 	if found.Ambiguity != "" {
 		v.Warn(variant.AmbiguousInput, "%s", found.Ambiguity)
 	}

@@ -195,6 +195,13 @@ func (r *Reader) ReadEntry(ctx context.Context, e spelling.Entry, usual spelling
 		e.Format = spelling.ID
 	}
 
+	// One result for the line would pass for that of all its variants.
+	if e.IsList() {
+		whole := e.Text + " " + e.Ignored
+		r.refuse(&variant.Variant{Input: whole}, "the line has several variants. Write one variant a line")
+		return nil
+	}
+
 	first := len(r.All)
 	if err := r.readAs(ctx, e, usual, found); err != nil {
 		return err

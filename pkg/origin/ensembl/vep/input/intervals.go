@@ -123,6 +123,11 @@ func (r *Reader) readRegion(ctx context.Context, input string, f []string) (*var
 		return v, nil
 	}
 
+	if isNA(alt) {
+		r.refuse(v, missingAllele)
+		return nil, nil
+	}
+
 	v.On, _ = r.Data.Assembly.Find(ctx, v.Sequence, nil)
 	if v.On == nil || v.End-v.Start >= MaxAlleleLength {
 		r.refuse(v, "Could not fetch reference allele for %s:%d-%d(%d)", v.Sequence, v.Start, v.End, v.Strand)

@@ -288,6 +288,10 @@ func rangeOfSPDI(n spdi.Name) effect.Range { return variant.RangeOf(n.Position+1
 
 // resolveSPDI returns the variant for an SPDI name at which the genome has some bases, or why the name is invalid.
 func (r *Reader) resolveSPDI(on *assembly.Sequence, n spdi.Name, text, there string) (*variant.Variant, string) {
+	if isMissingValue(n.Inserted, there) {
+		return nil, missingAllele
+	}
+
 	at := rangeOfSPDI(n)
 	if n.Deleted != "" && n.Deleted != there {
 		return nil, fmt.Sprintf("Reference allele extracted from %s:%d-%d (%s) does not match reference allele given "+

@@ -38,9 +38,8 @@ func (r *Reader) checkAlleles(v *variant.Variant, ref string, alts []string) boo
 			r.refuse(v, "the alternative allele is TRUE, which a program may have made of T. Write its bases")
 		case alt != "-" && alt != "*" && alt != "<DEL:*>" && strings.Trim(alt, "ACGTN"+variant.AmbiguityCodes) != "":
 			r.refuse(v, "the alternative allele '%.40s' is not bases. Write the letters A, C, G and T", alt)
-		case alt == "NA" || alt == "NAN":
-			v.Warn(variant.AmbiguousInput, "The allele %s was read as bases, but tables write it for a missing value", alt)
-			continue
+		case isMissingValue(alt, ref), isMissingValue(ref, alt):
+			r.refuse(v, missingAllele)
 		default:
 			continue
 		}
@@ -48,6 +47,16 @@ func (r *Reader) checkAlleles(v *variant.Variant, ref string, alts []string) boo
 	}
 	return true
 }
+
+const missingAllele = "an allele is NA or NaN, which tables write for a missing value. Write its bases"
+
+// isMissingValue reports whether an allele only looks like bases, which would make a frameshift of it. If the other
+// allele begins with N too, that is the unknown base before an indel, as in N>NA.
+func isMissingValue(allele, other string) bool {
+	return isNA(allele) && (isNA(other) || !strings.HasPrefix(other, "N"))
+}
+
+func isNA(allele string) bool { return allele == "NA" || allele == "NAN" }
 
 // checkGenome rejects a located variant that is not on its sequence, or whose reference allele is not the genome's.
 func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
@@ -91,7 +100,7 @@ func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
 	case !matches:
 		return r.rejectRef(ctx, v)
 	case v.Stated.MayCountFromZero:
-		return r.warnOfOtherStart(ctx, v)
+		return r.rejectOtherStart(ctx, v)
 	}
 	return nil
 }
@@ -112,8 +121,8 @@ func (r *Reader) rejectOutside(v *variant.Variant) {
 	v.Reject(variant.OutsideSequence, cause, "Check the position and the assembly")
 }
 
-// warnOfOtherStart warns if the genome cannot tell whether a row counts from 1 or from 0.
-func (r *Reader) warnOfOtherStart(ctx context.Context, v *variant.Variant) error {
+// rejectOtherStart rejects a row if the genome cannot tell whether it counts from 1 or from 0.
+func (r *Reader) rejectOtherStart(ctx context.Context, v *variant.Variant) error {
 	shifted := variant.RangeOf(v.Stated.Start+1, v.Stated.Start+len(v.Stated.Bases))
 	if int64(shifted.End) > v.On.Length {
 		return nil
@@ -121,9 +130,9 @@ func (r *Reader) warnOfOtherStart(ctx context.Context, v *variant.Variant) error
 
 	found, err := r.Data.Reference(ctx, v.On, shifted, v.Strand)
 	if err == nil && found == v.Stated.Bases {
-		v.Warn(variant.AmbiguousInput,
-			"The row was read as VCF with the ID %d. If that is its end, and the start counts from 0, "+
-				"add 1 to the start. Otherwise write . as the ID", shifted.End)
+		v.Reject(variant.AmbiguousInput,
+			fmt.Sprintf("The third column, %d, may be an ID or an end, and the bases fit both readings", shifted.End),
+			"If it is the end, and the start counts from 0, add 1 to the start. Otherwise write . as the ID")
 	}
 	return err
 }

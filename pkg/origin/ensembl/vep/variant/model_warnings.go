@@ -29,7 +29,7 @@ func (list *Warnings) AddModelWarnings(t *annotation.Transcript, uses ModelUse) 
 		list.addInnerStop(t)
 	}
 
-	if uses.Coding && lacksCDS(t) {
+	if uses.Coding && LacksCDS(t) {
 		list.Add(CDSMissing, "%s is said to code for a protein, but the annotation has no CDS for it. It was treated as "+
 			"non-coding, so an effect on the protein would be missed", t.ID)
 	}
@@ -82,8 +82,8 @@ func (v *Variant) RejectAtInnerStop(t *annotation.Transcript, residues effect.Ra
 		"the annotation, or choose another transcript with transcript_id")
 }
 
-// lacksCDS reports whether a transcript should have a CDS and has none.
-func lacksCDS(t *annotation.Transcript) bool {
+// LacksCDS reports whether a transcript should have a CDS and has none.
+func LacksCDS(t *annotation.Transcript) bool {
 	if t.CodingStart > 0 {
 		return false
 	}

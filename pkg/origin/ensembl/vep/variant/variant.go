@@ -46,6 +46,7 @@ type Variant struct {
 
 	TwoReadings bool // the reference allele had two chances to fit: at two positions, or in either order
 	IsReordered bool // the input has its alleles in the other order
+	LacksKnown  bool // the VEP cache lacks the file of its known variants, so it need not be novel
 
 	// OtherCounting is the advice for a name with colons that fits only where it would count otherwise.
 	OtherCounting string
