@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/route/replay"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/counting"
 	"mirrornet/pkg/util/textfile"
 )
 
@@ -79,7 +80,7 @@ func (l *logFiles) readFile(name string, result *replayResult, yield func(replay
 		file = f
 	}
 
-	text, err := textfile.Gunzip(countingReader{file, &l.done})
+	text, err := textfile.Gunzip(counting.Reader(file, &l.done))
 	if err != nil {
 		return err
 	}
@@ -101,17 +102,6 @@ func (l *logFiles) readFile(name string, result *replayResult, yield func(replay
 	}
 
 	return log.Err()
-}
-
-type countingReader struct {
-	io.Reader
-	n *atomic.Int64
-}
-
-func (c countingReader) Read(p []byte) (int, error) {
-	n, err := c.Reader.Read(p)
-	c.n.Add(int64(n))
-	return n, err
 }
 
 // progress prints the reading progress until stop is called. It prints nothing unless w is a terminal.

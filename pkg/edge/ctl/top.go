@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/route/drain"
 	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/shellquote"
+	"mirrornet/pkg/util/wake"
 	"mirrornet/pkg/util/words"
 )
 
@@ -75,10 +76,8 @@ func watchTop(c *cobra.Command, cl *client) error {
 		}
 		fmt.Fprint(c.OutOrStdout(), screen)
 
-		select {
-		case <-c.Context().Done():
+		if !wake.After(c.Context(), topInterval) {
 			return nil
-		case <-time.After(topInterval):
 		}
 	}
 }

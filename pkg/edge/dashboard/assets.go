@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/cache/respond"
 	"mirrornet/pkg/protocol/columntitles"
 	"mirrornet/pkg/util/textfile/idtitles"
 )
@@ -155,7 +156,7 @@ func (a *assets) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Type", f.mediaType)
 	h.Set("Vary", "Accept-Encoding")
 	body, tag := f.plain, strings.Trim(strings.TrimPrefix(a.base, AssetPath), "/")
-	if acceptsGzip(r) {
+	if respond.AcceptsGzip(r.Header) {
 		h.Set("Content-Encoding", "gzip")
 		body, tag = f.zipped(), tag+"-gzip"
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/pkg/cache/respond"
 	"mirrornet/pkg/edge/dashboard/worldmap"
 	"mirrornet/pkg/genome/bio/effect"
 )
@@ -117,10 +118,10 @@ func TestScriptsImportInNoCircle(t *testing.T) {
 
 func TestGzip(t *testing.T) {
 	for field, want := range map[string]bool{"": false, "gzip": true, "br, GZIP ; q=0.1": true, "gzip;q=0": false,
-		"gzip;q=x": false, "br": false, "*": false} {
+		"gzip;q=x": false, "br": false, "*": true} {
 		r := httptest.NewRequest(http.MethodGet, "/", nil)
 		r.Header.Set("Accept-Encoding", field)
-		if got := acceptsGzip(r); got != want {
+		if got := respond.AcceptsGzip(r.Header); got != want {
 			t.Errorf("%q: %v", field, got)
 		}
 	}

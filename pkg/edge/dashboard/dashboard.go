@@ -31,6 +31,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/cache/respond"
 	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/dashboard/explorer"
 	"mirrornet/pkg/edge/dashboard/network"
@@ -170,7 +171,7 @@ func (p *Pages) serve(w http.ResponseWriter, r *http.Request, t *template.Templa
 		l.Credits = p.credits()
 	}
 
-	zipped := acceptsGzip(r)
+	zipped := respond.AcceptsGzip(r.Header)
 	b, err := p.render(r.Context(), t, l, zipped)
 	switch {
 	case r.Context().Err() != nil: // the client has disconnected

@@ -4,22 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"errors"
-	"net/http"
-	"strconv"
-	"strings"
 )
-
-func acceptsGzip(r *http.Request) bool {
-	for part := range strings.SplitSeq(strings.Join(r.Header.Values("Accept-Encoding"), ","), ",") {
-		coding, weight, _ := strings.Cut(part, ";")
-		if strings.EqualFold(strings.TrimSpace(coding), "gzip") {
-			q, ok := strings.CutPrefix(strings.ReplaceAll(weight, " ", ""), "q=")
-			f, err := strconv.ParseFloat(q, 64)
-			return !ok || (err == nil && f > 0)
-		}
-	}
-	return false
-}
 
 // zip compresses a page. It uses the fastest level, because compression is half of a page's cost.
 func (p *Pages) zip(b []byte) (out bytes.Buffer) {

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/route/drain"
+	"mirrornet/pkg/util/wake"
 )
 
 const (
@@ -169,10 +170,8 @@ func (n *node) awaitBlock(ctx context.Context, peer, subject string, want []byte
 			return errors.New("it is absent, and learns of the change when it returns")
 		}
 
-		select {
-		case <-ctx.Done():
+		if !wake.After(ctx, blockPollInterval) {
 			return errors.New("it has not confirmed in time, and learns of the change when gossip reaches it")
-		case <-time.After(blockPollInterval):
 		}
 	}
 }

@@ -3,6 +3,8 @@ package node
 import (
 	"context"
 	"time"
+
+	"mirrornet/pkg/util/wake"
 )
 
 const (
@@ -41,10 +43,8 @@ func (c changes) follow(ctx context.Context, refresh func()) {
 		refresh()
 		rest := min(restFactor*time.Since(began), maxRest)
 
-		select {
-		case <-ctx.Done():
+		if !wake.After(ctx, rest) {
 			return
-		case <-time.After(rest):
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"mirrornet/pkg/util/wake"
 )
 
 const (
@@ -67,9 +69,7 @@ func waitForQuiet(ctx context.Context, listeners ...*watchedListener) {
 		if wait <= 0 {
 			return
 		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
+		if !wake.After(ctx, wait) {
 			return
 		}
 	}

@@ -8,8 +8,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 
 	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/util/counting"
 )
 
 // Disk is an estimate of the disk space for a load, in bytes.
@@ -102,8 +104,8 @@ func readSample(path string) (s sample, ok bool) {
 	}
 	defer f.Close()
 
-	var consumed int64
-	text, err := decoded(&countingReader{io.NewSectionReader(f, 0, sampledFileBytes), &consumed})
+	var consumed atomic.Int64
+	text, err := decoded(counting.Reader(io.NewSectionReader(f, 0, sampledFileBytes), &consumed))
 	if err != nil {
 		return s, false
 	}
@@ -116,7 +118,7 @@ func readSample(path string) (s sample, ok bool) {
 	}
 
 	s.bgzip, s.leastText = gzipFrame(f, info.Size())
-	s.expansion = float64(int64(len(s.text))+rest) / float64(consumed)
+	s.expansion = float64(int64(len(s.text))+rest) / float64(consumed.Load())
 	return s, true
 }
 

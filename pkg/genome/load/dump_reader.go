@@ -8,11 +8,13 @@ import (
 	"io"
 	"os"
 	"strings"
+	"sync/atomic"
 
 	"github.com/klauspost/compress/gzip"
 
 	"mirrornet/pkg/genome/format/mysqldump"
 	"mirrornet/pkg/transport/sitefetch"
+	"mirrornet/pkg/util/counting"
 	"mirrornet/pkg/util/textfile"
 )
 
@@ -21,7 +23,7 @@ type dumpReader struct {
 	io.Reader
 	file     file
 	f        *os.File
-	consumed int64            // bytes read before decompression
+	consumed atomic.Int64     // bytes read before decompression
 	digest   sitefetch.Digest // nil if there is nothing to verify
 }
 
@@ -31,12 +33,12 @@ func openFile(f file) (*dumpReader, error) {
 		return nil, err
 	}
 	r := &dumpReader{file: f, f: opened}
-	raw := io.Reader(&countingReader{opened, &r.consumed})
+	raw := counting.Reader(opened, &r.consumed)
 	if f.hasSum() && f.from == nil { // downloads are already verified
 		r.digest = f.sum.NewDigest()
 		raw = io.TeeReader(raw, r.digest)
 	}
-	if r.Reader, err = decoded(raw); err == nil && r.consumed == 0 && isCompressedName(f.name) {
+	if r.Reader, err = decoded(raw); err == nil && r.consumed.Load() == 0 && isCompressedName(f.name) {
 		err = errors.New("the file is empty: fetch it again")
 	}
 	if err != nil {
@@ -132,14 +134,3 @@ func (f file) compareRest(digest sitefetch.Digest, rest io.Reader) error {
 }
 
 func (r *dumpReader) Close() error { return r.f.Close() }
-
-type countingReader struct {
-	r io.Reader
-	n *int64
-}
-
-func (c *countingReader) Read(p []byte) (int, error) {
-	n, err := c.r.Read(p)
-	*c.n += int64(n)
-	return n, err
-}

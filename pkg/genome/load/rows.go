@@ -188,8 +188,8 @@ func (l *loader) rows(ctx context.Context, t plannedTable, do func([]mysqldump.V
 				return err
 			}
 			l.text = text + r.rows.Bytes()
-			l.effort.share = readingShare * min(float64(f.consumed)/float64(max(t.file.size, 1)), 1)
-			l.reportProgress(int64(r.count), start+f.consumed)
+			l.effort.share = readingShare * min(float64(f.consumed.Load())/float64(max(t.file.size, 1)), 1)
+			l.reportProgress(int64(r.count), start+f.consumed.Load())
 		}
 	}
 	l.text = text + r.rows.Bytes()

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"mirrornet/pkg/protocol/rollout"
+	"mirrornet/pkg/util/wake"
 )
 
 // Topic is the gossip topic of the exchanges. Gossip encrypts them.
@@ -96,7 +97,7 @@ func (n *Network) ask(ctx context.Context, p rollout.Peer, out request) outcome 
 	var err error
 	for {
 		o.reply, err = n.exchange(ctx, p.Node, out)
-		if (err == nil && !o.Busy) || !pause(ctx, retryPause) {
+		if (err == nil && !o.Busy) || !wake.After(ctx, retryPause) {
 			break
 		}
 	}
@@ -147,16 +148,6 @@ func (n *Network) exchange(ctx context.Context, node string, out request) (reply
 		return reply{}, errors.New("the node's response is malformed")
 	}
 	return in, nil
-}
-
-// pause reports whether the time has passed before ctx ended.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // printable makes the text of another node safe for a terminal.

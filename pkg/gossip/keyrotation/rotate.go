@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/rollout"
+	"mirrornet/pkg/util/wake"
 )
 
 // settleTime lets the messages arrive that were signed before the last step. A later one counts as a lost packet, or as
@@ -65,7 +66,7 @@ func (n *Network) Advance(ctx context.Context, order Order) (Progress, error) {
 	if len(rings) < len(members) || len(unaskedNodes(outcomes)) > 0 {
 		step = Add
 	}
-	if step != Add && !pause(ctx, settleTime) {
+	if step != Add && !wake.After(ctx, settleTime) {
 		return Progress{}, ctx.Err()
 	}
 

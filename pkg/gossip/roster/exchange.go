@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/gossip"
+	"mirrornet/pkg/util/wake"
 )
 
 // Topic is the gossip topic of the digests and the exchanges.
@@ -125,9 +126,7 @@ func (r *Roster) keepFetching(ctx context.Context, workers *sync.WaitGroup) {
 			})
 		}
 
-		select {
-		case <-time.After(tick):
-		case <-ctx.Done():
+		if !wake.After(ctx, tick) {
 			return
 		}
 	}
@@ -195,9 +194,7 @@ func (r *Roster) Spread(ctx context.Context) (behind []string) {
 
 func poll(ctx context.Context, done func() bool) {
 	for !done() {
-		select {
-		case <-time.After(pollInterval):
-		case <-ctx.Done():
+		if !wake.After(ctx, pollInterval) {
 			return
 		}
 	}

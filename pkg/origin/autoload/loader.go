@@ -24,6 +24,7 @@ import (
 	"mirrornet/pkg/origin/memlimit"
 	"mirrornet/pkg/transport/sitefetch"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/wake"
 )
 
 // An order is what a run asks of a loader. It travels by pipe, because From may hold a password.
@@ -205,10 +206,8 @@ func (l *loader) loadInTurn(ctx context.Context) error {
 		}
 		l.update(func(s *state) { s.Stage = queued })
 
-		select {
-		case <-ctx.Done():
+		if !wake.After(ctx, pollInterval) {
 			return ctx.Err()
-		case <-time.After(pollInterval):
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/transport/sitefetch"
+	"mirrornet/pkg/util/wake"
 )
 
 const (
@@ -98,8 +99,8 @@ func (d *download) run(ctx context.Context) error {
 			return d.failure()
 		}
 
-		if err := sleep(ctx, d.pause(idleRounds)); err != nil {
-			return err
+		if !wake.After(ctx, d.pause(idleRounds)) {
+			return context.Cause(ctx)
 		}
 	}
 }
@@ -245,13 +246,4 @@ func (d *download) failure() error {
 		failed = append(failed, offer{source: s, err: err})
 	}
 	return joinFailures(failed)
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
-	}
 }

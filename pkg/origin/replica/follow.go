@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/protocol/manifest"
+	"mirrornet/pkg/util/wake"
 )
 
 const (
@@ -85,8 +86,8 @@ func (f *Follower) Prepare(ctx context.Context) error {
 			return nil
 		}
 
-		if err := sleep(ctx, f.every); err != nil {
-			return err
+		if !wake.After(ctx, f.every) {
+			return context.Cause(ctx)
 		}
 	}
 }
@@ -116,7 +117,7 @@ func isServable(dir string) bool {
 func (f *Follower) Run(ctx context.Context) error {
 	for {
 		f.poll(ctx)
-		if sleep(ctx, f.every) != nil {
+		if !wake.After(ctx, f.every) {
 			return nil
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/util/wake"
 )
 
 func TestWebServers(t *testing.T) {
@@ -72,13 +74,13 @@ type pacedServer struct {
 }
 
 func (s pacedServer) RoundTrip(req *http.Request) (*http.Response, error) {
-	if err := sleep(req.Context(), s.pause); err != nil {
-		return nil, err
+	if !wake.After(req.Context(), s.pause) {
+		return nil, context.Cause(req.Context())
 	}
 
 	r, w := io.Pipe()
 	go func() {
-		for i := 0; i < 100 && sleep(req.Context(), s.pause) == nil; i++ {
+		for i := 0; i < 100 && wake.After(req.Context(), s.pause); i++ {
 			w.Write(make([]byte, s.chunk))
 		}
 		w.CloseWithError(req.Context().Err())

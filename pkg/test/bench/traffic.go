@@ -13,8 +13,8 @@ import (
 	"slices"
 	"time"
 
-	"mirrornet/pkg/test/bench/internal/harness"
 	"mirrornet/pkg/test/kit/testproc"
+	"mirrornet/pkg/util/wake"
 )
 
 // chunks is the number of turns that each server takes in a round. A change in the machine's speed thus hits all.
@@ -216,7 +216,7 @@ func (s *server) settle(ctx context.Context) (time.Duration, error) {
 		}
 		last = now
 
-		if !harness.Pause(ctx, interval) {
+		if !wake.After(ctx, interval) {
 			return 0, context.Cause(ctx)
 		}
 	}

@@ -5,14 +5,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"strconv"
 	"time"
 
 	"github.com/mholt/acmez/v3/acme"
+
+	"mirrornet/pkg/protocol/rfc9111"
 )
 
 const (
@@ -75,16 +75,6 @@ func (t retryAfterTransport) RoundTrip(r *http.Request) (*http.Response, error) 
 
 // retryDelay returns the delay that Retry-After asks for. It returns 0 for a missing or invalid header.
 func retryDelay(h http.Header, now time.Time) time.Duration {
-	value := h.Get("Retry-After")
-
-	seconds, err := strconv.ParseUint(value, 10, 32)
-	if err == nil || errors.Is(err, strconv.ErrRange) {
-		return min(time.Duration(seconds)*time.Second, maxRetryAfter)
-	}
-
-	until, err := http.ParseTime(value)
-	if err != nil {
-		return 0
-	}
-	return min(max(until.Sub(now), 0), maxRetryAfter)
+	delay, _ := rfc9111.RetryAfter(h, now)
+	return min(delay, maxRetryAfter)
 }

@@ -11,7 +11,7 @@ import (
 type body struct {
 	buffered []byte
 	once     io.Reader
-	used     *countingReader
+	used     *watchedReader
 	begun    bool  // an earlier attempt read from once
 	broken   error // buffering failed
 }
@@ -38,7 +38,7 @@ func (b *body) reader(more func()) io.Reader {
 	case b.buffered != nil:
 		return bytes.NewReader(b.buffered)
 	case b.once != nil:
-		b.used = &countingReader{r: b.once, more: more}
+		b.used = &watchedReader{r: b.once, more: more}
 		return io.NopCloser(b.used)
 	}
 	return nil
@@ -80,7 +80,7 @@ func (b *body) untouched() bool {
 // source has closed an idle connection.
 const firstBytes = 64 << 10
 
-type countingReader struct {
+type watchedReader struct {
 	r     io.Reader
 	more  func()
 	first []byte // the first firstBytes bytes
@@ -88,7 +88,7 @@ type countingReader struct {
 	fault atomic.Pointer[error] // atomic because the transport may read after RoundTrip returns
 }
 
-func (c *countingReader) Read(p []byte) (int, error) {
+func (c *watchedReader) Read(p []byte) (int, error) {
 	n, err := c.r.Read(p)
 	if read := c.n.Add(int64(n)); read <= firstBytes {
 		c.first = append(c.first, p[:n]...)

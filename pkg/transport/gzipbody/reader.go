@@ -4,9 +4,12 @@ import (
 	"bufio"
 	"bytes"
 	"io"
+	"sync/atomic"
 
 	"github.com/klauspost/compress/flate"
 	"github.com/klauspost/compress/gzip"
+
+	"mirrornet/pkg/util/counting"
 )
 
 // boundary is a place before a deflate block or a gzip member, from which the content can be unpacked. The zero
@@ -25,7 +28,7 @@ type boundary struct {
 // reader unpacks gzip members from a boundary on. Unlike a [gzip.Reader], it can begin within a member, and it reports
 // the boundaries that it passes.
 type reader struct {
-	source *countingReader
+	taken  atomic.Int64 // the offset in the gzip up to which in has read
 	in     *bufio.Reader
 	passed func(boundary) // may be nil
 
@@ -41,8 +44,9 @@ type reader struct {
 
 // newReader returns a reader of the content from a boundary on. source begins at that boundary.
 func newReader(source io.Reader, from boundary, passed func(boundary)) *reader {
-	r := &reader{source: &countingReader{source, from.gzip}, passed: passed, offset: from.content}
-	r.in = bufio.NewReader(r.source)
+	r := &reader{passed: passed, offset: from.content}
+	r.taken.Store(from.gzip)
+	r.in = bufio.NewReader(counting.Reader(source, &r.taken))
 
 	if from.inMember {
 		r.inflateFrom(from)
@@ -120,7 +124,7 @@ func (r *reader) passBlockEnd() {
 
 // passByte reports and returns the boundary after a member's header or trailer.
 func (r *reader) passByte(inMember bool) boundary {
-	b := boundary{content: r.offset, gzip: r.source.offset - int64(r.in.Buffered()), inMember: inMember}
+	b := boundary{content: r.offset, gzip: r.taken.Load() - int64(r.in.Buffered()), inMember: inMember}
 	if r.passed != nil {
 		r.passed(b)
 	}
@@ -145,16 +149,4 @@ func (r *reader) endMember() error {
 
 	r.passByte(false)
 	return nil
-}
-
-// countingReader tracks its offset in the gzip.
-type countingReader struct {
-	io.Reader
-	offset int64
-}
-
-func (c *countingReader) Read(p []byte) (int, error) {
-	n, err := c.Reader.Read(p)
-	c.offset += int64(n)
-	return n, err
 }

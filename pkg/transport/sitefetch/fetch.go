@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/util/redact"
+	"mirrornet/pkg/util/wake"
 	"mirrornet/pkg/util/words"
 )
 
@@ -296,10 +297,8 @@ func (c *Client) retry(ctx context.Context, at *url.URL, attempt func() (progres
 			c.Retrying(redact.URL(at.String()), err, pause)
 		}
 
-		select {
-		case <-ctx.Done():
+		if !wake.After(ctx, pause) {
 			return context.Cause(ctx)
-		case <-time.After(pause):
 		}
 		wait = min(2*wait, 60*firstWait)
 	}

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/wake"
 )
 
 // A visitor is a made-up client that a browser can play.
@@ -187,10 +188,7 @@ func (s site) dial(ctx context.Context, network, _ string) (net.Conn, error) {
 // sendBack redirects the visitor of a stopped region to the canonical name. That leads here again until gossip has
 // noticed the failure. The pause keeps a browser within its limit of redirects.
 func (l *links) sendBack(w http.ResponseWriter, r *http.Request, v visitor) {
-	select {
-	case <-time.After(time.Second):
-	case <-r.Context().Done():
-	}
+	wake.After(r.Context(), time.Second)
 	http.Redirect(w, r, "http://"+l.visitorHost(v)+r.URL.RequestURI(), http.StatusTemporaryRedirect)
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb/folder/nodelock"
 	"mirrornet/pkg/protocol/manifest"
+	"mirrornet/pkg/util/wake"
 	"mirrornet/pkg/util/writefile"
 )
 
@@ -75,10 +76,8 @@ func (w *Writer) awaitReaders(ctx context.Context, wait time.Duration) ([]string
 			return nil, err
 		}
 
-		select {
-		case <-ctx.Done():
+		if !wake.After(ctx, readerPoll) {
 			return inUse, nil
-		case <-time.After(readerPoll):
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/transport/sitefetch"
+	"mirrornet/pkg/util/wake"
 )
 
 // DefaultURL is where Ensembl publishes its genomes.
@@ -104,9 +105,7 @@ func (s *Site) lock(ctx context.Context, dir string) (release func(), err error)
 			s.Note("waiting for another command that uses %s", dir)
 		}
 
-		select {
-		case <-time.After(100 * time.Millisecond):
-		case <-ctx.Done():
+		if !wake.After(ctx, 100*time.Millisecond) {
 			f.Close()
 			return nil, context.Cause(ctx)
 		}

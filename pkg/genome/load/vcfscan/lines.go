@@ -6,12 +6,13 @@ import (
 	"compress/gzip"
 	"errors"
 	"fmt"
-	"io"
 	"os"
+	"sync/atomic"
 
 	"github.com/biogo/hts/bgzf"
 
 	"mirrornet/pkg/genome/format/bgzip"
+	"mirrornet/pkg/util/counting"
 	"mirrornet/pkg/util/textfile"
 )
 
@@ -86,18 +87,6 @@ func bgzipLines(path string, each func(line []byte, offset int64) error) error {
 	return each(line, start)
 }
 
-// countingReader counts the bytes read.
-type countingReader struct {
-	io.Reader
-	count int64
-}
-
-func (r *countingReader) Read(p []byte) (int, error) {
-	n, err := r.Reader.Read(p)
-	r.count += int64(n)
-	return n, err
-}
-
 // textLines calls each with every line of a plain or gzip file, and with the number of file bytes read.
 func textLines(path string, each func(line []byte, fileBytes int64) error) error {
 	f, err := os.Open(path)
@@ -110,8 +99,8 @@ func textLines(path string, each func(line []byte, fileBytes int64) error) error
 		return fmt.Errorf("%s is truncated or damaged (%w): copy or download it again", path, err)
 	}
 
-	counted := &countingReader{Reader: f}
-	text, err := textfile.Gunzip(bufio.NewReaderSize(counted, 1<<16))
+	var fileBytes atomic.Int64
+	text, err := textfile.Gunzip(bufio.NewReaderSize(counting.Reader(f, &fileBytes), 1<<16))
 	if err != nil {
 		return damaged(err)
 	}
@@ -119,7 +108,7 @@ func textLines(path string, each func(line []byte, fileBytes int64) error) error
 	lines := bufio.NewScanner(textfile.UnixLines(textfile.NewReader(text)))
 	lines.Buffer(nil, maxLine)
 	for lines.Scan() && lines.Err() == nil {
-		if err := each(lines.Bytes(), counted.count); err != nil {
+		if err := each(lines.Bytes(), fileBytes.Load()); err != nil {
 			return err
 		}
 	}

@@ -10,14 +10,15 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/redact"
+	"mirrornet/pkg/util/wake"
 )
 
 const (
@@ -127,11 +128,9 @@ func (c client) get(ctx context.Context, base *url.URL, target string) document 
 			return d
 		}
 
-		seconds, _ := strconv.Atoi(d.header.Get("Retry-After"))
-		select {
-		case <-ctx.Done():
+		delay, _ := rfc9111.RetryAfter(d.header, time.Now())
+		if !wake.After(ctx, max(delay, time.Second)) {
 			return d
-		case <-time.After(time.Duration(max(seconds, 1)) * time.Second):
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/util/wake"
 )
 
 const (
@@ -148,10 +149,8 @@ func (s *server) watch(ctx context.Context, r *region, received *atomic.Bool, gi
 
 	timer := time.AfterFunc(quietTime, func() {
 		for s.showsLife(ctx, r) || received.Swap(false) {
-			select {
-			case <-ctx.Done():
+			if !wake.After(ctx, quietTime) {
 				return
-			case <-time.After(quietTime):
 			}
 		}
 

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/util/wake"
 )
 
 // lftpGrace is how long the first request of lftp waits for that program to hang up.
@@ -76,10 +78,8 @@ func (r *rejections) noteRequest(ctx context.Context, h handshake) (isAccepted b
 	// lftp sends its request even after it has rejected the certificate, and then hangs up at once. Any other client
 	// that hangs up may merely have a short timeout.
 	if h.client == "lftp" && !r.accepts(h.kind) {
-		select {
-		case <-ctx.Done():
+		if !wake.After(ctx, lftpGrace) {
 			return false
-		case <-time.After(lftpGrace):
 		}
 	}
 

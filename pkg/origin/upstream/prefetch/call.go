@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/rfc9111"
+	"mirrornet/pkg/util/wake"
 )
 
 const (
@@ -55,10 +56,7 @@ func (f *fetcher) fetch(ctx context.Context, c call) *response {
 			return r
 		}
 
-		select {
-		case <-time.After(r.retryAfter()):
-		case <-ctx.Done():
-		}
+		wake.After(ctx, r.retryAfter())
 	}
 
 	return &response{}

@@ -18,8 +18,9 @@ import (
 	"os"
 	"path/filepath"
 	"sync/atomic"
-	"syscall"
 	"time"
+
+	"github.com/gofrs/flock"
 
 	"mirrornet/pkg/route/geoip"
 	"mirrornet/pkg/transport/sitefetch"
@@ -192,32 +193,15 @@ func (u *Updater) publish() { u.status.Store(new(u.progress.Status)) }
 // jitter shortens d by up to a quarter, so that nodes that started together do not download together.
 func jitter(d time.Duration) time.Duration { return d - rand.N(d/4) }
 
-// lockFile waits for an exclusive lock. Closing the file releases it.
-func lockFile(ctx context.Context, path string) (*os.File, error) {
+// lockFile waits for an exclusive lock. Closing it releases it.
+func lockFile(ctx context.Context, path string) (*flock.Flock, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return nil, err
 	}
 
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
-		return nil, err
+	lock := flock.New(path, flock.SetFlag(os.O_RDWR|os.O_CREATE)) // NFS locks only a file that is open for writing
+	if _, err := lock.TryLockContext(ctx, lockPollEvery); err != nil {
+		return nil, fmt.Errorf("lock %s: %w", path, err)
 	}
-
-	for {
-		err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-		if err == nil {
-			return file, nil
-		}
-		if !errors.Is(err, syscall.EWOULDBLOCK) {
-			file.Close()
-			return nil, fmt.Errorf("lock %s: %w", path, err)
-		}
-
-		select {
-		case <-ctx.Done():
-			file.Close()
-			return nil, ctx.Err()
-		case <-time.After(lockPollEvery):
-		}
-	}
+	return lock, nil
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/test/bench/internal/harness"
 	"mirrornet/pkg/test/kit/testproc"
+	"mirrornet/pkg/util/wake"
 )
 
 // maxKills is the number of regions that are killed, one after the other, as long as a majority is left.
@@ -37,9 +37,9 @@ func measure(ctx context.Context, t trial) (result, error) {
 		return result{}, err
 	}
 
-	harness.Pause(ctx, *settle)
+	wake.After(ctx, *settle)
 	first, firstErr := n.read()
-	harness.Pause(ctx, *period)
+	wake.After(ctx, *period)
 	last, lastErr := n.read()
 	if err := errors.Join(ctx.Err(), firstErr, lastErr); err != nil {
 		return result{}, err

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/test/bench/internal/harness"
+	"mirrornet/pkg/util/wake"
 )
 
 // lookup is a request with its right body.
@@ -72,7 +72,7 @@ func get(ctx context.Context, client *http.Client, url string) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: 429 without Retry-After", url)
 		}
-		harness.Pause(ctx, time.Duration(seconds*float64(time.Second)))
+		wake.After(ctx, time.Duration(seconds*float64(time.Second)))
 	}
 }
 
@@ -104,7 +104,7 @@ func (l load) run(ctx context.Context, lookups []lookup) result {
 			defer client.CloseIdleConnections()
 
 			for i := job; i < len(lookups); i += l.jobs {
-				harness.Pause(ctx, time.Until(start.Add(time.Duration(i)*l.every)))
+				wake.After(ctx, time.Until(start.Add(time.Duration(i)*l.every)))
 				err := lookups[i].check(ctx, client, l.url)
 
 				mu.Lock()

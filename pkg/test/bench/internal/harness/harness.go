@@ -16,7 +16,6 @@ import (
 	"runtime"
 	"slices"
 	"syscall"
-	"time"
 )
 
 // Main calls run with a context that a signal ends. If run fails, Main prints the error and exits.
@@ -37,16 +36,6 @@ func Need(program, debian string) error {
 		return fmt.Errorf("%s is not installed (Debian, Ubuntu: apt-get install %s)", program, debian)
 	}
 	return nil
-}
-
-// Pause waits for d and reports whether ctx is still alive.
-func Pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // Processor returns the processor's model, or else its architecture.
