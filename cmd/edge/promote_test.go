@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // releaseOrigin starts an origin of one release. It responds with 503 while down is set.
@@ -32,7 +33,7 @@ func releaseOrigin(t *testing.T, release string, down *atomic.Bool, species ...s
 		case r.URL.Path == apispec.WellKnown:
 			json.NewEncoder(w).Encode(catalogue)
 		default:
-			w.Header().Set(apispec.ReleaseField, release)
+			w.Header().Set(header.Release, release)
 			w.Header().Set("Cache-Control", "no-store")
 			fmt.Fprint(w, "gene of ", release)
 		}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // switchingOrigin starts an origin whose release is the value of current. It responds to the genes cached and
@@ -35,7 +36,7 @@ func switchingOrigin(t *testing.T, current *atomic.Int64) string {
 		case !strings.Contains(r.URL.Path, "cached"): // names no release, so that no probe reveals a switch
 			io.WriteString(w, "hello")
 		default:
-			w.Header().Set(apispec.ReleaseField, release)
+			w.Header().Set(header.Release, release)
 			w.Header().Set("Cache-Control", "max-age=600")
 			fmt.Fprint(w, release)
 		}

@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/edge/miss"
 	"mirrornet/pkg/edge/miss/assemble"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 )
 
@@ -24,7 +25,7 @@ func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, ex *
 
 	switch {
 	case errors.Is(err, miss.ErrDeclined):
-		w.Header()["Mirror-Region"] = srv.responder.fixed.region // or the other node would ask who has sent this
+		w.Header()[header.Region] = srv.responder.fixed.region // or the other node would ask who has sent this
 		elements.Decline(w)
 	case err != nil:
 		srv.responder.fail(w, r, err)

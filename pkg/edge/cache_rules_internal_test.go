@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/miss"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/transport/fetch"
 )
@@ -95,7 +96,7 @@ func TestDomainCoversItsSubdomains(t *testing.T) {
 
 func TestWhichTrailersAreRelayed(t *testing.T) {
 	trailer := http.Header{"X-Sum": {"1"}, "Content-Digest": {"2"}, "X-Empty": nil, "Connection": {"3"},
-		"Content-Length": {"4"}, fetch.DatasetField: {"5"}}
+		"Content-Length": {"4"}, header.Dataset: {"5"}}
 	f := &httpcache.Response{Entry: new(store.Response), Trailer: trailer}
 
 	for coding, want := range map[string]string{

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 )
 
@@ -21,7 +22,8 @@ const exposedForFiles = "Accept-Ranges, Content-Length, Content-Range, "
 
 // exposedHeaders names the headers that a website may read.
 func exposedHeaders(limitsClients bool) string {
-	names := "Age, Cache-Status, ETag, Link, Mirror-Nearest, Mirror-Region, Retry-After, Server-Timing, Via, *"
+	names := "Age, Cache-Status, ETag, Link, " + header.Nearest + ", " + header.Region +
+		", Retry-After, Server-Timing, Via, *"
 	if limitsClients {
 		names += ", X-RateLimit-Limit, X-RateLimit-Period, X-RateLimit-Remaining, X-RateLimit-Reset"
 	}

@@ -7,16 +7,13 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/edge/filesite"
 	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
 // Many private sites send CORS headers only when a request has an Origin that they know. A file is fetched without
 // Origin, so that one copy serves all clients. The site therefore gets a HEAD request with the website's Origin, and
 // the cache keeps its answer.
-
-// corsField tells another edge that a response lacks CORS headers because the site has not answered, and not because
-// it refuses the website.
-const corsField = "Mirror-Cors"
 
 // fileResponse is the response that a website wants to read.
 type fileResponse struct {
@@ -73,7 +70,7 @@ func (srv *apiServer) findSiteCORS(r *http.Request, ex *exchange, p *plan, file 
 
 	// The edge that asks would else replace the answer that it knows by a refusal.
 	if !isKnown && ex.hops > 0 && r.Method == http.MethodHead {
-		ex.siteCORS = http.Header{corsField: {"unknown"}}
+		ex.siteCORS = http.Header{header.CORS: {"unknown"}}
 	}
 }
 
@@ -129,7 +126,7 @@ func (q corsQuestion) ask(ctx context.Context) (cors http.Header, hasAnswered bo
 
 // isOutage reports whether the response to the question says nothing about the website.
 func (q corsQuestion) isOutage(resp *http.Response) bool {
-	if httpcache.Unusable(resp.StatusCode) || resp.Header[corsField] != nil {
+	if httpcache.Unusable(resp.StatusCode) || resp.Header[header.CORS] != nil {
 		return true
 	}
 

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/edge/outage"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/limit/fairqueue"
@@ -30,7 +31,7 @@ type dataset struct {
 	// These fields are zero for the default dataset, whose keys, hops and URLs name no dataset.
 	namespace string   // the name in keys, sources and outcomes
 	prefix    string   // selects the dataset on any hostname of the network
-	field     []string // the value of [fetch.DatasetField]
+	field     []string // the value of [header.Dataset]
 	declared  atomic.Pointer[region.Dataset]
 
 	topology *topology.View
@@ -51,7 +52,7 @@ type dataset struct {
 // nameIn tells the receiver of a response which dataset it comes from. An edge refuses any other than it has asked for.
 func (ds *dataset) nameIn(h http.Header) {
 	if ds.field != nil {
-		h[fetch.DatasetField] = ds.field
+		h[header.Dataset] = ds.field
 	}
 }
 

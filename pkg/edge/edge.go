@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/edge/filesite"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/limit/budget"
 	"mirrornet/pkg/util/limit/ratelimit"
@@ -120,8 +121,8 @@ func (e *Edge) newCache(diskTier *disk.Store, settings func() httpcache.Settings
 		Settings: settings, Purges: e.deps.Purges.Log(), RequestOf: requestOf, OriginsOf: e.originsOf,
 		Background: e.inBackground, LimitsClients: e.limitsClients,
 		Budget: &e.bodies, Disk: diskTier, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
-		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
-			httpcache.PurgesField, httpcache.WithdrawnField, fetch.DatasetField},
+		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", header.Region, header.Nearest, "Server",
+			header.Purges, header.Withdrawn, header.Dataset},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {
 			adaptHeader(a, now)
 			if a.Response.StatusCode != http.StatusNotModified { // a Vary added here would replace the stored one

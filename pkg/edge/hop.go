@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"time"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
@@ -16,7 +17,7 @@ const warnEvery = time.Minute
 // address and scheme. Without one, the sender is served as an ordinary client. CDN-Loop needs no signature,
 // because it can only prevent forwarding.
 func (dp *dispatcher) verifyHop(r *http.Request, ex *exchange) {
-	fields := r.Header[fetch.HopField]
+	fields := r.Header[header.Hop]
 	if len(fields) == 0 {
 		return
 	}

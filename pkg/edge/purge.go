@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/cachekey"
-	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/edge/filesite"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/route/health"
 )
@@ -200,8 +200,8 @@ func reportPurges(w http.ResponseWriter, ex *exchange, history string) {
 	}
 
 	if history == "" {
-		w.Header().Del(httpcache.PurgesField)
+		w.Header().Del(header.Purges)
 	} else {
-		w.Header().Set(httpcache.PurgesField, history)
+		w.Header().Set(header.Purges, history)
 	}
 }

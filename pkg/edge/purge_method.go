@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rollout"
-	"mirrornet/pkg/transport/fetch"
 )
 
 // handlesPurge reports whether r is a PURGE for this node. Any other PURGE goes to the origin.
@@ -57,7 +57,7 @@ func (e *Edge) purgeClient(r *http.Request) (netip.Addr, error) {
 	switch ex := exchangeOf(r); {
 	case err != nil:
 		return peer, err
-	case ex.hops > 0 || has(fetch.HopField):
+	case ex.hops > 0 || has(header.Hop):
 		return peer, fmt.Errorf("PURGE is not allowed through another edge; send it directly to %s", e.id.Node)
 	case !has("X-Forwarded-For", "Forwarded", "X-Real-Ip", "Via"):
 		return peer, nil

@@ -6,6 +6,7 @@ import (
 
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/transport/fetch"
 )
@@ -53,7 +54,7 @@ func (e *Edge) serveRelative(w http.ResponseWriter, r *http.Request) {
 
 // followAndReport first follows the switch that a sibling's request announces, if there is one.
 func followAndReport(r *http.Request, keeper *leader.Keeper) (current *leader.Version, lead string) {
-	sibling := r.Header.Get(leader.SwitchField)
+	sibling := r.Header.Get(header.Switch)
 	if sibling != "" {
 		keeper.FollowSibling(r.Context(), sibling)
 	}

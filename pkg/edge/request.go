@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/edge/costs"
 	"mirrornet/pkg/edge/filesite"
 	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/transport/fetch"
@@ -198,8 +199,8 @@ func (dp *dispatcher) newExchange(w http.ResponseWriter, r *http.Request) *excha
 	ex.client, ex.viaProxy = dp.clients.of(r)
 	ex.hops = fetch.Hops(r.Header)
 	dp.verifyHop(r, ex)
-	ex.lastHop = ex.hops > 0 && len(r.Header[fetch.LastHopField]) > 0
-	ex.storeOnly = ex.hops > 0 && len(r.Header[fetch.StoreOnlyField]) > 0
+	ex.lastHop = ex.hops > 0 && len(r.Header[header.LastHop]) > 0
+	ex.storeOnly = ex.hops > 0 && len(r.Header[header.StoreOnly]) > 0
 	ex.scheme = ex.clientScheme(r)
 	ex.steering, ex.query = dp.steer(r)
 

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/respond"
 	"mirrornet/pkg/edge/filesite"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/util/limit/budget"
@@ -227,19 +228,19 @@ func (rs *responder) setRegionHeaders(h http.Header, r *http.Request, ex *exchan
 	}
 
 	d := &ex.decision
-	h["Mirror-Region"] = rs.fixed.region
+	h[header.Region] = rs.fixed.region
 	if d.Region != "" && d.Region != rs.region {
-		h["Mirror-Region"] = []string{string(d.Region)}
+		h[header.Region] = []string{string(d.Region)}
 	}
 	switch d.Nearest {
 	case "":
 		return
 	case rs.region:
-		h["Mirror-Nearest"] = rs.fixed.region
+		h[header.Nearest] = rs.fixed.region
 	case d.Region:
-		h["Mirror-Nearest"] = h["Mirror-Region"]
+		h[header.Nearest] = h[header.Region]
 	default:
-		h["Mirror-Nearest"] = []string{string(d.Nearest)}
+		h[header.Nearest] = []string{string(d.Nearest)}
 	}
 	if near, ok := ex.snapshot.Map.Region(d.Nearest); ok && d.Nearest != d.Region {
 		location := near.URLFor(ex.scheme) + ex.regionalPrefix() + rootedPath(r)

@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/transport/htslib"
 	"mirrornet/pkg/util/limit/budget"
@@ -49,7 +50,7 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 		ex.outcome.Endpoint = p.Endpoint.ID
 	}
 	if p.canonical.BodyNote != "" {
-		w.Header().Set(apispec.InputField, p.canonical.BodyNote)
+		w.Header().Set(header.Input, p.canonical.BodyNote)
 	}
 
 	interim := ex.forwardInterim(w, r, p)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 )
 
@@ -37,7 +38,7 @@ func declaresSteering(e *apispec.Endpoint) bool {
 // "redirect" value
 // other than no or force belongs to the API.
 func cutSteering(raw string, h http.Header) (s steering, rest string) {
-	prefer, avoid := h["Mirror-Prefer"], h["Mirror-Avoid"]
+	prefer, avoid := h[header.Prefer], h[header.Avoid]
 	if len(prefer) == 0 && len(avoid) == 0 && !steers(raw) {
 		return s, raw
 	}

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/cache/fanout"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/gzipbody"
@@ -191,12 +192,12 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange,
 
 	// Another node's copy of a file may predate a soft purge. The next node must not store it as if it were newer.
 	if ex.dataset.holdsFiles && a.Source.Kind.Edge() {
-		reportPurges(w, ex, resp.Header.Get(httpcache.PurgesField))
+		reportPurges(w, ex, resp.Header.Get(header.Purges))
 	}
 
 	rfc9111.RemoveHopByHop(resp.Header)
-	delete(resp.Header, httpcache.PurgesField)
-	delete(resp.Header, httpcache.WithdrawnField)
+	delete(resp.Header, header.Purges)
+	delete(resp.Header, header.Withdrawn)
 	h := w.Header()
 	for name, v := range ex.withPrefix(resp.Header) {
 		h[name] = append(h[name], v...)
@@ -206,9 +207,9 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange,
 	}
 	from := ""
 	if a.Source.Kind.Edge() { // remove the headers that the other edge wrote for its own client
-		from = h.Get("Mirror-Region")
+		from = h.Get(header.Region)
 		h.Del("Server-Timing")
-		h.Del("Mirror-Nearest")
+		h.Del(header.Nearest)
 		fetch.DropAlternateLinks(h)
 	}
 	if !rs.limitsClients() && resp.StatusCode != http.StatusTooManyRequests {
@@ -217,7 +218,7 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange,
 	rs.setSourceCORS(h, w, ex, resp.Header)
 	rs.setRegionHeaders(h, r, ex)
 	if from != "" {
-		h.Set("Mirror-Region", from)
+		h.Set(header.Region, from)
 	}
 	h.Add("Via", via(r, rs.node))
 	h.Add("Cache-Status", rfc9111.CacheStatus{Cache: rs.node, Fwd: fwd, FwdStatus: resp.StatusCode,

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
-	"mirrornet/pkg/transport/fetch"
 )
 
 // wantsTrailers reports whether the client asks for trailers (RFC 9110 §10.1.4). Stored responses never have trailers
@@ -83,7 +83,7 @@ func passTrailers(w http.ResponseWriter, r *http.Request, trailer http.Header) {
 	}
 
 	for name, v := range trailer {
-		if len(v) > 0 && !rfc9111.HopByHop(name) && name != "Content-Length" && name != fetch.DatasetField {
+		if len(v) > 0 && !rfc9111.HopByHop(name) && name != "Content-Length" && name != header.Dataset {
 			w.Header()[http.TrailerPrefix+name] = v
 		}
 	}

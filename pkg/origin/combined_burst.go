@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/protocol/header"
 )
 
 // Ensembl often fails for a few seconds. A script repeats its request after status 503, and then gets the known
@@ -44,7 +46,7 @@ type failureAs503 struct{ http.ResponseWriter }
 
 func (f failureAs503) WriteHeader(status int) {
 	head := f.Header()
-	if status >= http.StatusInternalServerError && head.Get(SourceField) == fromUpstream {
+	if status >= http.StatusInternalServerError && head.Get(header.Source) == fromUpstream {
 		status = http.StatusServiceUnavailable
 		if head.Get("Retry-After") == "" {
 			head.Set("Retry-After", "5")
@@ -63,9 +65,9 @@ type lastAnswer struct {
 }
 
 // note takes the status and header of a response that a client has got.
-func (l *lastAnswer) note(r *http.Request, status int, header http.Header) {
+func (l *lastAnswer) note(r *http.Request, status int, h http.Header) {
 	isGood := status >= http.StatusOK && status < http.StatusBadRequest
-	if !isGood || !strings.Contains(header.Get(SourceField), fromUpstream) {
+	if !isGood || !strings.Contains(h.Get(header.Source), fromUpstream) {
 		return
 	}
 
@@ -75,7 +77,7 @@ func (l *lastAnswer) note(r *http.Request, status int, header http.Header) {
 	}
 
 	// Stored answers also come in an outage. If they counted as new, each of them would start another burst.
-	age, _ := strconv.Atoi(header.Get("Age")) // zero without the field
+	age, _ := strconv.Atoi(h.Get("Age")) // zero without the field
 	at := time.Now().Add(-time.Duration(age) * time.Second)
 
 	l.mutex.Lock()

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"mirrornet/pkg/genome/genomedb"
-	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
-const offersLoads = " " + advice.OptionalField + "=yes"
+const offersLoads = " " + header.Optional + "=yes"
 
 func testLoadsAfterAFailure(t *testing.T, genome *genomedb.Registry) {
 	_, complete := inFront(t, genome)
@@ -49,7 +49,7 @@ func testLoadsAfterAFailure(t *testing.T, genome *genomedb.Registry) {
 	// Without any data, the origin is a mirror, also for streams.
 	wantAnswers(t, h, [][2]string{{"/stream/human stored Accept=" + apispec.NDJSON, far}})
 
-	named := ask(h, "/gene/rara_avis/h1"+offersLoads).Header().Get(advice.RefusalField)
+	named := ask(h, "/gene/rara_avis/h1"+offersLoads).Header().Get(header.Refusal)
 	if !strings.Contains(named, "rara_avis") {
 		t.Errorf("a request for a species that only the site lists names the loads %q", named)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/cache/respond"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/lists"
 )
 
@@ -34,18 +35,18 @@ func (c *combined) forwardUnlessEmpty(w http.ResponseWriter, r *http.Request, m 
 	far.release()
 }
 
-// addMissing adds values to the header [MissingField].
+// addMissing adds values to [header.Missing].
 func addMissing(head http.Header, values []string) {
 	if len(values) == 0 {
 		return
 	}
 
 	all := append(missingIn(head), values...)
-	head.Set(MissingField, strings.Join(lists.SortedSet(all), ", "))
+	head.Set(header.Missing, strings.Join(lists.SortedSet(all), ", "))
 }
 
 func missingIn(head http.Header) []string {
-	return strings.Fields(strings.ReplaceAll(head.Get(MissingField), ",", " "))
+	return strings.Fields(strings.ReplaceAll(head.Get(header.Missing), ",", " "))
 }
 
 // emptyHolder holds a response back until it is too long to be an empty list, or is released.

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // failingServer lists its species, and has stored the results of the IDs that begin with "stored". It fails the rest.
@@ -40,7 +41,7 @@ func (s *failingServer) CountResponse(answered bool) { s.counted = append(s.coun
 const retired = "ENSG00000999999"
 
 func testFailingServer(t *testing.T, genome *genomedb.Registry) {
-	const whole, part = " " + elements.Field + "=" + elements.Whole, " " + elements.Field + "=" + elements.Part
+	const whole, part = " " + header.Elements + "=" + elements.Whole, " " + header.Elements + "=" + elements.Part
 
 	_, complete := inFront(t, genome)
 	complete.bodies[vertebrates] = listing(human, mouse)
@@ -140,7 +141,7 @@ func testOtherRelease(t *testing.T, genome *genomedb.Registry) {
 
 	server.bodies["/lookup/id/rat"], server.bodies["/id"] = "{}", "[]"
 	for line, want := range map[string]string{"/id/h1": "115", "/id h1,q": "115", "/id/rat": "116"} {
-		if got := ask(h, line).Header().Get(apispec.ReleaseField); got != want {
+		if got := ask(h, line).Header().Get(header.Release); got != want {
 			t.Errorf("%s has the release %q, want %s", line, got, want)
 		}
 	}

@@ -5,10 +5,9 @@ import (
 	"net/http"
 	"regexp"
 	"sync"
-)
 
-// datasetField is the request header in which an edge names the dataset that this origin serves for it.
-const datasetField = "Mirror-Dataset"
+	"mirrornet/pkg/protocol/header"
+)
 
 var datasetName = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[a-z][a-z0-9-]{0,62}$`)
@@ -17,7 +16,7 @@ var datasetName = sync.OnceValue(func() *regexp.Regexp {
 // linkRoot returns the path that the links of a page begin with. It keeps them inside an edge's dataset, and is empty
 // for any other client.
 func linkRoot(r *http.Request) string {
-	name := r.Header.Get(datasetField)
+	name := r.Header.Get(header.Dataset)
 	if !datasetName().MatchString(name) {
 		return ""
 	}
@@ -36,6 +35,6 @@ func rootedOpenAPI(document []byte, root string) []byte {
 // varyByRoot keeps a shared cache from giving a dataset's page to other clients.
 func varyByRoot(h http.Header, root string) {
 	if root != "" {
-		h.Add("Vary", datasetField)
+		h.Add("Vary", header.Dataset)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/protocol/header"
 )
 
 func TestPagesLinkInsideTheDataset(t *testing.T) {
@@ -16,7 +18,7 @@ func TestPagesLinkInsideTheDataset(t *testing.T) {
 		for _, target := range []string{"/documentation", "/documentation/info/thing", "/documentation/info/lookup",
 			"/documentation/info/missing", "/thing/a", "/thing/none", "/openapi.json"} {
 			plain := request(h, "GET", target, "", "Accept", "text/html")
-			w := request(h, "GET", target, "", "Accept", "text/html", datasetField, name)
+			w := request(h, "GET", target, "", "Accept", "text/html", header.Dataset, name)
 
 			want := links.FindAllStringSubmatch(plain.Body.String(), -1)
 			got := links.FindAllStringSubmatch(w.Body.String(), -1)
@@ -25,7 +27,7 @@ func TestPagesLinkInsideTheDataset(t *testing.T) {
 				t.Errorf("%s in dataset %q has the links %q", target, name, got)
 			}
 
-			varies := strings.Contains(strings.Join(w.Header()["Vary"], ","), datasetField)
+			varies := strings.Contains(strings.Join(w.Header()["Vary"], ","), header.Dataset)
 			if varies != (root != "") {
 				t.Errorf("%s in dataset %q has Vary %q", target, name, w.Header()["Vary"])
 			}

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/martquery"
 )
 
@@ -80,7 +81,7 @@ func TestRequestsOfTheMartService(t *testing.T) {
 		{"POST", "", "x=1", "Query ERROR: caught BioMart::Exception::Usage: the POST has no query; send the XML in " +
 			"the form field query"},
 	} {
-		w := request(h, c[0], martquery.ServicePath+"?"+c[1], c[2], datasetField, "old")
+		w := request(h, c[0], martquery.ServicePath+"?"+c[1], c[2], header.Dataset, "old")
 		if w.Code != 200 || w.Body.String() != c[3] {
 			t.Errorf("%q: %d %s", c, w.Code, w.Body)
 		}

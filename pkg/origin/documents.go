@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/origin/render"
 	"mirrornet/pkg/protocol/apidoc"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/pageframe"
 )
 
@@ -68,7 +69,7 @@ func serveIcon(w http.ResponseWriter, r *http.Request) {
 func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 	upstream := h.upstreamStatus()
 	if upstream != nil { // a mirror that starts in an outage has no catalogue to give, but can tell why
-		w.Header().Set(apispec.UpstreamField, upstream.Field())
+		w.Header().Set(header.Upstream, upstream.Field())
 	}
 
 	if h.withholdCatalogue(w, r) {

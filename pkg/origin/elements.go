@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/render"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/limit/budget"
 )
 
@@ -52,7 +53,7 @@ func (d *dispatcher) serveElements(
 	ctx context.Context, w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, partial *attempt,
 	res *result, p *permit,
 ) error {
-	mode := r.Header.Get(elements.Field)
+	mode := r.Header.Get(header.Elements)
 	if call.Body == nil || (mode != elements.Whole && mode != elements.Part) {
 		return nil
 	}
@@ -103,7 +104,7 @@ func (d *dispatcher) encodeElements(
 	}
 
 	out := &elementEncoder{Encoder: elements.NewEncoder(request), state: s, batch: batch, added: map[string]bool{},
-		mayCut: request[elements.MoreField] != nil}
+		mayCut: request[header.MoreElements] != nil}
 
 	out.missing, err = partial.beforeElements(ctx)
 	if err != nil {
@@ -119,7 +120,7 @@ func (d *dispatcher) encodeElements(
 	}
 
 	allowsEmpty := spec.Elements.Null || spec.Elements.Empty != ""
-	if len(out.added) == 0 && request.Get(elements.Field) == elements.Whole && !allowsEmpty {
+	if len(out.added) == 0 && request.Get(header.Elements) == elements.Whole && !allowsEmpty {
 		return nil, errWhole // the edge needs the error message
 	}
 

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // completeServer has the data of which fourSpecies is a part. It lacks the yeti, and has another mouse.
@@ -42,7 +43,7 @@ func (s *completeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		panic(http.ErrAbortHandler)
 	}
 	fmt.Sscan(body, &status)
-	w.Header().Set(apispec.ReleaseField, s.release)
+	w.Header().Set(header.Release, s.release)
 	w.WriteHeader(status)
 	fmt.Fprint(w, body)
 }
@@ -64,7 +65,7 @@ func wantAnswers(t *testing.T, h http.Handler, rows [][2]string) {
 	t.Helper()
 	for _, row := range rows {
 		w := ask(h, row[0])
-		got := fmt.Sprintf("%d %s (%s) %s", w.Code, w.Header().Get(SourceField), w.Header().Get(MissingField), w.Body)
+		got := fmt.Sprintf("%d %s (%s) %s", w.Code, w.Header().Get(header.Source), w.Header().Get(header.Missing), w.Body)
 
 		start, part, isOpen := strings.Cut(row[1], "…")
 		if got != row[1] && !(isOpen && strings.HasPrefix(got, start) && strings.Contains(got, part)) {
@@ -124,13 +125,13 @@ func testFallback(t *testing.T, genome *genomedb.Registry) {
 		{"/id?callback=f q,y1,h1 Accept=" + apispec.JSONP, "200 local, upstream () f(" + mixed + ");"},
 		{"/id q,y1,h1 Accept=" + apispec.JSONP, "200 local, upstream () " + mixed},
 		{"/id q,y1 Accept=" + apispec.XML, "400 …Request JSON, or send them separately"},
-		{"/id q,y1 " + elements.Field + "=" + elements.Part, "204 local () "},
-		{"/id q " + elements.Field + "=" + elements.Whole, `200 upstream () [{"id":"q","far":1}]`},
+		{"/id q,y1 " + header.Elements + "=" + elements.Part, "204 local () "},
+		{"/id q " + header.Elements + "=" + elements.Whole, `200 upstream () [{"id":"q","far":1}]`},
 
 		{"/id h1,q" + never, `200 local (ids) [{"id":"h1"}]`},
 		{"/id q" + never, "503 local …'q' has no result in the local data, which is incomplete. The request has"},
 		{"/id?reads=funcgen&b=1 h1" + never, `200 local (funcgen, option:b) [{"id":"h1"}]`},
-		{"/id?reads=funcgen h1" + never + " " + elements.Field + "=" + elements.Part, "204 local () "},
+		{"/id?reads=funcgen h1" + never + " " + header.Elements + "=" + elements.Part, "204 local () "},
 		{"/id/q" + never, far},
 
 		{"/stream/human h1,q" + lines, `200 local () {"id":"h1"}` + "\n" + `{"input":"q","error":"no gene"}` + "\n"},

@@ -8,15 +8,8 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/render"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/urlpath"
-)
-
-// Response headers. Only an origin with an upstream server sends the first.
-const (
-	// SourceField says who has answered: "local", "upstream", or "local, upstream" for a batch.
-	SourceField = "Ensembl-Source"
-	// MissingField lists the data that a response lacks.
-	MissingField = "Ensembl-Missing"
 )
 
 const fromLocal, fromUpstream = "local", "upstream"
@@ -39,7 +32,7 @@ func (s *state) upstreamTimeout(least time.Duration) time.Duration {
 func (h *Handler) serveMirror(w http.ResponseWriter, r *http.Request, s *state, m match) {
 	switch {
 	case forbidsForwarding(r):
-		w.Header().Set(SourceField, fromLocal)
+		w.Header().Set(header.Source, fromLocal)
 		writeError(w, r, s, apispec.JSON,
 			unavailable("This server cannot answer: it has no local data, and the request has Ensembl-Forward: never."))
 	case h.isOfflinePing(m):
@@ -47,10 +40,10 @@ func (h *Handler) serveMirror(w http.ResponseWriter, r *http.Request, s *state, 
 	case !h.keeps(r, m):
 		h.forwardUnlessLifted(w, r, s, m, h.cfg.Upstream)
 	case m.ok:
-		w.Header().Set(SourceField, fromLocal)
+		w.Header().Set(header.Source, fromLocal)
 		writeError(w, r, s, m.ErrorFormat, unavailable("This server cannot answer: it has no local data. "+keptAdvice))
 	default:
-		w.Header().Set(SourceField, fromLocal)
+		w.Header().Set(header.Source, fromLocal)
 		h.dispatcher.serveUnmatched(w, r, s, m.methods)
 	}
 }
@@ -75,7 +68,7 @@ func writePing(w http.ResponseWriter, r *http.Request, s *state, req apispec.Req
 
 	setSuccessHeaders(w, s, req, answer, etag(req.Format, body))
 	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set(SourceField, fromLocal)
+	w.Header().Set(header.Source, fromLocal)
 	write(w, r, http.StatusOK, body)
 }
 
@@ -126,21 +119,21 @@ var errNewRelease = unavailable("The upstream server is changing its release. Tr
 
 // ofOtherRelease reports whether a response of the fallback names a release that s was not compared with.
 func (s *state) ofOtherRelease(head http.Header) bool {
-	release := head.Get(apispec.ReleaseField)
+	release := head.Get(header.Release)
 	return s.coverage != nil && release != "" && !s.coverage.Complete.HasRelease(release)
 }
 
 // labelForwarded sets the headers of a response of the upstream server.
 func (s *state) labelForwarded(head http.Header) {
-	head.Set(SourceField, fromUpstream)
+	head.Set(header.Source, fromUpstream)
 
 	const expose = "Access-Control-Expose-Headers"
 	exposed := strings.Join(head.Values(expose), ", ")
 	switch {
 	case exposed == "":
 		head.Set(expose, exposedWithUpstream)
-	case !strings.Contains(exposed, SourceField):
-		head.Set(expose, exposed+", "+SourceField+", "+MissingField)
+	case !strings.Contains(exposed, header.Source):
+		head.Set(expose, exposed+", "+header.Source+", "+header.Missing)
 	}
 
 	if s.coverage == nil {
@@ -149,10 +142,10 @@ func (s *state) labelForwarded(head http.Header) {
 
 	// Edges store only what matches the catalogue.
 	s.setFingerprint(head, apispec.AllData)
-	if head.Get(apispec.ReleaseField) == "" {
-		head.Set(apispec.ReleaseField, s.catalogue.Release)
+	if head.Get(header.Release) == "" {
+		head.Set(header.Release, s.catalogue.Release)
 	}
 }
 
 // exposedWithUpstream is exposedHeaders for an origin that has an upstream server.
-const exposedWithUpstream = exposedHeaders + ", " + SourceField
+const exposedWithUpstream = exposedHeaders + ", " + header.Source

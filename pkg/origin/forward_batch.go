@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/origin/coverage"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // forwardElements forwards an edge's request for the separate results of a batch, and labels each of them.
@@ -40,7 +41,7 @@ func (h *Handler) forwardElements(w http.ResponseWriter, r *http.Request, s *sta
 	}
 
 	out := elements.NewEncoder(r.Header)
-	out.Cut = response.header[elements.MoreField] != nil
+	out.Cut = response.header[header.MoreElements] != nil
 
 	for _, result := range results {
 		if s.ofOtherRelease(result.Header) {
@@ -115,7 +116,7 @@ func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, whole *att
 		joined = slices.Concat([]byte(call.Callback+"("), joined, []byte(");"))
 	}
 
-	if missing := near.header.Get(MissingField); missing != "" {
+	if missing := near.header.Get(header.Missing); missing != "" {
 		markProvisional(w.Header(), missing)
 		addMissing(w.Header(), whole.gap.Own.Read)
 	}
@@ -124,9 +125,9 @@ func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, whole *att
 
 	s.mainLabel().set(w.Header())
 	if !far.hasResults() { // as in any batch, an absence has no release
-		label{near.header.Get(apispec.ReleaseField), near.header.Get(apispec.DataField)}.set(w.Header())
+		label{near.header.Get(header.Release), near.header.Get(header.Data)}.set(w.Header())
 	}
-	w.Header().Set(SourceField, fromLocal+", "+fromUpstream)
+	w.Header().Set(header.Source, fromLocal+", "+fromUpstream)
 	takeAge(w.Header(), far.header)
 	w.Header().Set("Cache-Control", "no-store") // the upstream server's part has no tags for a purge
 	writeCoded(w, r, joined)

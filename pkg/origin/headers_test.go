@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 const exposedToScripts = "ETag, Ensembl-Data, Ensembl-Release, Retry-After, X-RateLimit-Limit, X-RateLimit-Period, " +
@@ -155,7 +156,7 @@ func testHeaderOfLines(t *testing.T, genome *genomedb.Registry) {
 
 	for _, format := range []string{apispec.NDJSON, apispec.VCF, apispec.TSV} {
 		head := ask(h, "/stream/danio_rerio d1 Accept="+format).Header()
-		got := head.Get("Content-Type") + " " + head.Get("Cache-Control") + " " + head.Get(apispec.ReleaseField)
+		got := head.Get("Content-Type") + " " + head.Get("Cache-Control") + " " + head.Get(header.Release)
 		if got != format+" no-store 110" {
 			t.Errorf("%s: %v", format, head)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/lists"
 )
 
@@ -111,11 +112,11 @@ func (s *state) label(req apispec.Request, tags []string) label {
 // set writes the label's headers.
 func (l label) set(h http.Header) {
 	if l.release != "" {
-		h.Set(apispec.ReleaseField, l.release)
+		h.Set(header.Release, l.release)
 	}
 
-	h.Del(apispec.DataField)
+	h.Del(header.Data)
 	if l.data != "" {
-		h.Set(apispec.DataField, l.data)
+		h.Set(header.Data, l.data)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/clientsig"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/limit/ratelimit"
 )
 
@@ -46,8 +47,8 @@ func newLimiter(c LimitConfig, logger *slog.Logger) *limiter {
 // client returns the client's address and reports whether the request is an edge's own. It always removes the signed
 // client header from r.
 func (l *limiter) client(r *http.Request) (client netip.Addr, edge bool) {
-	fields := r.Header[clientsig.Field]
-	delete(r.Header, clientsig.Field)
+	fields := r.Header[header.Client]
+	delete(r.Header, header.Client)
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil {
 		return netip.Addr{}, false
@@ -80,7 +81,7 @@ func (l *limiter) warn(edge netip.Addr, why string) {
 	if now-last < 60 || !l.warned.CompareAndSwap(last, now) {
 		return
 	}
-	l.logger.Warn("edge sent no valid "+clientsig.Field+
+	l.logger.Warn("edge sent no valid "+header.Client+
 		" header; set its origin_key_file to a copy of --edge-key-file and check its clock,"+
 		" unless another client on its machine sent the request", "edge", edge, "why", why)
 }

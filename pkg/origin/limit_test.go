@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/clientsig"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/limit/ratelimit"
 )
 
@@ -64,7 +65,7 @@ func TestLimits(t *testing.T) {
 		r.RemoteAddr = tc.from + ":99"
 		r.Header.Set("Accept", "application/json")
 		if tc.field != "" {
-			r.Header.Set(clientsig.Field, tc.field)
+			r.Header.Set(header.Client, tc.field)
 		}
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, r)
@@ -114,11 +115,11 @@ func TestWhichRequestsOfAnEdgeAreWarnedOf(t *testing.T) {
 		now = now.Add(c.later)
 		log.Reset()
 		r := httptest.NewRequest("GET", c.target, nil)
-		r.Header = http.Header{"User-Agent": {c.agent}, clientsig.Field: c.fields}
+		r.Header = http.Header{"User-Agent": {c.agent}, header.Client: c.fields}
 
 		client, isOwn := l.client(r)
 		if client.String() != "192.0.2.1" || isOwn != c.isOwn || (log.Len() > 0) != c.warns ||
-			r.Header[clientsig.Field] != nil {
+			r.Header[header.Client] != nil {
 			t.Errorf("request %d: %s, %v: %s", i, client, isOwn, &log)
 		}
 	}

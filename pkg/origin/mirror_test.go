@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 func moduleOf(endpoints ...ensembl.Endpoint) []ensembl.Module {
@@ -48,7 +49,7 @@ func TestMirrorAnswersSomeRequestsItself(t *testing.T) {
 	pending, state = false, apispec.UpstreamDown
 	wantAnswers(t, h, [][2]string{{"/info/ping.xml", far}, {apispec.WellKnown + " User-Agent=mirrornet", "200 …"}})
 
-	status, _ := apispec.ParseUpstreamStatus(ask(h, apispec.WellKnown).Header().Get(apispec.UpstreamField))
+	status, _ := apispec.ParseUpstreamStatus(ask(h, apispec.WellKnown).Header().Get(header.Upstream))
 	if status.State != state || status.TimeoutSeconds != 2 || status.LocalData || status.Started.IsZero() {
 		t.Errorf("%+v", status)
 	}
@@ -97,7 +98,7 @@ func TestSubstituteOfAnEndpoint(t *testing.T) {
 			h := mustNew(t, Config{Modules: moduleOf(e), Upstream: server})
 
 			head := ask(h, "/table/a").Header()
-			if head.Get("Cache-Control") != c.cacheControl || head.Get(apispec.ReleaseField) != "115" {
+			if head.Get("Cache-Control") != c.cacheControl || head.Get(header.Release) != "115" {
 				t.Errorf("%+v: %v", c, head)
 			}
 			wantAnswers(t, h, [][2]string{{"/table/a", c.want}})

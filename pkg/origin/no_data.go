@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/origin/render"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/pageframe"
 )
 
@@ -32,10 +33,10 @@ func ListenWithoutSource(cfg ServeConfig) (*NoData, error) {
 	})
 }
 
-// ListenDuringFirstPull is for a replica that has no data yet. Its responses have its progress in [apispec.PullField].
+// ListenDuringFirstPull is for a replica that has no data yet. Its responses have its progress in [header.Pull].
 func ListenDuringFirstPull(cfg ServeConfig, progress func() apispec.Pull) (*NoData, error) {
 	return listenWithoutData(cfg, func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set(apispec.PullField, progress().Field())
+		w.Header().Set(header.Pull, progress().Field())
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("Retry-After", "5")
 

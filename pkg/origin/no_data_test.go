@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 func TestFirstPullHandsOverItsListeners(t *testing.T) {
@@ -28,7 +29,7 @@ func TestFirstPullHandsOverItsListeners(t *testing.T) {
 		}
 		r.Body.Close()
 
-		if got := r.Header.Get(apispec.PullField); r.StatusCode != status || got != progress {
+		if got := r.Header.Get(header.Pull); r.StatusCode != status || got != progress {
 			t.Errorf("%s: %d with %q, want %d with %q", path, r.StatusCode, got, status, progress)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/lists"
 )
 
@@ -16,7 +17,7 @@ const keptAdvice = "Its operator does not forward such requests to the upstream 
 // forbidsForwarding reports whether a client wants its POST to stay on this machine. The client may have read the
 // catalogue of another origin of the same edge.
 func forbidsForwarding(r *http.Request) bool {
-	return r.Method == http.MethodPost && strings.EqualFold(r.Header.Get("Ensembl-Forward"), "never")
+	return r.Method == http.MethodPost && strings.EqualFold(r.Header.Get(header.Forward), "never")
 }
 
 // CheckNoForward returns an error unless each name suits [Config.NoForward].

@@ -87,7 +87,7 @@ func (h *Handler) withholdCatalogue(w http.ResponseWriter, r *http.Request) bool
 func (h *Handler) SetRelease(release string) error { return h.SetSource(release, "") }
 
 // SetSource is like SetRelease, for an upstream that may serve the sample genome. data is the value of the upstream's
-// [apispec.DataField] header.
+// [header.Data] header.
 func (h *Handler) SetSource(release, data string) error { return h.SetReleases(release, data, nil) }
 
 // SetReleases is like SetSource, for an upstream whose species may have other releases than the main one.

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/origin/coverage"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/lists"
 )
 
@@ -122,7 +123,7 @@ func checkDeclaredReads(e *ensembl.Endpoint, call ensembl.Call) (sure bool, err 
 func (h *Handler) markPull(head http.Header) {
 	pull := h.pull()
 	if pull != nil {
-		head.Set(apispec.PullField, pull.Field())
+		head.Set(header.Pull, pull.Field())
 	}
 }
 

@@ -16,8 +16,8 @@ import (
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/render"
-	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/lists"
 	"mirrornet/pkg/util/pageframe"
 )
@@ -60,7 +60,7 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 	setOwnHeaders(head, s, req, a, tag)
 
 	s.label(req, a.Tags).set(head)
-	if s.local != nil && head.Get(MissingField) != "" { // even without a species, it has the local release
+	if s.local != nil && head.Get(header.Missing) != "" { // even without a species, it has the local release
 		s.local.label(req, a.Tags).set(head)
 	}
 
@@ -85,12 +85,12 @@ func setOwnHeaders(head http.Header, s *state, req apispec.Request, a ensembl.An
 
 // markProvisional marks a response that lacks what a later one may have.
 func markProvisional(head http.Header, missing string) {
-	head.Set(MissingField, missing)
+	head.Set(header.Missing, missing)
 	head.Set("Cache-Control", "no-store")
 }
 
 func isProvisional(head http.Header) bool {
-	return head.Get(MissingField) != "" && head.Get("Cache-Control") == "no-store"
+	return head.Get(header.Missing) != "" && head.Get("Cache-Control") == "no-store"
 }
 
 // unmarkPartial undoes the marks of a partial response that is not sent after all.
@@ -98,7 +98,7 @@ func unmarkPartial(head http.Header) {
 	if isProvisional(head) {
 		head.Del("Cache-Control")
 	}
-	head.Del(MissingField)
+	head.Del(header.Missing)
 }
 
 // setFreshness sets Cache-Control for a status of an endpoint, unless the response is provisional.
@@ -126,7 +126,7 @@ func writeLabelledError(
 		head.Set("Cache-Control", "no-store")
 	}
 	if e.Unloaded != nil {
-		head.Set(advice.RefusalField, e.Unloaded.Field())
+		head.Set(header.Refusal, e.Unloaded.Field())
 	}
 
 	root := linkRoot(r)
@@ -140,8 +140,9 @@ func writeLabelledError(
 }
 
 // exposedHeaders lists the headers that cross-origin scripts may read.
-const exposedHeaders = "ETag, Ensembl-Data, Ensembl-Release, Retry-After, X-RateLimit-Limit, X-RateLimit-Period, " +
-	"X-RateLimit-Remaining, X-RateLimit-Reset, " + MissingField + ", " + advice.RefusalField
+const exposedHeaders = "ETag, " + header.Data + ", " + header.Release +
+	", Retry-After, X-RateLimit-Limit, X-RateLimit-Period, " +
+	"X-RateLimit-Remaining, X-RateLimit-Reset, " + header.Missing + ", " + header.Refusal
 
 // setCommonHeaders sets the headers that every API response carries.
 func setCommonHeaders(w http.ResponseWriter, s *state) {
@@ -153,7 +154,7 @@ func setCommonHeaders(w http.ResponseWriter, s *state) {
 	s.setFingerprint(head, apispec.AllData)
 
 	if s.coverage != nil {
-		head.Set(SourceField, fromLocal)
+		head.Set(header.Source, fromLocal)
 		head.Set("Access-Control-Expose-Headers", exposedWithUpstream)
 	}
 }

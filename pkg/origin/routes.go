@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/render"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/martquery"
 	"mirrornet/pkg/transport/notaproxy"
 	"mirrornet/pkg/transport/reqguard"
@@ -97,7 +98,7 @@ func (h *Handler) serveAPI(w http.ResponseWriter, r *http.Request) {
 		span.SetRoute(m.Endpoint.Path)
 	}
 	if r.UserAgent() == probeAgent {
-		rec.Header().Set("Mirror-Catalogue", s.documented().hash)
+		rec.Header().Set(header.Catalogue, s.documented().hash)
 	} else {
 		h.counts.add(id)
 	}
@@ -195,7 +196,7 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 		return
 	}
 	if h.forwards() {
-		w.Header().Set(SourceField, fromLocal)
+		w.Header().Set(header.Source, fromLocal)
 	}
 	h.dispatcher.serve(w, r, s, m, nil, h.cfg.Loadable)
 }

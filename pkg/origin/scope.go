@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // singleSpecies lists the tags of endpoints that read only one species and the multi-species databases. Other
@@ -40,7 +41,7 @@ func (s *state) scope(req apispec.Request, tags []string) string {
 // setFingerprint sets the header by which edges recognize a response of other data.
 func (s *state) setFingerprint(h http.Header, scope string) {
 	if f := s.catalogue.Fingerprints; len(f) > 0 {
-		h.Set(apispec.FingerprintField, f.Field(scope))
+		h.Set(header.Fingerprint, f.Field(scope))
 	}
 }
 

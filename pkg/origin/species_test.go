@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // fourSpecies returns a folder of release 115 without genes. The zebrafish has an older release, and the yeti is
@@ -259,27 +260,27 @@ func testLabels(t *testing.T, h *Handler) {
 		"/id y1,h1":            "115 sample all species:yeti, species:homo_sapiens, release:none, release:115, lookup",
 	} {
 		head := ask(h, line).Header()
-		scope, _, _ := strings.Cut(head.Get(apispec.FingerprintField), "=")
-		got := strings.Join([]string{head.Get(apispec.ReleaseField), head.Get(apispec.DataField), scope,
+		scope, _, _ := strings.Cut(head.Get(header.Fingerprint), "=")
+		got := strings.Join([]string{head.Get(header.Release), head.Get(header.Data), scope,
 			head.Get("Cache-Tag")}, " ")
 
-		if got != want || !c.Fingerprints.Match(head.Get(apispec.FingerprintField)) {
+		if got != want || !c.Fingerprints.Match(head.Get(header.Fingerprint)) {
 			t.Errorf("%s: %s, want %s", line, got, want)
 		}
 	}
 }
 
 func testElements(t *testing.T, h *Handler) {
-	const whole, part = " " + elements.Field + "=" + elements.Whole, " " + elements.Field + "=" + elements.Part
+	const whole, part = " " + header.Elements + "=" + elements.Whole, " " + header.Elements + "=" + elements.Part
 	for line, want := range map[string]string{ // a star marks a result that is not the response to a GET
-		"/id d1,q,hbatch" + whole:                        `d1={"id":"d1"} hbatch*={"id":"hbatch"} q*= `,
-		"/id hlong8" + part:                              "204 ",
-		"/id hlong1,h1,h2,h3,h4,h5,h6,h7" + part:         "204 ",
-		"/id q" + part:                                   "q*= ",
-		"/id q" + whole:                                  "200 null",
-		"/id?odd=1 h1" + whole:                           `200 [{"id":"h1"}]`,
-		"/id?odd=1 h1" + part:                            "204 ",
-		"/id h1 " + elements.Field + "=" + elements.None: `200 [{"id":"h1"}]`,
+		"/id d1,q,hbatch" + whole:                         `d1={"id":"d1"} hbatch*={"id":"hbatch"} q*= `,
+		"/id hlong8" + part:                               "204 ",
+		"/id hlong1,h1,h2,h3,h4,h5,h6,h7" + part:          "204 ",
+		"/id q" + part:                                    "q*= ",
+		"/id q" + whole:                                   "200 null",
+		"/id?odd=1 h1" + whole:                            `200 [{"id":"h1"}]`,
+		"/id?odd=1 h1" + part:                             "204 ",
+		"/id h1 " + header.Elements + "=" + elements.None: `200 [{"id":"h1"}]`,
 	} {
 		w := ask(h, line)
 		got := fmt.Sprint(w.Code, " ", w.Body)
@@ -293,7 +294,7 @@ func testElements(t *testing.T, h *Handler) {
 			got += fmt.Sprintf("%s%s=%s ", r.ID, map[bool]string{true: "*"}[r.BatchOnly], r.Body)
 
 			get := ask(h, "/id/"+r.ID).Header()
-			for _, name := range []string{"Cache-Control", "Cache-Tag", apispec.ReleaseField, apispec.FingerprintField} {
+			for _, name := range []string{"Cache-Control", "Cache-Tag", header.Release, header.Fingerprint} {
 				if r.Header.Get(name) != get.Get(name) {
 					t.Errorf("%s of %s is %q, and that of its GET %q", name, r.ID, r.Header.Get(name), get.Get(name))
 				}
@@ -305,7 +306,7 @@ func testElements(t *testing.T, h *Handler) {
 	}
 
 	// Each result has the header of its GET, whether it follows one of the same species or of another.
-	for _, request := range []string{part, part + " " + elements.TagsField + "=1"} {
+	for _, request := range []string{part, part + " " + header.DeriveTags + "=1"} {
 		results, err := elements.Decode(ask(h, "/id h1,h2,m1,m2,h3"+request).Body.Bytes(), 5)
 		if err != nil || len(results) != 5 {
 			t.Errorf("%s: %d results, %v", request, len(results), err)
@@ -313,7 +314,7 @@ func testElements(t *testing.T, h *Handler) {
 
 		for _, r := range results {
 			get := ask(h, "/id/"+r.ID).Header()
-			for _, name := range []string{"Etag", "Cache-Tag", apispec.ReleaseField, apispec.FingerprintField} {
+			for _, name := range []string{"Etag", "Cache-Tag", header.Release, header.Fingerprint} {
 				if r.Header.Get(name) != get.Get(name) {
 					t.Errorf("%s: %s of %s is %q, and that of its GET %q", request, name, r.ID, r.Header.Get(name), get.Get(name))
 				}

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/render"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/urlpath"
 )
 
@@ -238,7 +239,7 @@ func (sub *substitution) recordHeaders(response *recording) {
 	sub.mu.Lock()
 	defer sub.mu.Unlock()
 
-	for _, name := range []string{apispec.ReleaseField, apispec.DataField, "Retry-After"} {
+	for _, name := range []string{header.Release, header.Data, "Retry-After"} {
 		value := response.header.Get(name)
 		if value != "" {
 			sub.header.Set(name, value)

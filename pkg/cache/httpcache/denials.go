@@ -7,14 +7,13 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"mirrornet/pkg/protocol/header"
 )
 
 // Only a file replaces a stored file of a mirrored site. A denial is any other answer for it, except a server's error:
 // a 404 or 403, a redirect, or a web page under the file's name. It is not stored, and it deletes nothing.
 // A confirmed one keeps the copy from being served, though; see withdrawals.go.
-
-// DenialField holds the [Denial] of a response. The node that has asked the site sets it.
-const DenialField = "Mirror-Denial"
 
 // Denial is what a site's denial means, as package filesite has judged it.
 //
@@ -43,7 +42,7 @@ func IsDenial(target string, status int, h http.Header) bool {
 
 	// These answer a condition or a range, unless a maintenance page has failed it.
 	case http.StatusPreconditionFailed, http.StatusRequestedRangeNotSatisfiable:
-		return h[DenialField] != nil
+		return h[header.Denial] != nil
 	}
 	return !Unusable(status) && !addsSlash(target, h.Get("Location"))
 }
@@ -88,7 +87,7 @@ func (req *Request) isDenied(status int, h http.Header) bool {
 
 // Doubts reports whether a response is a denial that no node has confirmed. A node of mirrornet 0.7.0 confirms none.
 func (req *Request) Doubts(status int, h http.Header) bool {
-	return req.isDenied(status, h) && Denial(h.Get(DenialField)) != Confirmed
+	return req.isDenied(status, h) && Denial(h.Get(header.Denial)) != Confirmed
 }
 
 // leavesCopy reports whether a response says nothing about the version of a stored file.

@@ -24,7 +24,7 @@ func TestDenialsAndFiles(t *testing.T) {
 		{target: "/help.html", status: 200},
 		{target: "/a.gz", status: 304, header: page},
 		{target: "/a.gz", status: 416, header: page},
-		{target: "/a.gz", status: 416, header: http.Header{DenialField: {string(Doubtful)}}, isDenial: true},
+		{target: "/a.gz", status: 416, header: http.Header{"Mirror-Denial": {string(Doubtful)}}, isDenial: true},
 
 		{target: "/pub/", status: 404, isDenial: true},
 		{target: "/a.gz", status: 403, isDenial: true},

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
@@ -99,14 +100,14 @@ func (ad *Adopter) Adopt(ctx context.Context, req *Request, header http.Header, 
 }
 
 // judge evaluates an element like any response of a source.
-func (ad *Adopter) judge(req *Request, header http.Header, body []byte) *Response {
-	arrived := maps.Clone(header)
-	if history := ad.outer.Response.Header[PurgesField]; history != nil {
-		header[PurgesField] = history
+func (ad *Adopter) judge(req *Request, fields http.Header, body []byte) *Response {
+	arrived := maps.Clone(fields)
+	if history := ad.outer.Response.Header[header.Purges]; history != nil {
+		fields[header.Purges] = history
 	}
 
 	a := *ad.outer
-	a.Response = &http.Response{StatusCode: ad.status, Header: header, Body: &Buffered{Body: store.NewBody(body)}}
+	a.Response = &http.Response{StatusCode: ad.status, Header: fields, Body: &Buffered{Body: store.NewBody(body)}}
 	resp := ad.cache.loader.admitted(req, Lookup{}, &a, false)
 
 	if resp == nil || !resp.storable {
@@ -132,11 +133,11 @@ var elementFields = []string{"Cache-Tag", "Content-Length", "Etag"}
 
 // reuseVerdict returns the last verdict with this element in it, and edits header likewise. It returns nil if the
 // element needs its own verdict.
-func (ad *Adopter) reuseVerdict(req *Request, header http.Header, body []byte) *Response {
-	if ad.verdict == nil || len(header) != len(ad.judged) {
+func (ad *Adopter) reuseVerdict(req *Request, h http.Header, body []byte) *Response {
+	if ad.verdict == nil || len(h) != len(ad.judged) {
 		return nil
 	}
-	for name, values := range header {
+	for name, values := range h {
 		was, present := ad.judged[name]
 		if !present || (!slices.Equal(values, was) && !slices.Contains(elementFields, name)) {
 			return nil
@@ -147,11 +148,11 @@ func (ad *Adopter) reuseVerdict(req *Request, header http.Header, body []byte) *
 	entry.Key = req.Key
 	entry.Tags = req.Tags
 	entry.Body = store.NewBody(body)
-	entry.Header = header
+	entry.Header = h
 	resp.Entry = &entry
 
 	if req.purges != nil && ad.outer.Source.Kind.Edge() { // that edge may have missed a purge of this element
-		stamp := req.purges.Latest(ad.outer.Response.Header.Get(PurgesField))
+		stamp := req.purges.Latest(ad.outer.Response.Header.Get(header.Purges))
 		if req.purged(stamp, &entry) != purge.Valid {
 			return nil
 		}
@@ -160,9 +161,9 @@ func (ad *Adopter) reuseVerdict(req *Request, header http.Header, body []byte) *
 	stored := ad.verdict.Entry.Header
 	for _, name := range ad.edited {
 		if values, kept := stored[name]; kept {
-			header[name] = values
+			h[name] = values
 		} else {
-			delete(header, name)
+			delete(h, name)
 		}
 	}
 	return &resp

@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/cache/respond"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/gzipbody"
@@ -116,7 +117,7 @@ func Unpack(a *fetch.Answer) {
 	known := a.Through(func(body io.ReadCloser) (io.ReadCloser, bool) { return respond.Decode(coding, body) })
 	if known {
 		dropCoding(resp)
-		resp.Header.Del(gzipbody.LengthField)
+		resp.Header.Del(header.ContentLength)
 	}
 }
 

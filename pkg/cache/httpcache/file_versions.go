@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/transport/htslib"
 )
@@ -25,9 +26,6 @@ const (
 	validateAtSite = "max-age=0, mirror-file"
 	// passRangesFor is how long the ranges of a file are passed on after a conflict of its versions.
 	passRangesFor = 24 * time.Hour
-	// These are stored with a file that may have an index, and with an index. They hold fields of [htslib.Version].
-	changedAfterField = "Mirror-Changed-After"
-	firstSeenField    = "Mirror-First-Seen"
 )
 
 // NeedsSite reports whether a stored response serves the request only if the site confirms it, or fails.
@@ -102,10 +100,10 @@ func (req *Request) mayBePaired() bool {
 // markFirstSeen records in a fetched response that this node had no copy. Another node on the way may know more.
 func (req *Request) markFirstSeen(resp *Response) {
 	h := resp.Entry.Header
-	isMarked := h[firstSeenField] != nil || h[changedAfterField] != nil
+	isMarked := h[header.FirstSeen] != nil || h[header.ChangedAfter] != nil
 
 	if req.mayBePaired() && !resp.FromStore && !isMarked && h["Date"] != nil {
-		h.Set(firstSeenField, h.Get("Date"))
+		h.Set(header.FirstSeen, h.Get("Date"))
 	}
 }
 
@@ -122,7 +120,7 @@ func (req *Request) compareWithCopy(resp *Response, old *store.Response) {
 		before.Get("Last-Modified") == h.Get("Last-Modified")
 	if isAlike {
 		resp.repeatsCopy = h.Get("Etag") != "" || h.Get("Last-Modified") != ""
-		for _, name := range [...]string{changedAfterField, firstSeenField} {
+		for _, name := range [...]string{header.ChangedAfter, header.FirstSeen} {
 			if before[name] != nil {
 				h[name] = before[name]
 			}
@@ -142,7 +140,7 @@ func (req *Request) compareWithCopy(resp *Response, old *store.Response) {
 	if lastSeen.After(changedAfter) {
 		changedAfter = lastSeen
 	}
-	h.Set(changedAfterField, changedAfter.UTC().Format(http.TimeFormat))
+	h.Set(header.ChangedAfter, changedAfter.UTC().Format(http.TimeFormat))
 }
 
 // HtslibVersion describes a response for a file or an index, so that they can be paired.
@@ -150,8 +148,8 @@ func (resp *Response) HtslibVersion() (v htslib.Version) {
 	h := resp.Entry.Header
 	v.Modified, _ = rfc9111.ParseDate(h.Get("Last-Modified"))
 	v.Confirmed, _ = rfc9111.ParseDate(h.Get("Date"))
-	v.ChangedAfter, _ = rfc9111.ParseDate(h.Get(changedAfterField))
-	v.FirstSeen, _ = rfc9111.ParseDate(h.Get(firstSeenField))
+	v.ChangedAfter, _ = rfc9111.ParseDate(h.Get(header.ChangedAfter))
+	v.FirstSeen, _ = rfc9111.ParseDate(h.Get(header.FirstSeen))
 
 	v.Fallback = resp.FromStore || HasDetail(resp.EarlierHops, InsteadOfError)
 

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/gzipbody"
 )
@@ -188,7 +189,7 @@ func (o *Origins) owns(r *store.Response, tier store.Tier) bool {
 	}
 
 	// Request.Data compares the data itself, so the origin may move, and siblings may have different ones.
-	if o.hasFingerprints && r.Header[apispec.FingerprintField] != nil {
+	if o.hasFingerprints && r.Header[header.Fingerprint] != nil {
 		return true
 	}
 

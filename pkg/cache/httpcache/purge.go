@@ -10,12 +10,10 @@ import (
 	"mirrornet/pkg/cache/fanout"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/transport/fetch"
 )
-
-// PurgesField tells another edge which purges a response takes into account. Its value is a [purge.Position.History].
-const PurgesField = "Mirror-Purges"
 
 // stampPrefix marks the last tag of a stored response as its stamp.
 const stampPrefix = " "
@@ -60,7 +58,7 @@ func (l *loader) admitted(req *Request, lookup Lookup, a *fetch.Answer, isGzip b
 	if req.purges == nil || !a.Source.Kind.Edge() {
 		return l.newResponse(req, lookup, a, isGzip)
 	}
-	stamp := req.purges.Latest(a.Response.Header.Get(PurgesField))
+	stamp := req.purges.Latest(a.Response.Header.Get(header.Purges))
 	resp := l.newResponse(req, lookup, a, isGzip)
 	switch verdict := req.purged(stamp, resp.Entry); {
 	case verdict == purge.Valid:

@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
@@ -53,7 +54,7 @@ type Bypass struct {
 func (req *Request) bypassFor(sent http.Header, lookup Lookup, a *fetch.Answer, now time.Time) *Bypass {
 	h := a.Response.Header
 	age, cached := cachedFor(h, now.Sub(a.RequestTime))
-	assembled := h[PurgesField] != nil // a batch, whose elements have been checked
+	assembled := h[header.Purges] != nil // a batch, whose elements have been checked
 	if !cached || assembled || a.Source.Kind.Edge() || slices.Contains(sent["Cache-Control"], "no-cache") {
 		return nil
 	}

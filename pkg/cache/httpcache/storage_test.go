@@ -145,7 +145,7 @@ func TestElementsOfAnEdgeThatMissedAPurge(t *testing.T) {
 	withRig(t, func(r *rig) {
 		r.source.Kind = fetch.Sibling
 		r.purges.Purge(r.t.Context(), purge.Request{Tags: []string{"known"}})
-		outer := r.answer(reply(200, httpcache.PurgesField+": "+r.purges.Log().Position().History(), ""))
+		outer := r.answer(reply(200, "Mirror-Purges"+": "+r.purges.Log().Position().History(), ""))
 		r.purges.Purge(r.t.Context(), purge.Request{Tags: []string{"hard"}})
 		r.purges.Purge(r.t.Context(), purge.Request{Tags: []string{"soft"}, Soft: true})
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/transport/fetch"
 )
@@ -23,8 +24,6 @@ import (
 // copy, which outlasts a restart, and which the next validation drops.
 
 const (
-	// WithdrawnField tells another edge that time, because its own copy may not have met the denial.
-	WithdrawnField = "Mirror-Withdrawn"
 	// withdrawnPrefix precedes the time in the tag. No tag of a purge has a control character.
 	withdrawnPrefix = "\nwithdrawn 1 "
 )
@@ -37,7 +36,7 @@ func (c *Cache) NoteWithdrawal(req *Request, a *fetch.Answer) (hasMarkedCopy boo
 	}
 	h := a.Response.Header
 
-	at, _ := time.Parse(time.RFC3339Nano, h.Get(WithdrawnField))
+	at, _ := time.Parse(time.RFC3339Nano, h.Get(header.Withdrawn))
 	if req.isWithdrawal(a.Response.StatusCode, h) {
 		at = confirmedAt(a.RequestTime, h)
 	}
@@ -59,7 +58,7 @@ func (c *Cache) NoteWithdrawal(req *Request, a *fetch.Answer) (hasMarkedCopy boo
 
 // isWithdrawal reports whether a response says that the site no longer offers the file to anybody.
 func (req *Request) isWithdrawal(status int, h http.Header) bool {
-	if Denial(h.Get(DenialField)) != Confirmed {
+	if Denial(h.Get(header.Denial)) != Confirmed {
 		return false
 	}
 
@@ -145,10 +144,10 @@ func (req *Request) rememberWithdrawal(at time.Time) {
 	}
 }
 
-// ReportWithdrawal sets [WithdrawnField] in the header of a response to another edge.
+// ReportWithdrawal sets [header.Withdrawn] in the header of a response to another edge.
 func (req *Request) ReportWithdrawal(h http.Header) {
 	if at := req.withdrawnAt(); !at.IsZero() {
-		h.Set(WithdrawnField, formatWithdrawal(at))
+		h.Set(header.Withdrawn, formatWithdrawal(at))
 	}
 }
 

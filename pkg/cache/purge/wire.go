@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/protocol/signature"
 )
@@ -21,9 +22,7 @@ import (
 const (
 	messagePath  = "/-/healthz"
 	messageQuery = "purge"
-	// signatureField holds the length and hash of the body, and their signature. An unsigned body is never read.
-	signatureField = "Mirror-Purge-Signature"
-	keyPurpose     = "mirrornet purge v1"
+	keyPurpose   = "mirrornet purge v1"
 )
 
 var (
@@ -97,13 +96,13 @@ func (n *Network) send(ctx context.Context, to rollout.Peer, out message) (in me
 	}
 
 	out.Nonce = rand.Text()
-	header := http.Header{"Idempotency-Key": nil} // lets net/http retry on a connection that the peer has closed
+	h := http.Header{"Idempotency-Key": nil} // lets net/http retry on a connection that the peer has closed
 	target := strings.TrimSuffix(to.URL, "/") + (&url.URL{Path: messagePath, RawQuery: messageQuery}).String()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, target, bytes.NewReader(seal(keys, header, out, "request")))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, target, bytes.NewReader(seal(keys, h, out, "request")))
 	if err != nil {
 		return in, err
 	}
-	r.Header = header
+	r.Header = h
 
 	resp, err := n.config.Transport.RoundTrip(r)
 	if err != nil {
@@ -116,7 +115,7 @@ func (n *Network) send(ctx context.Context, to rollout.Peer, out message) (in me
 		return in, errSignature
 	case resp.StatusCode != http.StatusOK:
 		return in, fmt.Errorf("the node responded with status %d", resp.StatusCode)
-	case resp.Header.Get(signatureField) == "":
+	case resp.Header.Get(header.PurgeSignature) == "":
 		return in, errForeign
 	}
 
@@ -136,13 +135,13 @@ func seal(keys signature.Keys, h http.Header, m message, role string) []byte {
 	if len(keys) > 0 {
 		value = keys.Sign([]byte(value), role)
 	}
-	h.Set(signatureField, value)
+	h.Set(header.PurgeSignature, value)
 	h.Set("Content-Type", "application/octet-stream")
 	return body
 }
 
 func open(keys signature.Keys, h http.Header, from io.Reader, role string) (m message, err error) {
-	text, sum, _, err := signature.Split(h.Get(signatureField))
+	text, sum, _, err := signature.Split(h.Get(header.PurgeSignature))
 	if err != nil || (len(keys) > 0 && !keys.Verify(text, sum, role)) {
 		return m, errSignature
 	}

@@ -10,8 +10,8 @@ import (
 
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
-	"mirrornet/pkg/transport/gzipbody"
 )
 
 // Write responds to r with s, and returns the status and the number of body bytes written. Headers in extra override
@@ -126,9 +126,9 @@ func (resp *response) setHeader(source, extra http.Header, o Options) {
 func canonical(name string) string {
 	switch name {
 	case "Access-Control-Allow-Origin", "Access-Control-Expose-Headers", "Age", "Cache-Control", "Cache-Status",
-		"Cache-Tag", "Content-Length", "Content-Type", "Date", "Etag", "Mirror-Nearest", "Mirror-Region",
+		"Cache-Tag", "Content-Length", "Content-Type", "Date", "Etag", header.Nearest, header.Region,
 		"Server-Timing", "Timing-Allow-Origin", "Vary", "Via", "X-Content-Type-Options",
-		apispec.FingerprintField, apispec.ReleaseField:
+		header.Fingerprint, header.Release:
 		return name
 	}
 	return http.CanonicalHeaderKey(name)
@@ -233,7 +233,7 @@ func (resp *response) setCoding(length int64) {
 	delete(resp.h, "Content-Length")
 
 	if length > statedLength {
-		resp.set(gzipbody.LengthField, strconv.FormatInt(length, 10))
+		resp.set(header.ContentLength, strconv.FormatInt(length, 10))
 	}
 }
 

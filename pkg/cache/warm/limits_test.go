@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/protocol/header"
 )
 
 func newDonor(bandwidth int64) *Server {
@@ -30,7 +32,7 @@ func TestWhichRequestsADonorAccepts(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s, w, r := newDonor(1<<20), httptest.NewRecorder(), httptest.NewRequest("GET", Path, nil)
 			s.streams.Store(c.running)
-			r.Header.Set(requestField, request{c.limits, time.Now().Unix() + c.ahead, "nonce"}.sign(keys))
+			r.Header.Set(header.Warm, request{c.limits, time.Now().Unix() + c.ahead, "nonce"}.sign(keys))
 
 			s.ServeHTTP(w, r)
 			if w.Code != c.want || s.streams.Load() != c.running {

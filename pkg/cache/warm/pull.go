@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"time"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/signature"
 	"mirrornet/pkg/util/words"
 )
@@ -55,7 +56,7 @@ func (p Pull) Run(ctx context.Context) error {
 	}
 	defer resp.Body.Close()
 
-	frames, err := newFramer(keys[0], nonce+resp.Header.Get(saltField))
+	frames, err := newFramer(keys[0], nonce+resp.Header.Get(header.WarmSalt))
 	if err != nil {
 		return err
 	}
@@ -81,13 +82,13 @@ func (p Pull) open(ctx context.Context, req request, keys signature.Keys) (*http
 		if err != nil {
 			return nil, err
 		}
-		r.Host, r.Header = p.Host, http.Header{requestField: {req.sign(keys)}, "User-Agent": {"mirrornet"}}
+		r.Host, r.Header = p.Host, http.Header{header.Warm: {req.sign(keys)}, "User-Agent": {"mirrornet"}}
 		resp, err := p.Transport.RoundTrip(r)
 		if err != nil || resp.StatusCode == http.StatusOK {
 			return resp, err
 		}
 		resp.Body.Close()
-		if req.at, err = strconv.ParseInt(resp.Header.Get(timeField), 10, 64); err != nil || repeated {
+		if req.at, err = strconv.ParseInt(resp.Header.Get(header.WarmTime), 10, 64); err != nil || repeated {
 			return nil, fmt.Errorf("warm: the node responded with status %d", resp.StatusCode)
 		}
 	}

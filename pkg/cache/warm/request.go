@@ -11,9 +11,6 @@ import (
 const Path = "/-/warm"
 
 const (
-	requestField = "Mirror-Warm"      // the signed request
-	timeField    = "Mirror-Warm-Time" // the donor's Unix time, in the response to a request with another time
-	saltField    = "Mirror-Warm-Salt" // the donor's part of the salt
 	requestForm  = "v=1; t=%d; ns=%d; rate=%d; bytes=%d; nonce=%s"
 	replayWindow = 60 // seconds
 )
@@ -28,7 +25,7 @@ type Limits struct {
 // entryOverhead is the memory that a stored entry takes beyond its record.
 const entryOverhead = 128
 
-// request is the content of requestField.
+// request is the content of [header.Warm].
 type request struct {
 	Limits
 	at    int64 // Unix time by the donor's clock

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/protocol/header"
 )
 
 const (
@@ -49,14 +50,14 @@ type Server struct {
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	keys, err := deriveKeys(s.Token, s.Keys())
-	q, key, ok := parseRequest(r.Header.Get(requestField), keys)
+	q, key, ok := parseRequest(r.Header.Get(header.Warm), keys)
 	if err != nil || !ok {
 		http.Error(w, "only nodes of this network may copy the cache", http.StatusForbidden)
 		return
 	}
 	if now := s.Now().Unix(); q.at < now-replayWindow || q.at > now+replayWindow {
-		w.Header().Set(timeField, strconv.FormatInt(now, 10))
-		http.Error(w, "sign the request with the time in "+timeField, http.StatusForbidden)
+		w.Header().Set(header.WarmTime, strconv.FormatInt(now, 10))
+		http.Error(w, "sign the request with the time in "+header.WarmTime, http.StatusForbidden)
 		return
 	}
 	salt := rand.Text()
@@ -68,7 +69,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	s.start.Do(func() { s.limiter = rate.NewLimiter(rate.Limit(s.Bandwidth), burst(s.Bandwidth)) })
 	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set(saltField, salt)
+	w.Header().Set(header.WarmSalt, salt)
 	q.Time, q.Bandwidth = min(q.Time, maxTime), min(q.Bandwidth, s.Bandwidth)
 	ctx, cancel := context.WithTimeout(r.Context(), q.Time)
 	defer cancel()

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/header"
 )
 
 // freshness applies to files and listings. Sites replace files even within a release, and a validation costs a download
@@ -88,7 +89,7 @@ func mirroredHeader(target string, resp *http.Response, judged httpcache.Denial)
 		return h
 	}
 
-	h.Set(httpcache.DenialField, string(judged))
+	h.Set(header.Denial, string(judged))
 	h.Set("Cache-Control", "no-store")
 
 	// htslib asks for this index before each read of a file. Nor may it get one that was withdrawn.
@@ -110,7 +111,7 @@ func outageResponse(r *http.Request, denial *http.Response) *http.Response {
 
 	resp := unavailable(r, "the site answers with "+sent+" in place of files that it has delivered before, "+
 		"and this mirror has no copy of this one; try again")
-	resp.Header.Set(httpcache.DenialField, string(httpcache.Outage))
+	resp.Header.Set(header.Denial, string(httpcache.Outage))
 
 	if wanted := denial.Header["Retry-After"]; wanted != nil {
 		resp.Header["Retry-After"] = wanted

@@ -3,6 +3,8 @@ package leader
 import (
 	"slices"
 	"time"
+
+	"mirrornet/pkg/protocol/header"
 )
 
 // A node that starts without a saved catalogue has no history. If its first origin is down, it cannot tell whether a
@@ -59,7 +61,7 @@ func (p *poller) findAdviser() *peer {
 		adviser := &peer{name: node.Name, kind: adviserPeer, version: got.version}
 
 		// Only the adviser's history tells that an operator has promoted its sample, so that it may be served.
-		theirs, ok := parseLeadReport(got.header.Get(LeadField))
+		theirs, ok := parseLeadReport(got.header.Get(header.Lead))
 		if ok && theirs.SampleChosen {
 			adviser.switchHistory = theirs.switchHistory
 		}

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
@@ -136,7 +136,7 @@ func (v *View) Admits(source fetch.Source, h http.Header, absence bool) bool {
 	}
 
 	spec, from := v.Current.Index.Catalogue(), v.originStatus(source.Name)
-	release := h.Get(apispec.ReleaseField)
+	release := h.Get(header.Release)
 
 	// The response does not describe its data, so the source's last catalogue decides. A source with other data cannot
 	// tell what does not exist.
@@ -155,7 +155,7 @@ func (v *View) Admits(source fetch.Source, h http.Header, absence bool) bool {
 	}
 
 	// "Not found" is true only if the source has searched all the data in use. It may lack a species or a correction.
-	return from.covers || spec.Fingerprints.Match(h.Get(apispec.FingerprintField))
+	return from.covers || spec.Fingerprints.Match(h.Get(header.Fingerprint))
 }
 
 // Compare is the part of [Keeper.Judge] that never refuses.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/transport/fetch"
 )
@@ -20,9 +21,9 @@ func keeperWith(v *View) *Keeper {
 }
 
 func TestResponseAgainstACatalogue(t *testing.T) {
-	onlyRelease := func(number string) http.Header { return http.Header{apispec.ReleaseField: {number}} }
+	onlyRelease := func(number string) http.Header { return http.Header{header.Release: {number}} }
 	sampleResponse := onlyRelease("115")
-	sampleResponse.Set(apispec.DataField, apispec.SampleData)
+	sampleResponse.Set(header.Data, apispec.SampleData)
 
 	for _, c := range []struct {
 		name                string
@@ -62,7 +63,7 @@ func TestReleasesThatASpeciesMayName(t *testing.T) {
 		{"all data", "all=x", release("115", several, bySpecies), true},
 	} {
 		v := serving("a", c.catalogue).viewAt(seeing(up(c.catalogue)))
-		h := http.Header{apispec.ReleaseField: {"62"}, apispec.FingerprintField: {c.fingerprint}}
+		h := http.Header{header.Release: {"62"}, header.Fingerprint: {c.fingerprint}}
 
 		if got := v.Admits(originNamed("b"), h, false); got != c.want {
 			t.Errorf("%s: release 62 is admitted: %t", c.name, got)
@@ -154,7 +155,7 @@ func TestWhichStandbyCanTellWhatDoesNotExist(t *testing.T) {
 		{"the data in use names no species", onlyTotal, r115, false},
 	} {
 		v := serving("a", c.inUse).viewAt(seeing(down(c.inUse), up(c.standby)))
-		h := http.Header{apispec.ReleaseField: {"115"}, apispec.FingerprintField: {"all=other"}}
+		h := http.Header{header.Release: {"115"}, header.Fingerprint: {"all=other"}}
 
 		if got := v.Admits(originNamed("b"), h, true); got != c.want {
 			t.Errorf("%s: got %t", c.name, got)

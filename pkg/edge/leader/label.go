@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // This file compares what a response says about its data with a catalogue.
@@ -20,9 +21,9 @@ type label struct {
 
 func labelOf(h http.Header) label {
 	return label{
-		release:     h.Get(apispec.ReleaseField),
-		fingerprint: h.Get(apispec.FingerprintField),
-		sample:      h.Get(apispec.DataField) == apispec.SampleData,
+		release:     h.Get(header.Release),
+		fingerprint: h.Get(header.Fingerprint),
+		sample:      h.Get(header.Data) == apispec.SampleData,
 	}
 }
 
@@ -71,7 +72,7 @@ func (v *View) IsOtherRelease(h http.Header) bool {
 	if v.Current == nil {
 		return false
 	}
-	return !slices.Contains(releasesOf(v.Current.Index.Catalogue(), Species(h)), h.Get(apispec.ReleaseField))
+	return !slices.Contains(releasesOf(v.Current.Index.Catalogue(), Species(h)), h.Get(header.Release))
 }
 
 // Fingerprint returns the fingerprint of all the data.
@@ -79,7 +80,7 @@ func (v *Version) Fingerprint() string { return v.Index.Catalogue().Fingerprints
 
 // Species returns the only species on which a response depends, or "" if it may depend on any.
 func Species(h http.Header) string {
-	scope, _, _ := strings.Cut(h.Get(apispec.FingerprintField), "=")
+	scope, _, _ := strings.Cut(h.Get(header.Fingerprint), "=")
 	if scope == apispec.AllData {
 		return ""
 	}

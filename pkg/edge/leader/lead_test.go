@@ -16,6 +16,7 @@ import (
 
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/test/sim/simnet"
 	"mirrornet/pkg/transport/fetch"
@@ -160,7 +161,7 @@ func (s *story) play(word string) {
 	case command == "miss": // that origin has answered one
 		c := spec(s.get(argument))
 		s.CatchUp(sources(argument, fetch.Origin)[0],
-			http.Header{apispec.ReleaseField: {c.Release}, apispec.FingerprintField: {c.Fingerprints.Field("human")}})
+			http.Header{header.Release: {c.Release}, header.Fingerprint: {c.Fingerprints.Field("human")}})
 	case command == "roles":
 		origins := make([]status.Origin, 2)
 		s.View().Describe(origins)
@@ -325,7 +326,7 @@ func TestReleaseOfASpecies(t *testing.T) {
 		{"standby", "116", "human=116", true, true},
 		{"origin", "115", "all=other", true, true},
 	} {
-		h := http.Header{apispec.ReleaseField: {tt.release}, apispec.FingerprintField: {tt.fingerprint}}
+		h := http.Header{header.Release: {tt.release}, header.Fingerprint: {tt.fingerprint}}
 		if got := n.View().Admits(fetch.Source{Name: tt.source}, h, tt.notFound); got != tt.want {
 			t.Errorf("%+v: got %v", tt, got)
 		}

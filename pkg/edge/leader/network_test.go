@@ -62,7 +62,7 @@ func (l library) get(p publication) *served {
 	}
 
 	l[p] = &served{p, version, newReplica(version),
-		http.Header{apispec.ReleaseField: {c.Release}, apispec.FingerprintField: {c.Fingerprints.Field("human")}}}
+		http.Header{"Ensembl-Release": {c.Release}, "Ensembl-Fingerprint": {c.Fingerprints.Field("human")}}}
 	return l[p]
 }
 

@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"slices"
 	"time"
+
+	"mirrornet/pkg/protocol/header"
 )
 
 // maxBackoff is the longest time between two polls of a server that has no catalogue.
@@ -23,7 +25,7 @@ func (e *noCatalogueError) Error() string { return e.cause.Error() }
 
 // classify returns a noCatalogueError if a response without a catalogue rules out an origin that is down or starting.
 func classify(response *http.Response, cause error) error {
-	ours := response.Header.Get("Mirror-Catalogue") != ""
+	ours := response.Header.Get(header.Catalogue) != ""
 	passing := response.StatusCode >= http.StatusInternalServerError || response.StatusCode == http.StatusRequestTimeout
 	if ours || passing {
 		return cause

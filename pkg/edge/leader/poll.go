@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/wake"
 )
@@ -160,10 +161,10 @@ func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
 
 	// A replica and a mirror describe their progress even while they have no catalogue.
 	o.pull, o.mirror = nil, nil
-	if pull, ok := apispec.ParsePull(got.header.Get(apispec.PullField)); ok {
+	if pull, ok := apispec.ParsePull(got.header.Get(header.Pull)); ok {
 		o.pull = &pull
 	}
-	if mirror, ok := apispec.ParseUpstreamStatus(got.header.Get(apispec.UpstreamField)); ok {
+	if mirror, ok := apispec.ParseUpstreamStatus(got.header.Get(header.Upstream)); ok {
 		o.mirror = &mirror
 		o.upstream = &apispec.Upstream{TimeoutSeconds: mirror.TimeoutSeconds}
 	}

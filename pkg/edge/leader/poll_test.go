@@ -113,8 +113,8 @@ func TestResultOfAPoll(t *testing.T) {
 		n := newPolledNode(t, network)
 		p, o := n.idlePoller(), &origin{}
 
-		header := http.Header{apispec.PullField: {apispec.Pull{Serial: 2}.Field()},
-			apispec.UpstreamField: {apispec.UpstreamStatus{State: apispec.UpstreamUp}.Field()}}
+		header := http.Header{"Mirror-Pull": {apispec.Pull{Serial: 2}.Field()},
+			"Mirror-Upstream": {apispec.UpstreamStatus{State: apispec.UpstreamUp}.Field()}}
 		p.recordPoll(o, 1, downloaded{header: header}, errors.New("no catalogue yet"))
 		if o.pull == nil || o.mirror == nil {
 			t.Errorf("the progress is %v, and the upstream server %v", o.pull, o.mirror)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/logtest"
 	"mirrornet/pkg/test/sim/simnet"
 	"mirrornet/pkg/transport/fetch"
@@ -24,7 +25,7 @@ type catalogueServer struct {
 
 	mu       sync.Mutex
 	version  *Version
-	lead     string // the value of LeadField
+	lead     string // the value of [header.Lead]
 	delay    time.Duration
 	requests int
 }
@@ -33,7 +34,7 @@ func (s *catalogueServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	s.requests++
 	version, delay := s.version, s.delay
-	w.Header().Set(LeadField, s.lead)
+	w.Header().Set(header.Lead, s.lead)
 	s.mu.Unlock()
 
 	select {

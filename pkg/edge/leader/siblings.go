@@ -8,15 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
-)
-
-// Headers of a request for another node's catalogue, and of its response.
-const (
-	// SwitchField names a sibling that has switched to other data. The receiver follows it before it responds.
-	SwitchField = "Mirror-Switch"
-	// LeadField holds a [leadReport] as JSON.
-	LeadField = "Mirror-Lead"
 )
 
 const (
@@ -39,7 +32,7 @@ func parseLeadReport(field string) (r leadReport, ok bool) {
 	return r, err == nil && valid
 }
 
-// Report returns the catalogue in use, or nil, and the value of [LeadField] that belongs to it.
+// Report returns the catalogue in use, or nil, and the value of [header.Lead] that belongs to it.
 func (k *Keeper) Report() (current *Version, field string) {
 	view := k.View()
 	text, _ := json.Marshal(view.leadReport()) // it holds only strings and numbers
@@ -188,7 +181,7 @@ func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source, wait time.
 
 	mine := view.state.Data
 	if theirs != nil && !theirs.data().is(mine) {
-		_, err = p.ask(ctx, sibling, maxPause, http.Header{SwitchField: {p.nameAt(sibling)}})
+		_, err = p.ask(ctx, sibling, maxPause, http.Header{header.Switch: {p.nameAt(sibling)}})
 		if err != nil {
 			p.Logger.Warn("a sibling has not confirmed the switch to other data",
 				"sibling", sibling.Name, "release", mine.Release, "error", err)
@@ -221,7 +214,7 @@ func (k *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration,
 		return nil, err
 	}
 
-	r, ok := parseLeadReport(got.header.Get(LeadField))
+	r, ok := parseLeadReport(got.header.Get(header.Lead))
 	if err != nil || !ok {
 		return nil, nil
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/status"
 )
 
@@ -73,8 +74,8 @@ var (
 // responseOf returns the header of a response about human that comes from v.
 func responseOf(v *Version) http.Header {
 	spec := v.Index.Catalogue()
-	return http.Header{apispec.ReleaseField: {spec.Release}, apispec.DataField: {spec.Data},
-		apispec.FingerprintField: {spec.Fingerprints.Field("human")}}
+	return http.Header{header.Release: {spec.Release}, header.Data: {spec.Data},
+		header.Fingerprint: {spec.Fingerprints.Field("human")}}
 }
 
 var present = time.Unix(1000, 0)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/transport/fetch"
 )
@@ -148,7 +149,7 @@ func TestVerdictOnAStandby(t *testing.T) {
 		{"c", "", "", true, Refused},
 		{"d", "", "", true, Expected},
 	} {
-		h := http.Header{apispec.ReleaseField: {c.release}, apispec.FingerprintField: {c.fingerprint}}
+		h := http.Header{header.Release: {c.release}, header.Fingerprint: {c.fingerprint}}
 		if got := v.judge(v, fetch.Source{Kind: fetch.Origin, Name: c.origin}, h, c.absence); got != c.want {
 			t.Errorf("%+v: got %d", c, got)
 		}
@@ -352,7 +353,7 @@ func TestMissGivesTheLeadToAPreferredReplica(t *testing.T) {
 
 func TestCatalogueWithoutAReleaseMatchesAnyResponse(t *testing.T) {
 	unnamed := versionOf(t, "", "", func(c *apispec.Catalogue) { c.Fingerprints = nil })
-	v, h := viewOf(0, unnamed, unnamed), http.Header{apispec.ReleaseField: {"115"}}
+	v, h := viewOf(0, unnamed, unnamed), http.Header{header.Release: {"115"}}
 
 	if v.judge(v, fetch.Source{Name: "b"}, h, true) != Expected || !unnamed.mayHaveProduced(labelOf(h)) {
 		t.Error("a response with a release counts as other data")

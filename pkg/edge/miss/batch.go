@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/edge/miss/assemble"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 )
 
@@ -26,7 +27,7 @@ type Batch struct {
 	provenance atomic.Pointer[gather.Split] // counts the elements by source; nil unless the response consists of them
 }
 
-// batchMode is what another edge asks for in [elements.Field].
+// batchMode is what another edge asks for in [header.Elements].
 //
 //	mode             the sender wants                   if this node cannot split the batch, the sender gets
 //	(empty)          the ordinary response              that response
@@ -46,7 +47,7 @@ func NewBatch(current *leader.Version, req apispec.Request, client http.Header, 
 
 	b := &Batch{catalogue: current, request: req}
 	if fromEdge {
-		b.mode = batchMode(client.Get(elements.Field))
+		b.mode = batchMode(client.Get(header.Elements))
 	}
 
 	// The other edge has failed to split the batch, so this node need not try.

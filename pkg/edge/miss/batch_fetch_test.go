@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/edge/miss/assemble"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
@@ -30,7 +31,7 @@ func (s *stage) post(mode string) {
 	s.Method, s.Target = "POST", "/lookup"
 	s.Body, s.Endpoint = []byte(`{"ids":["A","B"]}`), resolved.Endpoint
 	s.Data = current
-	s.Batch = NewBatch(current, resolved, http.Header{elements.Field: {mode}}, mode != "")
+	s.Batch = NewBatch(current, resolved, http.Header{header.Elements: {mode}}, mode != "")
 }
 
 // storeElements stores the same body for both elements of the batch. They are fresh for a minute.
@@ -64,7 +65,7 @@ type batchServers struct {
 func (b *batchServers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var batch struct{ IDs []string }
 	json.NewDecoder(r.Body).Decode(&batch)
-	mode := r.Header.Get(elements.Field)
+	mode := r.Header.Get(header.Elements)
 
 	b.mu.Lock()
 	defer b.mu.Unlock()

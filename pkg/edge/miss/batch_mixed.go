@@ -5,7 +5,7 @@ import (
 
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/edge/leader"
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // This file keeps a batch from joining stored results and those of a standby with another version of the data.
@@ -46,7 +46,7 @@ func (m *miss) isMixed(batch *gather.Results) bool {
 		}
 
 		h := e.Entry.Header
-		species, version := leader.Species(h), h.Get(apispec.FingerprintField)
+		species, version := leader.Species(h), h.Get(header.Fingerprint)
 		if earlier, wasSeen := versions[species]; wasSeen && earlier != version {
 			return true
 		}

@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 func TestWhichBatchesAreSplit(t *testing.T) {
@@ -29,7 +30,7 @@ func TestWhichBatchesAreSplit(t *testing.T) {
 		{mode: elements.Part, fromEdge: true, splits: true, wantsElements: true},
 		{mode: elements.Stored, fromEdge: true, splits: true, wantsElements: true},
 	} {
-		b := NewBatch(nil, request, http.Header{elements.Field: {c.mode}, "Cache-Control": {c.control}}, c.fromEdge)
+		b := NewBatch(nil, request, http.Header{header.Elements: {c.mode}, "Cache-Control": {c.control}}, c.fromEdge)
 		if b.splits() != c.splits || b.WantsElements() != c.wantsElements {
 			t.Errorf("%+v: got %t and %t", c, b.splits(), b.WantsElements())
 		}

@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/edge/miss/assemble"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/limit/budget"
 )
@@ -30,7 +31,7 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 		return m.preferStoredElements(ctx, a), nil
 	}
 
-	fromMirror := m.fromMirror || resp.Header.Get(gather.SourceField) == "upstream"
+	fromMirror := m.fromMirror || resp.Header.Get(header.Source) == "upstream"
 	mayLack := resp.StatusCode == http.StatusOK || resp.StatusCode == http.StatusNotFound
 	if !m.isListPost() || !fromMirror || !mayLack {
 		return a, nil

@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/htslib"
 )
@@ -159,7 +160,7 @@ func TestWhatAStandbyWithOtherDataMayAnswer(t *testing.T) {
 
 			a := answerOf(fetch.Source{Kind: fetch.Region, Name: "standby"}, 200)
 			a.Response.ContentLength = int64(len("[]"))
-			a.Response.Header = http.Header{apispec.ReleaseField: {"116"}, apispec.FingerprintField: {c.fingerprint}}
+			a.Response.Header = http.Header{header.Release: {"116"}, header.Fingerprint: {c.fingerprint}}
 			if c.joined {
 				a.Response.Body = new(httpcache.Buffered)
 			}
@@ -176,7 +177,7 @@ func TestCacheStatusTellsWhyACopyIsPreferred(t *testing.T) {
 		scene{origins: []sceneOrigin{mainOrigin}}.run(t, func(s *stage) {
 			s.loseOrigins()
 			a := answerOf(fetch.Source{Kind: fetch.Region, Name: "standby"}, status)
-			a.Response.Header.Set(apispec.ReleaseField, "116")
+			a.Response.Header.Set(header.Release, "116")
 
 			_, err := s.accept(attempt{progress: progress{stored: s.storeStaleCopy()}}, a, nil)
 			if got := copyPreferred(err); got == nil || got.detail != want {
@@ -194,7 +195,7 @@ func TestOnlyAValidResponseWithOtherDataCausesAPoll(t *testing.T) {
 	}{{200, "116", true}, {200, "115", false}, {500, "116", false}, {421, "116", false}} {
 		scene{origins: []sceneOrigin{publisher}}.run(t, func(s *stage) {
 			a := answerOf(fetch.Source{Kind: fetch.Sibling}, c.status)
-			a.Response.Header.Set(apispec.ReleaseField, c.release)
+			a.Response.Header.Set(header.Release, c.release)
 
 			before := s.polls.Load()
 			s.accept(attempt{}, a, nil)

@@ -6,6 +6,7 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/purge"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
@@ -30,7 +31,7 @@ func (f *Fetcher) Proxy(ctx context.Context, dataset string, nodes []fetch.Sourc
 // purgeOf returns the effect of this node's purges on another edge's response to a request that has bypassed the cache.
 func (f *Fetcher) purgeOf(asked *httpcache.Request, h http.Header) purge.Verdict {
 	log := f.Purges.Log()
-	stamp := log.Latest(h.Get(httpcache.PurgesField))
+	stamp := log.Latest(h.Get(header.Purges))
 
 	isPage := h.Get("Cache-Status") == "" // pages do not come from a cache
 	if isPage || stamp == log.Position().Stamp() {

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/simnet"
 	"mirrornet/pkg/transport/fetch"
 )
@@ -64,7 +65,7 @@ func TestProxyRefusesWhatThisNodeHasPurged(t *testing.T) {
 			n := simnet.New(t)
 			n.Host("asia.test").Serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 				w.Header().Set("Cache-Status", c.cacheStatus)
-				w.Header().Set(httpcache.PurgesField, c.history)
+				w.Header().Set(header.Purges, c.history)
 			}))
 
 			f := New(Config{Network: fetch.New(fetch.Config{Transport: n.Host("edge").Transport()}), Catalogue: newKeeper(),
@@ -94,7 +95,7 @@ func TestStaleCopyIsBetterThanAStandbysData(t *testing.T) {
 		}
 
 		a := &fetch.Answer{Source: fetch.Source{Kind: fetch.Origin, Name: c.source},
-			Response: &http.Response{StatusCode: 200, ContentLength: 9, Header: http.Header{apispec.ReleaseField: {"116"}}}}
+			Response: &http.Response{StatusCode: 200, ContentLength: 9, Header: http.Header{header.Release: {"116"}}}}
 		if _, err := m.accept(at, a, nil); !errors.Is(err, c.want) {
 			t.Errorf("%+v: got %v", c, err)
 		}

@@ -6,15 +6,13 @@ import (
 	"slices"
 
 	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
 // A former owner of a file may still have a version that the site has since replaced. Other siblings then have parts of
 // the new version, and the new index. htslib must not get the old file for that index, and after rsync the dates of the
 // two do not show the difference. So htslib gets a sibling's file or index only if the siblings agree on its version.
-
-// partsPrefix precedes the versionFields in a node's 504 for a file of which it has only some parts.
-const partsPrefix = "Mirror-Parts-"
 
 // versionFields are what [httpcache.VersionsDiffer] reads.
 var versionFields = [...]string{"Etag", "Last-Modified"}
@@ -28,7 +26,7 @@ func (e *OnlyPartsError) Unwrap() error { return ErrNotCached }
 // Describe names the version of the parts in the header of the error response.
 func (e *OnlyPartsError) Describe(h http.Header) {
 	for _, name := range versionFields {
-		h[partsPrefix+name] = e.head[name]
+		h[header.PartsPrefix+name] = e.head[name]
 	}
 }
 
@@ -36,7 +34,7 @@ func (e *OnlyPartsError) Describe(h http.Header) {
 func describedParts(h http.Header) http.Header {
 	head := http.Header{}
 	for _, name := range versionFields {
-		head[name] = h[partsPrefix+name]
+		head[name] = h[header.PartsPrefix+name]
 	}
 	return head
 }

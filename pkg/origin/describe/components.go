@@ -3,6 +3,7 @@ package describe
 import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 const schemaPrefix = "#/components/schemas/"
@@ -62,10 +63,10 @@ func (l *linker) add(name string) {
 
 // responseHeaders describes the headers of a successful response.
 var responseHeaders = map[string]string{
-	apispec.ReleaseField: "Release of the data.",
-	apispec.DataField:    `"sample" if the response contains invented data; absent otherwise.`,
-	"ETag":               "Validator for conditional requests.",
-	"Cache-Control":      "How long the response may be cached.",
+	header.Release:  "Release of the data.",
+	header.Data:     `"sample" if the response contains invented data; absent otherwise.`,
+	"ETag":          "Validator for conditional requests.",
+	"Cache-Control": "How long the response may be cached.",
 }
 
 // components returns the definitions that all operations share.

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 const (
@@ -133,7 +134,7 @@ func (c *mirrorCall) withSpecies(name string) *mirrorCall {
 
 // stored returns the stored response to c, however old it is, or nil.
 func (c *mirrorCall) stored(r *http.Request) *http.Response {
-	ctx, mode := r.Context(), r.Header.Get(elements.Field)
+	ctx, mode := r.Context(), r.Header.Get(header.Elements)
 
 	if b := c.newBatch(); b != nil && !b.isStoredWhole(ctx) {
 		results := b.Read(ctx)

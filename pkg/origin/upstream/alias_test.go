@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/standin"
 )
 
@@ -75,7 +75,7 @@ type partialServer struct {
 func (s *partialServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := s.RoundTripper.RoundTrip(r)
 	if err == nil && s.partial.Load() {
-		resp.Header.Set(gather.MissingField, "variation")
+		resp.Header.Set(header.Missing, "variation")
 		resp.Header.Set("Cache-Control", "no-store")
 	}
 	return resp, err
@@ -90,7 +90,7 @@ func TestPartialAnswerReplacesNoStoredOne(t *testing.T) {
 			m.Helper()
 
 			w := m.get("/xrefs/id/"+id, "Cache-Control", "no-cache")
-			if got := w.Header().Get(gather.MissingField); w.Code != http.StatusOK || got != want {
+			if got := w.Header().Get(header.Missing); w.Code != http.StatusOK || got != want {
 				m.Errorf("%s: got %d, missing %q; want 200, missing %q", id, w.Code, got, want)
 			}
 		}

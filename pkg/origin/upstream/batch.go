@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/origin/upstream/batches"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
@@ -58,7 +59,7 @@ func (c *mirrorCall) newBatch() *batch {
 
 // answer makes one attempt to answer r, from its elements if it can.
 func (c *mirrorCall) answer(r *http.Request) (*http.Response, error) {
-	mode := r.Header.Get(elements.Field)
+	mode := r.Header.Get(header.Elements)
 
 	if b := c.newBatch(); b != nil && !b.isStoredWhole(r.Context()) {
 		resp, err := b.serve(r, mode)

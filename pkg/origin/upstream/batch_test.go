@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/origin/upstream/batches"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/standin"
 )
@@ -95,7 +96,7 @@ func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
 		for query, want := range map[string]string{"": want, "?callback=f": "f(" + want + ");"} {
 			for _, coding := range []string{"", "gzip"} {
 				w := m.post(batchEndpoint{"/lookup/id" + query, "ids"}, "D C B A", "Accept-Encoding", coding,
-					elements.Field, elements.Whole, "Accept", map[bool]string{false: apispec.JSON, true: apispec.JSONP}[query != ""])
+					header.Elements, elements.Whole, "Accept", map[bool]string{false: apispec.JSON, true: apispec.JSONP}[query != ""])
 
 				content, _ := respond.Decode(coding, io.NopCloser(w.Body))
 				if coding == "" {

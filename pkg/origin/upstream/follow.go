@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/origin/upstream/monitor"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 const (
@@ -287,7 +288,7 @@ func parseRelease(status int, h http.Header, text []byte) (Release, error) {
 		}
 	}
 
-	release := Release{Name: h.Get(apispec.ReleaseField), Data: h.Get(apispec.DataField)}
+	release := Release{Name: h.Get(header.Release), Data: h.Get(header.Data)}
 	switch {
 	case release.Name == "" && len(numbers) == 0:
 		return Release{}, errNoReleases

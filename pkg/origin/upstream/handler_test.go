@@ -109,7 +109,7 @@ func TestFieldsAboutTheServersHostAreDropped(t *testing.T) {
 				"a batch":     l.post("B C").Header(),
 			}
 			for mode, ids := range map[string]string{elements.Whole: "A D", elements.Part: "B E"} {
-				results, err := elements.Decode(l.post(ids, elements.Field, mode).Body.Bytes(), 2)
+				results, err := elements.Decode(l.post(ids, "Mirror-Elements", mode).Body.Bytes(), 2)
 				if err != nil || len(results) != 2 {
 					l.Fatalf("%s, the batch %s: got %+v, %v; want two elements", when, ids, results, err)
 				}

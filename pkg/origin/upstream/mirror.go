@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/limit/budget"
 	"mirrornet/pkg/util/wake"
 )
@@ -246,7 +247,7 @@ func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
 		c.release.label(resp.Header)
 	}
 	if err == nil && c.canonical.BodyNote != "" { // the server has got the table as JSON
-		resp.Header.Set(apispec.InputField, c.canonical.BodyNote)
+		resp.Header.Set(header.Input, c.canonical.BodyNote)
 	}
 	return resp, err
 }
@@ -389,7 +390,7 @@ func (c *mirrorCall) checkRelease(ctx context.Context, resp *http.Response, text
 		return nil
 	}
 
-	named := h.Get(apispec.ReleaseField)
+	named := h.Get(header.Release)
 	foreign := named != "" && !c.release.has(named)
 
 	otherRelease, unconfirmed := c.showsOtherRelease(resp, text), false

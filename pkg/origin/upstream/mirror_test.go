@@ -152,7 +152,7 @@ func (l *lab) post(ids string, fields ...string) *httptest.ResponseRecorder {
 func (l *lab) want(w *httptest.ResponseRecorder, release string) {
 	l.Helper()
 
-	labelled := w.Header().Get(apispec.ReleaseField) == release && w.Header().Get("Cache-Tag") == "release:"+release
+	labelled := w.Header().Get("Ensembl-Release") == release && w.Header().Get("Cache-Tag") == "release:"+release
 	if w.Code != http.StatusOK || !labelled || !strings.Contains(w.Body.String(), `"release":`+release) {
 		l.Errorf("want release %s, got %d %v %s", release, w.Code, w.Header(), w.Body)
 	}
@@ -313,7 +313,7 @@ func TestMirrorSplitsBatches(t *testing.T) {
 		}
 		l.want(l.lookUp("B"), "115")
 
-		results, err := elements.Decode(l.post("C unknown", elements.Field, elements.Part).Body.Bytes(), 2)
+		results, err := elements.Decode(l.post("C unknown", "Mirror-Elements", elements.Part).Body.Bytes(), 2)
 		if err != nil || len(results) != 2 || results[0].BatchOnly || !results[1].BatchOnly {
 			l.Errorf("an edge got %+v, %v", results, err)
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/standin"
 )
 
@@ -19,7 +20,7 @@ func TestPinnedMirrorTreatsAnotherReleaseAsAway(t *testing.T) {
 			for range 20 {
 				m.wantStatus(m.get("/lookup/id/B"), http.StatusServiceUnavailable)
 				w := m.get("/lookup/id/A", "Cache-Control", "no-cache")
-				if w.Code != http.StatusOK || w.Header().Get(apispec.ReleaseField) != "115" {
+				if w.Code != http.StatusOK || w.Header().Get(header.Release) != "115" {
 					m.Errorf("a stored answer got %d %v", w.Code, w.Header())
 				}
 				time.Sleep(10 * time.Second)

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 const (
@@ -57,15 +57,15 @@ func (r Release) label(h http.Header) {
 	if r.Name == "" {
 		return
 	}
-	if h.Get(apispec.ReleaseField) == "" {
-		h.Set(apispec.ReleaseField, r.Name)
+	if h.Get(header.Release) == "" {
+		h.Set(header.Release, r.Name)
 	}
 
 	tags := strings.Join(h.Values("Cache-Tag"), ", ")
 	if strings.Contains(tags, "release:") {
 		return
 	}
-	h.Set("Cache-Tag", strings.TrimPrefix(tags+", release:"+h.Get(apispec.ReleaseField), ", "))
+	h.Set("Cache-Tag", strings.TrimPrefix(tags+", release:"+h.Get(header.Release), ", "))
 }
 
 // knownRelease is what a mirror has concluded from the server's answers about its release.

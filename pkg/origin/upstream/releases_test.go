@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/standin"
 )
 
@@ -33,7 +34,7 @@ func TestParseRelease(t *testing.T) {
 		{400, "", "", `{"releases":[115]}`, fails},
 		{200, "", "", `{"releases":[115],"error":"x"}`, fails},
 	} {
-		h := http.Header{apispec.ReleaseField: {c.name}, apispec.DataField: {c.data}}
+		h := http.Header{header.Release: {c.name}, header.Data: {c.data}}
 		release, err := parseRelease(c.status, h, []byte(c.body))
 
 		got := fmt.Sprint(release)
@@ -110,7 +111,7 @@ func TestServerWithoutReleases(t *testing.T) {
 
 		withMirror(t, standin.Config{}, adjust, func(m *mirrored) {
 			for range 3 {
-				wantFields(m.T, m.get("/lookup/id/A"), status, apispec.ReleaseField, pinned)
+				wantFields(m.T, m.get("/lookup/id/A"), status, header.Release, pinned)
 				time.Sleep(10 * time.Second)
 			}
 
@@ -127,10 +128,10 @@ func TestServerWithoutReleases(t *testing.T) {
 func TestResponseOfAnUnlistedReleaseIsNotStored(t *testing.T) {
 	label := changing(func(r *http.Request, resp *http.Response) {
 		_, release, _ := strings.Cut(r.URL.Path, "/xrefs/id/")
-		resp.Header.Set(apispec.ReleaseField, release)
+		resp.Header.Set(header.Release, release)
 		resp.Header.Set("Cache-Tag", "gene")
 		if r.URL.Path == releasePath {
-			resp.Header.Set(apispec.ReleaseField, "62") // the body lists 115 too
+			resp.Header.Set(header.Release, "62") // the body lists 115 too
 		}
 	})
 
@@ -138,7 +139,7 @@ func TestResponseOfAnUnlistedReleaseIsNotStored(t *testing.T) {
 		for release, requests := range map[string]int{"62": 1, "115": 1, "116": 2} {
 			m.ResetLog()
 			m.get("/xrefs/id/" + release)
-			wantFields(m.T, m.get("/xrefs/id/"+release), 200, apispec.ReleaseField, release,
+			wantFields(m.T, m.get("/xrefs/id/"+release), 200, header.Release, release,
 				"Cache-Tag", "gene, release:"+release)
 
 			if m.dataRequests() != requests {
@@ -229,7 +230,7 @@ func TestBatchIsAsOldAsItsOldestElement(t *testing.T) {
 		wantFields(l.T, l.post("C"), 200, "Age", "10")
 
 		for _, mode := range []string{elements.Whole, elements.Part} {
-			results, err := elements.Decode(l.post("A C D", elements.Field, mode).Body.Bytes(), 3)
+			results, err := elements.Decode(l.post("A C D", header.Elements, mode).Body.Bytes(), 3)
 			got := ""
 			for _, r := range results {
 				got += r.ID + r.Header.Get("Age") + " "
@@ -273,7 +274,7 @@ func TestResultThatDiffersFromItsGetIsKeptApart(t *testing.T) {
 					m.Errorf("%+v: %s after %d batches", c, w.Body, posts.Load())
 				}
 			}
-			m.wantStatus(m.post(c.batchEndpoint, c.ids, elements.Field, elements.Part), c.toEdge)
+			m.wantStatus(m.post(c.batchEndpoint, c.ids, header.Elements, elements.Part), c.toEdge)
 			m.wantResults(m.get(c.path+"/A"), 1)
 		})
 	}

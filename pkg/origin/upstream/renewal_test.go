@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/standin"
 )
 
@@ -46,7 +47,7 @@ func TestMissWaitsTwentySecondsForTheMachinesToAgree(t *testing.T) {
 		l.transport.CheckRelease(l.Context())
 
 		began := time.Now()
-		wantFields(l.T, l.lookUp("A"), 429, "Retry-After", "5", apispec.ReleaseField, "115")
+		wantFields(l.T, l.lookUp("A"), 429, "Retry-After", "5", header.Release, "115")
 		if waited := time.Since(began).Round(time.Second); waited != 20*time.Second {
 			l.Errorf("waited %v", waited)
 		}
@@ -95,7 +96,7 @@ func TestChangeOfASpeciesReleaseIsAnnounced(t *testing.T) {
 	adjust := func(c *Config) {
 		c.Mirror.Changed = func(r Release) { announced <- r }
 		changing(func(_ *http.Request, resp *http.Response) {
-			resp.Header.Set(apispec.ReleaseField, "115")
+			resp.Header.Set(header.Release, "115")
 			resp.Body = io.NopCloser(strings.NewReader(fmt.Sprintf(`{"releases":%s}`, list.Load())))
 		})(c)
 	}
@@ -115,7 +116,7 @@ func TestChangeOfASpeciesReleaseIsAnnounced(t *testing.T) {
 func TestLabelsOfAJoinedBatch(t *testing.T) {
 	label := changing(func(r *http.Request, resp *http.Response) {
 		id := strings.TrimPrefix(r.URL.Path, "/lookup/id/")
-		resp.Header.Set(apispec.ReleaseField, map[string]string{"A": "115", "B": "115", "C": "62", releasePath: "62"}[id])
+		resp.Header.Set(header.Release, map[string]string{"A": "115", "B": "115", "C": "62", releasePath: "62"}[id])
 		resp.Header.Set("Cache-Tag", "gene, id:"+id+", species:"+id)
 	})
 
@@ -125,11 +126,11 @@ func TestLabelsOfAJoinedBatch(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 
-		wantFields(m.T, m.post(batchEndpoints[0], "A B"), 200, apispec.ReleaseField, "115",
+		wantFields(m.T, m.post(batchEndpoints[0], "A B"), 200, header.Release, "115",
 			"Cache-Tag", "gene, species:A, release:115, species:B")
-		wantFields(m.T, m.post(batchEndpoints[0], "A C"), 200, apispec.ReleaseField, "62",
+		wantFields(m.T, m.post(batchEndpoints[0], "A C"), 200, header.Release, "62",
 			"Cache-Tag", "gene, species:A, release:115, species:C, release:62")
-		wantFields(m.T, m.post(batchEndpoints[0], "C A"), 200, apispec.ReleaseField, "62")
+		wantFields(m.T, m.post(batchEndpoints[0], "C A"), 200, header.Release, "62")
 	})
 }
 
@@ -138,7 +139,7 @@ func TestEdgeGetsTheServersFailureForAPart(t *testing.T) {
 		return map[string]*standin.Fault{http.MethodPost: standin.BadGateway}[r.Method]
 	}
 	withMirror(t, standin.Config{Hook: failing}, nil, func(m *mirrored) {
-		m.wantStatus(m.post(batchEndpoints[0], "A", elements.Field, elements.Part), 502)
+		m.wantStatus(m.post(batchEndpoints[0], "A", header.Elements, elements.Part), 502)
 	})
 }
 

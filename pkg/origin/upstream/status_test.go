@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/standin"
 )
 
@@ -59,7 +60,7 @@ func TestFailureOfTheNetworkNamesTheRelease(t *testing.T) {
 	}
 
 	withMirror(t, standin.Config{}, broken, func(m *mirrored) {
-		wantFields(m.T, m.send(m.Context(), "PUT", "/other", "x"), 503, apispec.ReleaseField, "115")
+		wantFields(m.T, m.send(m.Context(), "PUT", "/other", "x"), 503, header.Release, "115")
 	})
 }
 
@@ -71,7 +72,7 @@ func TestResponseIsNotStoredBeforeTheReleaseIsKnown(t *testing.T) {
 	})
 
 	withMirror(t, standin.Config{}, noRelease, func(m *mirrored) {
-		wantFields(m.T, m.get("/lookup/id/A"), 200, "Cache-Control", "no-store", apispec.ReleaseField, "")
+		wantFields(m.T, m.get("/lookup/id/A"), 200, "Cache-Control", "no-store", header.Release, "")
 	})
 }
 
@@ -137,6 +138,6 @@ func TestPingIsNotStoredAfterASwitch(t *testing.T) {
 		time.Sleep(70 * time.Second)
 
 		wantFields(m.T, m.get("/lookup/id/A"), 200, "Cache-Control", probationFreshness)
-		wantFields(m.T, m.get(pingPath), 200, "Cache-Control", "no-store", apispec.ReleaseField, "116")
+		wantFields(m.T, m.get(pingPath), 200, "Cache-Control", "no-store", header.Release, "116")
 	})
 }

@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/standin"
 )
@@ -49,7 +50,7 @@ func (f *fickle) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	w.Header().Set("Content-Type", r.Header.Get("Accept"))
 	if f.isOrigin {
-		w.Header().Set(apispec.ReleaseField, release)
+		w.Header().Set(header.Release, release)
 	}
 
 	switch {

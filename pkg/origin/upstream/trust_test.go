@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/standin"
 )
 
@@ -375,7 +376,7 @@ func TestLongBatchIsJoinedInAnOutage(t *testing.T) {
 		time.Sleep(10 * time.Second)
 
 		for _, mode := range []string{"", elements.Whole, elements.None} {
-			w := m.post(batchEndpoints[0], "A B", elements.Field, mode)
+			w := m.post(batchEndpoints[0], "A B", header.Elements, mode)
 			if w.Code != http.StatusOK || w.Header().Get("Content-Type") != "application/json" {
 				m.Errorf("mode %q: %d %v", mode, w.Code, w.Header())
 			}

@@ -6,16 +6,6 @@ import (
 	"strings"
 )
 
-// RefusalField is the response header that carries a [Refusal] as JSON.
-const RefusalField = "Ensembl-Refusal"
-
-// OptionalField is a response header of an origin that loads on demand. It names the downloads that could change the
-// response, in the form of [RefusalField].
-//
-// Beside an upstream server, origin run sends it as a request header too. The origin then answers that server's failure
-// with status 424, if a download would help.
-const OptionalField = "Ensembl-Optional"
-
 // These limits keep a response's header within the 4 kB that nginx accepts from a server by default.
 const mostInCause, mostInField = 400, 2500
 
@@ -90,7 +80,7 @@ func printable(c rune) rune {
 	return c
 }
 
-// Field returns the value of [RefusalField]. It may quote a user's text, so it is cut and reduced to ASCII.
+// Field returns the value of [header.Refusal]. It may quote a user's text, so it is cut and reduced to ASCII.
 func (r Refusal) Field() string {
 	r.Cause = strings.Map(printable, r.Cause[:min(len(r.Cause), mostInCause)])
 
@@ -111,7 +101,7 @@ func (r Refusal) Field() string {
 	}
 }
 
-// ParseRefusal reads a value of [RefusalField]. It returns nil if that is absent or invalid.
+// ParseRefusal reads a value of [header.Refusal]. It returns nil if that is absent or invalid.
 func ParseRefusal(field string) *Refusal {
 	var r Refusal
 	if json.Unmarshal([]byte(field), &r) != nil || len(r.Missing) == 0 {

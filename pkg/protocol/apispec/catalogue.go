@@ -63,7 +63,7 @@ type Catalogue struct {
 	Title   string `json:"title"`
 	Version string `json:"version"` // API version, as in /info/rest
 	Release string `json:"release"` // main data release
-	// Data is [SampleData] for invented data and "" for Ensembl's. Responses with such data repeat it in [DataField].
+	// Data is [SampleData] for invented data and "" for Ensembl's. Responses with such data repeat it in [header.Data].
 	Data      string     `json:"data,omitempty"`
 	Endpoints []Endpoint `json:"endpoints"`
 	// Fingerprints change with the data, also within a release. They are not part of cache keys.
@@ -104,14 +104,8 @@ type Species struct {
 	OnlyLocal bool `json:"only_local,omitempty"`
 }
 
-// ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].
-const ReleaseField = "Ensembl-Release"
-
 // NoRelease is the release of a genome that has no release number.
 const NoRelease = "none"
-
-// DataField is the response header that repeats [Catalogue.Data].
-const DataField = "Ensembl-Data"
 
 // SampleData marks the sample genome, whose genes have real names and invented sequences.
 const SampleData = "sample"

@@ -2,19 +2,16 @@ package apispec
 
 import "strings"
 
-// FingerprintField is the response header that identifies the data behind a response, as "scope=fingerprint".
-const FingerprintField = "Ensembl-Fingerprint"
-
 // AllData is the scope of a response that may depend on any database.
 const AllData = "all"
 
 // Fingerprints identifies the content of a release by scope. A scope is [AllData] or the name of a species.
 type Fingerprints map[string]string
 
-// Field returns the [FingerprintField] value for a scope.
+// Field returns the [header.Fingerprint] value for a scope.
 func (f Fingerprints) Field(scope string) string { return scope + "=" + f[scope] }
 
-// Match reports whether a [FingerprintField] value belongs to this data. If f is empty, every value does.
+// Match reports whether a [header.Fingerprint] value belongs to this data. If f is empty, every value does.
 func (f Fingerprints) Match(field string) bool {
 	scope, value, _ := strings.Cut(field, "=")
 	return len(f) == 0 || (value != "" && f[scope] == value)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/protocol/header"
 )
 
 // A Pin is the data that a hostname names. A server refuses the hostname if its data is known to be other data.
@@ -81,7 +83,7 @@ func (p Pin) AnswerCheck(ix *Index, method, target string) func(http.Header) str
 	endpoint, _, _ := ix.Match(method, target)
 	return func(h http.Header) string {
 		// A page comes from no data.
-		if endpoint == nil && h.Get(ReleaseField) == "" {
+		if endpoint == nil && h.Get(header.Release) == "" {
 			return ""
 		}
 		return p.refusalOfAny(c.releasesBehind(target, h))
@@ -98,7 +100,7 @@ func (c *Catalogue) releasesFor(name string) []string {
 
 // releasesBehind returns the releases from which a response with the header h may come.
 func (c *Catalogue) releasesBehind(target string, h http.Header) []string {
-	releases, namesSpecies := []string{cmp.Or(h.Get(ReleaseField), c.Release)}, false
+	releases, namesSpecies := []string{cmp.Or(h.Get(header.Release), c.Release)}, false
 
 	// A response of several releases names the main one in its header, but each in its tags.
 	for tag := range strings.SplitSeq(h.Get("Cache-Tag"), ", ") {
@@ -113,7 +115,7 @@ func (c *Catalogue) releasesBehind(target string, h http.Header) []string {
 
 	// Without a species, the main release is only a default. A forwarded response has none of the local species.
 	others := slices.Clone(c.OtherReleases)
-	if h.Get("Ensembl-Source") == "upstream" {
+	if h.Get(header.Source) == "upstream" {
 		for _, local := range c.SpeciesReleases {
 			others = slices.DeleteFunc(others, func(release string) bool { return release == local })
 		}

@@ -36,10 +36,6 @@ func (p *Published) HoldsSpecies(name string) bool {
 	return p.Complete() || slices.ContainsFunc(p.Owners, func(h Holding) bool { return h.Name == name })
 }
 
-// PullField is the response header that holds a [Pull]. It comes with the catalogue, also with a 304. The catalogue's
-// ETag does not change with it.
-const PullField = "Mirror-Pull"
-
 // Pull is the progress of a replica that fetches a new state of its folder.
 type Pull struct {
 	Serial  int64 `json:"serial"` // of the new state; 0 if it is not known yet
@@ -51,7 +47,7 @@ type Pull struct {
 // pullFormat is a dictionary of RFC 9651. New members go at its end.
 const pullFormat = "serial=%d, done=%d, total=%d, failing=?%d"
 
-// Field returns the value of [PullField].
+// Field returns the value of [header.Pull].
 func (p Pull) Field() string {
 	failing := 0
 	if p.Failing {

@@ -15,10 +15,6 @@ type Column struct {
 // IsTable reports whether the response is a table. Its request is an ordinary one in each format, so edges cache it.
 func (e *Endpoint) IsTable() bool { return len(e.Columns) > 0 }
 
-// InputField is the response header that tells which column of a posted table was read, and what was left out. The
-// server that has read the text sets it, so no cache stores it.
-const InputField = "Ensembl-Input"
-
 // refusedFormat returns the type that a request for a table insists on, although the table lacks it. Otherwise it
 // returns "". Clients of this API name JSON, XML or YAML in their headers by habit, and for the format of errors.
 func (e *Endpoint) refusedFormat(named string, asked []string, unsupported bool) string {

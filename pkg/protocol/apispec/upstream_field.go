@@ -7,14 +7,10 @@ import (
 	"unicode"
 )
 
-// UpstreamField is the response header that holds an [UpstreamStatus] as JSON. It comes with a mirror's catalogue, also
-// with a 304 or a 503. The catalogue's ETag does not change with it.
-const UpstreamField = "Mirror-Upstream"
-
 // maxReason limits the characters of a public reason.
 const maxReason = 160
 
-// Field returns the value of [UpstreamField]. It is empty if a time lies outside the years 0 to 9999.
+// Field returns the value of [header.Upstream]. It is empty if a time lies outside the years 0 to 9999.
 func (s UpstreamStatus) Field() string {
 	text, _ := json.Marshal(s)
 	return string(text)

@@ -23,11 +23,6 @@ import (
 	"mirrornet/pkg/util/words"
 )
 
-// Field is the request header:
-//
-//	Mirror-Client: v=1; t=1764086400; client=192.0.2.1; sig=…
-const Field = "Mirror-Client"
-
 // Window is how far the clocks of edge and origin may differ.
 const Window = 60 * time.Second
 
@@ -65,6 +60,8 @@ func New(secrets [][]byte) (*Keys, error) {
 }
 
 // Sign returns the header's value. The zero client stands for the edge itself.
+//
+//	Mirror-Client: v=1; t=1764086400; client=192.0.2.1; sig=…
 func (k *Keys) Sign(client netip.Addr, now time.Time) string {
 	b := append(make([]byte, 0, 128), "v=1; t="...)
 	b = strconv.AppendInt(b, now.Unix(), 10)

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/keyfile"
 )
 
@@ -119,13 +120,13 @@ func (f *File) Follow(ctx context.Context, logger *slog.Logger) {
 
 		err := f.Reload()
 		if err != nil && err.Error() != problem {
-			logger.Warn("cannot read the keys for "+Field+"; the previous ones stay in use", "error", err)
+			logger.Warn("cannot read the keys for "+header.Client+"; the previous ones stay in use", "error", err)
 		}
 		problem = fmt.Sprint(err)
 
 		current := f.version.Load()
 		if current != logged {
-			logger.Info("the keys for "+Field+" have changed", "file", f.path,
+			logger.Info("the keys for "+header.Client+" have changed", "file", f.path,
 				"first", keyfile.Fingerprint(current.secrets[0]), "keys", len(current.secrets))
 		}
 		logged = current

@@ -56,7 +56,7 @@ var formField = regexp.MustCompile(`^[\w\[\]%]+=[^\r\n]*$`)
 // Batch is a body as JSON.
 type Batch struct {
 	JSON []byte
-	// Note is the value of [apispec.InputField]. It is empty if the batch has all of the text.
+	// Note is the value of [header.Input]. It is empty if the batch has all of the text.
 	Note string
 }
 

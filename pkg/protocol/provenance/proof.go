@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // This file describes the kinds of sources, and asks one for its proof.
@@ -25,8 +26,8 @@ type kind struct {
 }
 
 var (
-	node   = &kind{[]string{"Mirror-Region"}, "/-/healthz", "state"}
-	origin = &kind{[]string{apispec.ReleaseField, apispec.FingerprintField}, apispec.WellKnown, "endpoints"}
+	node   = &kind{[]string{header.Region}, "/-/healthz", "state"}
+	origin = &kind{[]string{header.Release, header.Fingerprint}, apispec.WellKnown, "endpoints"}
 	// With its settings for production, the server sends X-Runtime. With its default settings, it sends its version.
 	ensemblServer = &kind{[]string{"X-Runtime", "X-Ensembl-Rest-Version"}, "/info/ping", "ping"}
 )

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // sent is a response. Without a status it is a failed connection.
@@ -49,7 +50,7 @@ func (s sent) packed() sent {
 }
 
 const (
-	ofOrigin  = apispec.ReleaseField
+	ofOrigin  = header.Release
 	ofNode    = "Mirror-Region"
 	ofEnsembl = "X-Runtime"
 )

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/provenance"
 	"mirrornet/pkg/transport/egress"
 	"mirrornet/pkg/util/words"
@@ -274,8 +275,8 @@ func (h *Health) get(ctx context.Context, c client, t Target, conn *connTrace) (
 
 // resultOf adds to a sample what an edge or an origin says about itself.
 func resultOf(s sample, t Target, resp *http.Response, body []byte, took time.Duration) result {
-	r := result{sample: s, took: took, release: resp.Header.Get("Ensembl-Release"), tag: resp.Header.Get("ETag"),
-		catalogue: resp.Header.Get("Mirror-Catalogue")}
+	r := result{sample: s, took: took, release: resp.Header.Get(header.Release), tag: resp.Header.Get("ETag"),
+		catalogue: resp.Header.Get(header.Catalogue)}
 	if t.Kind == Edge {
 		r.body, r.text = ReadAnswer(body), string(body)
 	}

@@ -27,6 +27,32 @@ func TestProtocolPageListsEachHeader(t *testing.T) {
 	}
 }
 
+// A misspelt constant does not compile, but a misspelt string does.
+func TestEachHeaderIsOneConstant(t *testing.T) {
+	tr := readTree(t, os.DirFS(repository))
+	fileOf := map[string]string{} // by header
+
+	for _, name := range slices.Sorted(maps.Keys(tr.texts)) {
+		if path.Ext(name) != ".go" {
+			continue
+		}
+
+		for _, text := range strings.Split(tr.programText(name), "\n") {
+			if !slices.Contains(headersIn(text), text) {
+				continue
+			}
+			if fileOf[text] != "" {
+				t.Errorf("%s and %s both spell %s; use the constant of pkg/protocol/header", fileOf[text], name, text)
+			}
+			fileOf[text] = name
+		}
+	}
+
+	if len(fileOf) == 0 {
+		t.Error("found no header")
+	}
+}
+
 func TestProtocolCheckFindsFaults(t *testing.T) {
 	const page = "| `Mirror-Hop` | goes with `Mirror-Hop-Count` |\n| `Mirror-Parts-…` | |\n| `Mirror-Gone` | |\n"
 	const source = `package a // Mirror-Gone

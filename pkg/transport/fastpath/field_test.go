@@ -1,6 +1,7 @@
 package fastpath
 
 import (
+	"cmp"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -17,6 +18,11 @@ import (
 // http.Request that read a skipped header.
 var headerUse = regexp.MustCompile(`(?:Header|\bh)\.(?:Get|Values)\("([\w-]+)"|(?:Get\(|Values\(|\[)"([A-Z][\w-]*)"|` +
 	`"([A-Z][A-Za-z]*(?:-[A-Z]\w*)+)"|\.(UserAgent|Referer|Cookies?|CookiesNamed)\(`)
+
+// headerPackage names our own headers, and uses none. They count where a headerConstant stands.
+const headerPackage = "pkg/protocol/header"
+
+var headerConstant = regexp.MustCompile(`header\.[A-Z]\w*`)
 
 // modulePath is not "mirrornet" in the tagged copy of a release.
 var modulePath = strings.TrimSuffix(reflect.TypeFor[conn]().PkgPath(), "/pkg/transport/fastpath")
@@ -81,6 +87,7 @@ func TestRequestPathReadsKnownHeaders(t *testing.T) {
 	}
 	t.Parallel()
 	packages, known := []string{"pkg/edge/node", "pkg/edge"}, 0
+	literalOf := headerLiterals(t)
 	for i := 0; i < len(packages); i++ {
 		files, _ := filepath.Glob("../../../" + packages[i] + "/*.go")
 		for _, file := range slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") }) {
@@ -89,11 +96,16 @@ func TestRequestPathReadsKnownHeaders(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, m := range projectImport.FindAllStringSubmatch(string(source), -1) {
-				if i > 0 && !slices.Contains(packages, m[1]) { // the node's other imports do not handle API requests
+				// The node's other imports do not handle API requests.
+				if i > 0 && m[1] != headerPackage && !slices.Contains(packages, m[1]) {
 					packages = append(packages, m[1])
 				}
 			}
-			for _, name := range usedHeaders(string(source)) {
+
+			spelt := headerConstant.ReplaceAllStringFunc(string(source), func(use string) string {
+				return cmp.Or(literalOf[use], use)
+			})
+			for _, name := range usedHeaders(spelt) {
 				if f := fieldOf(name); f != harmless && skippedBy(f) == 0 {
 					known++
 				} else if !slices.Contains(responseHeaders, name) && !slices.Contains(reviewedUses[name], packages[i]) {
@@ -105,6 +117,20 @@ func TestRequestPathReadsKnownHeaders(t *testing.T) {
 	if known < 50 {
 		t.Errorf("found only %d uses of known headers in %q", known, packages)
 	}
+}
+
+// headerLiterals returns the quoted value of each constant of headerPackage, by its qualified name.
+func headerLiterals(t *testing.T) map[string]string {
+	source, err := os.ReadFile("../../../" + headerPackage + "/header.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	literals := map[string]string{}
+	for _, m := range regexp.MustCompile(`(?m)^\t(\w+) += (".*")`).FindAllStringSubmatch(string(source), -1) {
+		literals["header."+m[1]] = m[2]
+	}
+	return literals
 }
 
 func usedHeaders(source string) (names []string) {

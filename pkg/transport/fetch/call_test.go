@@ -165,7 +165,7 @@ func TestFieldsOfTheOutgoingRequest(t *testing.T) {
 	}{
 		{repeatable(), "User-Agent", true, []string{"mirrornet"}},
 		{withOwn(repeatable()), "User-Agent", true, []string{"curl"}},
-		{repeatable(), DatasetField, false, nil},
+		{repeatable(), "Mirror-Dataset", false, nil},
 		{repeatable(), "Idempotency-Key", true, nil},
 		{notRepeatable(), "Idempotency-Key", false, nil},
 		{withOwn(repeatable()), "Idempotency-Key", true, []string{"1"}},
@@ -195,14 +195,14 @@ func TestEachKindOfSourceGetsItsOwnSignature(t *testing.T) {
 
 	req := repeatable()
 	req.Client = netip.MustParseAddr("192.0.2.1")
-	req.Header = http.Header{HopField: {"from the client"}, clientsig.Field: {"from the client"}}
+	req.Header = http.Header{"Mirror-Hop": {"from the client"}, "Mirror-Client": {"from the client"}}
 
-	for kind, want := range map[Kind]string{Origin: clientsig.Field, Sibling: HopField} {
+	for kind, want := range map[Kind]string{Origin: "Mirror-Client", Sibling: "Mirror-Hop"} {
 		source := madeUpOrigin("a")
 		source.Kind = kind
 		sent := outgoing(t, config, source, req).Header
 
-		for _, field := range []string{HopField, clientsig.Field} {
+		for _, field := range []string{"Mirror-Hop", "Mirror-Client"} {
 			if got := sent.Get(field); (got != "") != (field == want) || got == "from the client" {
 				t.Errorf("%s: %s is %q, want only this node's %s", kind, field, got, want)
 			}

@@ -5,22 +5,20 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-)
 
-// DatasetField is the response header in which an edge names the dataset of a response. The default dataset has none.
-// A [Client] refuses an edge's response unless the header matches [Source.Dataset], because an edge that does not know
-// a dataset may answer from its default one. The Client removes the header from every response.
-const DatasetField = "Mirror-Dataset"
+	"mirrornet/pkg/protocol/header"
+)
 
 var errOtherDataset = errors.New("fetch: the edge has answered from another dataset")
 
-// takeDataset checks and removes the DatasetField of a response from s.
+// takeDataset checks and removes [header.Dataset] in a response from s. An edge that does not know a dataset may answer
+// from its default one, so its response is refused unless the header matches [Source.Dataset].
 func (s Source) takeDataset(h http.Header) error {
-	named := strings.Join(h[DatasetField], ", ")
-	delete(h, DatasetField)
+	named := strings.Join(h[header.Dataset], ", ")
+	delete(h, header.Dataset)
 
 	if s.Kind.Edge() && named != s.Dataset {
-		return fmt.Errorf("%w: %s is %.40q, want %q", errOtherDataset, DatasetField, named, s.Dataset)
+		return fmt.Errorf("%w: %s is %.40q, want %q", errOtherDataset, header.Dataset, named, s.Dataset)
 	}
 	return nil
 }

@@ -90,11 +90,11 @@ type Source struct {
 	// Up is cancelled when health checks find the source unreachable. A repeatable request then moves on to the
 	// next source. Up may be nil.
 	Up context.Context
-	// Shield marks a Parent that must fetch from its origins; see [LastHopField]. Up also covers its response body.
+	// Shield marks a Parent that must fetch from its origins; see [header.LastHop]. Up also covers its response body.
 	Shield bool
 	// NoHedge marks a source that is asked only after the earlier ones have failed the request.
 	NoHedge bool
-	// StoreOnly marks an edge that is asked only for what is stored; see [StoreOnlyField].
+	// StoreOnly marks an edge that is asked only for what is stored; see [header.StoreOnly].
 	StoreOnly bool
 	// Dataset names the further dataset that the source supplies. It is empty for the default dataset.
 	Dataset string

@@ -15,14 +15,6 @@ import (
 	"mirrornet/pkg/util/words"
 )
 
-// HopField is the header in which an edge names the client of a request to another edge:
-//
-//	Mirror-Hop: v=1; t=1764086400; node=asia-1; client=192.0.2.1; proto=https; sig=…
-//
-// The signature covers the preceding parameters and the request's method, target and authority. client and proto
-// are omitted if unknown.
-const HopField = "Mirror-Hop"
-
 // HopWindow is how far the clocks of two edges may differ.
 const HopWindow = 60 * time.Second
 
@@ -31,7 +23,12 @@ const (
 	maxField = 512
 )
 
-// Hop is the content of a Mirror-Hop header.
+// Hop is the content of [header.Hop], in which an edge names the client of a request to another edge:
+//
+//	Mirror-Hop: v=1; t=1764086400; node=asia-1; client=192.0.2.1; proto=https; sig=…
+//
+// The signature covers the preceding parameters and the request's method, target and authority. client and proto
+// are omitted if unknown.
 type Hop struct {
 	Node   string
 	Client netip.Addr // invalid if the client is unknown or the edge made the request itself

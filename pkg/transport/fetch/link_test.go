@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/simnet"
 	"mirrornet/pkg/transport/link"
 )
@@ -83,7 +83,7 @@ func (s *linkStage) listen() {
 	}
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if s.labelled.Load() {
-			w.Header().Set(apispec.ReleaseField, "115")
+			w.Header().Set(header.Release, "115")
 		}
 
 		used := r.Context().Value(s).(*sniffedConn)

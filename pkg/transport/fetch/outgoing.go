@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/protocol/clientsig"
+	"mirrornet/pkg/protocol/header"
 )
 
 // buildRequest returns the request that the call's source gets.
@@ -92,37 +92,37 @@ func (c *call) addNetworkFields(out *http.Request) {
 	out.Header.Add("Cdn-Loop", c.loop)
 
 	// These two fields name the client. The source must get only this node's word on that.
-	delete(out.Header, HopField)
-	delete(out.Header, clientsig.Field)
+	delete(out.Header, header.Hop)
+	delete(out.Header, header.Client)
 
 	// Another edge learns the client's address and scheme.
 	if source.Kind.Edge() && c.hopKeys != nil {
 		hop := Hop{c.node, c.req.Client, c.req.Proto, c.now()}
 		asked := Asked{out.Method, out.URL.RequestURI(), cmp.Or(out.Host, out.URL.Host)}
-		out.Header[HopField] = []string{c.hopKeys().Sign(hop, asked)}
+		out.Header[header.Hop] = []string{c.hopKeys().Sign(hop, asked)}
 	}
 
 	// An origin learns the client's address, if this node has a key to sign it.
 	if keys := c.clientKeys(); keys != nil && source.Kind == Origin {
-		out.Header[clientsig.Field] = []string{keys.Sign(c.req.Client, c.now())}
+		out.Header[header.Client] = []string{keys.Sign(c.req.Client, c.now())}
 	}
 
 	// A shield must fetch from its origins, and not pass the request on to another edge.
 	if source.Shield {
-		out.Header[LastHopField] = []string{"?1"}
+		out.Header[header.LastHop] = []string{"?1"}
 	}
 
 	if source.StoreOnly {
-		out.Header[StoreOnlyField] = []string{"?1"}
+		out.Header[header.StoreOnly] = []string{"?1"}
 	}
 
 	// A node of another region answers for that region, but a sibling only for itself.
 	if source.StoreOnly && source.Kind == Sibling {
-		out.Header[LastHopField] = []string{"?1"}
+		out.Header[header.LastHop] = []string{"?1"}
 	}
 
 	// The origin needs the dataset's name to keep the links of its pages inside that dataset.
 	if source.Kind == Origin && source.Dataset != "" {
-		out.Header[DatasetField] = []string{source.Dataset}
+		out.Header[header.Dataset] = []string{source.Dataset}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/simnet"
 )
 
@@ -48,7 +49,7 @@ func TestFieldsForEachKindOfSource(t *testing.T) {
 			a.Response.Body.Close()
 		}
 
-		if got := fmt.Sprint(sent[LastHopField], sent[DatasetField], interim); got != c.want {
+		if got := fmt.Sprint(sent[header.LastHop], sent[header.Dataset], interim); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}

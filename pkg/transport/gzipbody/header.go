@@ -4,16 +4,14 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/protocol/header"
 )
 
-// LengthField is the response header that states the length of a long compressed body's content. It lets the next
-// node send Content-Length to a client for which it unpacks the body.
-const LengthField = "Mirror-Content-Length"
-
-// TakeLength removes [LengthField] from h. It returns the field's value, or -1.
+// TakeLength removes [header.ContentLength] from h. It returns the field's value, or -1.
 func TakeLength(h http.Header) int64 {
-	length, err := strconv.ParseInt(h.Get(LengthField), 10, 64)
-	h.Del(LengthField)
+	length, err := strconv.ParseInt(h.Get(header.ContentLength), 10, 64)
+	h.Del(header.ContentLength)
 
 	if err != nil || length < 0 {
 		return -1

@@ -10,10 +10,6 @@ import (
 	"mirrornet/pkg/protocol/apispec"
 )
 
-// TagsField is the request header by which an edge says that it can derive the results' ETags from their bodies. A hash
-// does not compress, so it would take more of the link than a short result does.
-const TagsField = "Mirror-Derive-Tags"
-
 // These values of a result's ETag stand for the tag that an origin, or a mirror, computes from its body.
 const (
 	asOrigin = "=1"

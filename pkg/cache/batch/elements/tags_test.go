@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/cache/batch/elements"
+	"mirrornet/pkg/protocol/header"
 )
 
 // A hash stays off the link only if the edge can derive it, and every result arrives with its own tag.
@@ -27,7 +28,7 @@ func TestDerivedTags(t *testing.T) {
 	results := []elements.Result{result("a", ofOrigin), result("b", ofOrigin), result("c", ofMirror), result("d", nil),
 		result("e", ofMirror), result("f", ofServer), result("g", ofServer), result("h", ofOrigin)}
 
-	for derives, request := range map[bool]http.Header{false: {}, true: {elements.TagsField: {"1"}}} {
+	for derives, request := range map[bool]http.Header{false: {}, true: {header.DeriveTags: {"1"}}} {
 		out := elements.NewEncoder(request)
 		for _, r := range results {
 			out.Add(r)

@@ -12,13 +12,10 @@ import (
 
 	"mirrornet/pkg/cache/respond"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/protocol/header"
 )
 
-// Field is the request header by which an edge asks for [MediaType]. A server that does not know it sends the
-// ordinary response.
-const Field = "Mirror-Elements"
-
-// Values of [Field].
+// Values of [header.Elements].
 const (
 	Whole  = "whole"  // the client's batch; a server that cannot split it sends the ordinary response
 	Part   = "part"   // a part of the client's batch; a server that cannot split it responds with 204
@@ -26,14 +23,10 @@ const (
 	None   = "none"   // splitting has failed, so another edge need not try it
 )
 
-// MoreField, in a request, says that the edge accepts a list that is cut at [MaxBytes]. In a response, it says that the
-// list is cut, so the edge asks for the other elements again.
-const MoreField = "Mirror-More-Elements"
-
 // MediaType is a sequence of results. A result is a sequence of strings, each preceded by its length as a varint: the
 // ID, the kind, the body, pairs of header name and value, and an empty string. The pairs are the changes to the
 // previous result's header. An empty value removes a header, and a newline separates several values.
-// If the request has [TagsField], an ETag may be one of the marks in tags.go.
+// If the request has [header.DeriveTags], an ETag may be one of the marks in tags.go.
 const MediaType = "application/vnd.mirrornet.elements.v1"
 
 const kindGet, kindBatch = "get", "batch"
@@ -63,7 +56,9 @@ type Encoder struct {
 }
 
 // NewEncoder returns an Encoder for the response to a request with the given header.
-func NewEncoder(request http.Header) Encoder { return Encoder{marksTags: request[TagsField] != nil} }
+func NewEncoder(request http.Header) Encoder {
+	return Encoder{marksTags: request[header.DeriveTags] != nil}
+}
 
 // HasRoom reports whether a result with a body of this length keeps the list within [MaxBytes].
 func (e *Encoder) HasRoom(length int) bool { return len(e.Bytes)+length+maxHeader <= MaxBytes }
@@ -120,21 +115,21 @@ func (e *Encoder) Respond(w http.ResponseWriter) {
 	w.Write(body)
 }
 
-// Body returns the results as they are sent, and describes them in h. If it compresses them, [Field] is their original
-// length.
+// Body returns the results as they are sent, and describes them in h. If it compresses them, [header.Elements] is their
+// original length.
 func (e *Encoder) Body(h http.Header) []byte {
 	body := e.Bytes
 	if len(body) >= minCompressed {
 		if frame, ok := store.NewBody(body).Zstd(); ok {
-			h.Set(Field, strconv.Itoa(len(body)))
+			h.Set(header.Elements, strconv.Itoa(len(body)))
 			h.Set("Content-Encoding", "zstd")
 			body = frame
 		}
 	}
 
-	h.Del(MoreField)
+	h.Del(header.MoreElements)
 	if e.Cut {
-		h.Set(MoreField, "1")
+		h.Set(header.MoreElements, "1")
 	}
 
 	h.Set("Cache-Control", "no-store")
@@ -149,9 +144,9 @@ func Content(resp *http.Response) (body io.Reader, length int64) {
 	if !ok {
 		return resp.Body, resp.ContentLength
 	}
-	length, err := strconv.ParseInt(resp.Header.Get(Field), 10, 64)
+	length, err := strconv.ParseInt(resp.Header.Get(header.Elements), 10, 64)
 	resp.Header.Del("Content-Encoding")
-	resp.Header.Del(Field)
+	resp.Header.Del(header.Elements)
 	if err != nil || length < 0 {
 		length = -1
 	}

@@ -9,24 +9,17 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/httpcache"
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
-// SourceField is set by an origin that can respond in two ways: from its own data ("local"), or by asking an upstream
-// server ("upstream"). It says which way the origin took, and has nothing to do with the type [Source].
-const SourceField = "Ensembl-Source"
-
-// bothSources is the value of [SourceField] for a batch with results of both kinds.
+// bothSources is the value of [header.Source] for a batch with results of both kinds.
 const bothSources = "local, upstream"
-
-// MissingField lists the kinds of data that an origin's response lacks. It has nothing to do with [Missing] elements.
-const MissingField = "Ensembl-Missing"
 
 // IsProvisional reports whether a response lacks data only for the moment, because its origin cannot reach the upstream
 // server. The origin marks such a response no-store. If the mark is not there, the lack is permanent, as at an origin
 // that does not forward this request. Caches may then store the response.
 func IsProvisional(h http.Header) bool {
-	return h.Get(MissingField) != "" && strings.Contains(h.Get("Cache-Control"), "no-store")
+	return h.Get(header.Missing) != "" && strings.Contains(h.Get("Cache-Control"), "no-store")
 }
 
 // OutcomeOf returns the outcome of a fetch that has got a response. In the cache's terms, a 404 is Answered too.
@@ -60,10 +53,10 @@ func (r *Results) Header() (h http.Header, idTags []string) {
 	combined := r.summarize()
 	tags, idTags := r.cacheTags()
 
-	setUnlessEmpty(h, apispec.ReleaseField, combined.release)
-	setUnlessEmpty(h, apispec.DataField, combined.data)
-	setUnlessEmpty(h, SourceField, combined.source)
-	setUnlessEmpty(h, MissingField, r.joinMissingFields())
+	setUnlessEmpty(h, header.Release, combined.release)
+	setUnlessEmpty(h, header.Data, combined.data)
+	setUnlessEmpty(h, header.Source, combined.source)
+	setUnlessEmpty(h, header.Missing, r.joinMissingFields())
 	setUnlessEmpty(h, "Cache-Tag", strings.Join(tags, ", "))
 
 	// A cache that stored the batch would also store the result that forbids this.
@@ -104,9 +97,9 @@ func (r *Results) newestAnswer() *Element {
 type summary struct {
 	age     time.Duration // of the oldest result
 	noStore bool          // at least one result must not be stored
-	source  string        // the value of [SourceField]
-	release string        // the value of [apispec.ReleaseField]
-	data    string        // the value of [apispec.DataField]
+	source  string        // the value of [header.Source]
+	release string        // the value of [header.Release]
+	data    string        // the value of [header.Data]
 }
 
 func (r *Results) summarize() (combined summary) {
@@ -115,17 +108,17 @@ func (r *Results) summarize() (combined summary) {
 		own := e.Entry.Header
 
 		combined.age = max(combined.age, e.Reuse.Age)
-		combined.source = commonValue(combined.source, own.Get(SourceField), bothSources)
+		combined.source = commonValue(combined.source, own.Get(header.Source), bothSources)
 		if strings.Contains(own.Get("Cache-Control"), "no-store") {
 			combined.noStore = true
 		}
 
 		// The origin, too, takes the release only from the elements that it has found.
 		if e.Length > 0 {
-			combined.release = commonValue(combined.release, own.Get(apispec.ReleaseField), r.Release)
+			combined.release = commonValue(combined.release, own.Get(header.Release), r.Release)
 
 			// This field only marks made-up sample data. One such answer marks the whole batch.
-			combined.data = cmp.Or(combined.data, own.Get(apispec.DataField))
+			combined.data = cmp.Or(combined.data, own.Get(header.Data))
 		}
 	}
 	return combined
@@ -170,12 +163,12 @@ func (r *Results) cacheTags() (tags, idTags []string) {
 	return tags, idTags
 }
 
-// joinMissingFields returns the value of [MissingField] for all results together.
+// joinMissingFields returns the value of [header.Missing] for all results together.
 func (r *Results) joinMissingFields() string {
 	var values []string
 
 	for i := range r.Elements {
-		for value := range strings.SplitSeq(r.Elements[i].Entry.Header.Get(MissingField), ", ") {
+		for value := range strings.SplitSeq(r.Elements[i].Entry.Header.Get(header.Missing), ", ") {
 			if value != "" {
 				values = append(values, value)
 			}

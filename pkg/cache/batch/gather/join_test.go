@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/cache/store/memory"
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 )
 
@@ -52,7 +52,7 @@ func resultsOf(t *testing.T, list ...result) *gather.Results {
 }
 
 func TestFieldsOfAJoinedResponse(t *testing.T) {
-	const release, missing = apispec.ReleaseField, gather.MissingField
+	const release, missing = header.Release, header.Missing
 
 	for name, c := range map[string]struct {
 		results []result
@@ -106,7 +106,7 @@ func TestOutcomeOfAResponse(t *testing.T) {
 		{200, "variants", "no-store", httpcache.Provisional},
 		{503, "", "", httpcache.Failed},
 	} {
-		h := http.Header{gather.MissingField: {c.missing}, "Cache-Control": {c.control}}
+		h := http.Header{header.Missing: {c.missing}, "Cache-Control": {c.control}}
 		if got := gather.OutcomeOf(c.status, h); got != c.want {
 			t.Errorf("%+v: got %v", c, got)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/store"
+	"mirrornet/pkg/protocol/header"
 )
 
 const (
@@ -37,7 +38,7 @@ func (r *Results) partSize() int {
 // one, or if it asks again for those that do not.
 func (r *Results) CanList(request http.Header) bool {
 	isHuge := func(e Element) bool { return e.Length > partBytes }
-	mayCut := request[elements.MoreField] != nil && !slices.ContainsFunc(r.Elements, isHuge)
+	mayCut := request[header.MoreElements] != nil && !slices.ContainsFunc(r.Elements, isHuge)
 
 	return mayCut || r.length()+len(r.Elements)*resultOverhead <= elements.MaxBytes*15/16
 }

@@ -16,9 +16,6 @@ import (
 	"mirrornet/pkg/util/words"
 )
 
-// datasetField is the response header that names a dataset other than the default one.
-const datasetField = "Mirror-Dataset"
-
 // checkAPI checks the default dataset.
 func (c *checker) checkAPI(ctx context.Context) []Result {
 	result, path := c.tryAPI(ctx, "", originGroup{states: c.Node.Origins})

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )
@@ -159,7 +160,7 @@ func (c *checker) judgeVisit(s site, v visit) Result {
 		return failed("%s is node %s, which is not a member of this network", v.address, v.from.Node).
 			advise("Correct the DNS record of %s, or let that node join.", s.url.Hostname())
 
-	case s.dataset != "" && v.Header.Get(datasetField) != string(s.dataset):
+	case s.dataset != "" && v.Header.Get(header.Dataset) != string(s.dataset):
 		return failed("%s is node %s, which does not serve dataset %s at this name", v.address, v.from.Node, s.dataset).
 			advise("Give that node the current network.yaml, or remove its address from the record of %s. "+
 				"A proxy in front of it must keep the Host header.", s.url.Hostname())

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/http"
 	"time"
+
+	"mirrornet/pkg/protocol/header"
 )
 
 const (
@@ -67,7 +69,7 @@ func (d *demo) showPinned(ctx context.Context, p place) error {
 		}
 
 		fmt.Fprintf(d.Out, "$ curl -si http://%s%s\n", way.host, target)
-		d.line(response, "Ensembl-Release", way.meaning)
+		d.line(response, header.Release, way.meaning)
 	}
 	return nil
 }

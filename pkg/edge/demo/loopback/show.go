@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/shellquote"
 )
 
@@ -71,7 +72,7 @@ func (d *demo) show(ctx context.Context) error {
 			page.Header.Get("Location"), want, page.Status, d.log("edge-europe"))
 	}
 
-	if first.Header.Get("Ensembl-Data") == "sample" {
+	if first.Header.Get(header.Data) == "sample" {
 		fmt.Fprintln(d.Out, "The data is a sample with made-up sequences. For real data, stop the demo and run one of these:")
 		fmt.Fprintf(d.Out, "  %s\n  %s\n",
 			d.runCommand("db", "FOLDER"), d.runCommand("upstream", "https://rest.ensembl.org"))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/pageframe"
 	"mirrornet/pkg/util/writefile"
 )
@@ -117,7 +118,7 @@ func (d *demo) cachingRegion(ctx context.Context) (place, error) {
 		}
 
 		// Pages are routed like API requests, and need no origin.
-		if page.Header.Get("Mirror-Region") == p.region {
+		if page.Header.Get(header.Region) == p.region {
 			return p, nil
 		}
 		drained = p

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/edge/leader"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
@@ -179,8 +180,8 @@ func (s *Source) useCopy(gathered *gather.Results, c candidate) {
 func (s *Source) settleDoubtedNull(ctx context.Context, gathered *gather.Results, i int, answer *fetch.Answer,
 	h http.Header) (isSettled bool) {
 	// If the list comes from a mirror, so does each null in it.
-	if answer.Response.Header.Get(gather.SourceField) == fromUpstream {
-		h.Set(gather.SourceField, fromUpstream)
+	if answer.Response.Header.Get(header.Source) == fromUpstream {
+		h.Set(header.Source, fromUpstream)
 	}
 	if !gathered.Doubts(h) {
 		return false

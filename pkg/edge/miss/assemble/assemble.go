@@ -38,10 +38,11 @@ import (
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/edge/leader"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
-// fromUpstream is the value of [gather.SourceField] in a mirror's responses. It marks one response, whereas
+// fromUpstream is the value of [header.Source] in a mirror's responses. It marks one response, whereas
 // [Source.FromMirror] comes from the catalogue. An offline mirror sets it too, although its catalogue names no server.
 const fromUpstream = "upstream"
 
@@ -56,7 +57,7 @@ func NewJob(engine *gather.Engine, catalogue *leader.Version, batch *elements.Ba
 	fromMirror bool) *gather.Job {
 	return &gather.Job{Engine: engine, Batch: batch, Request: whole, Release: catalogue.Index.Catalogue().Release,
 		Key:    func(target, accept string) string { return catalogue.Keys.Get(batch.Get, target, accept) },
-		Doubts: func(h http.Header) bool { return fromMirror || h.Get(gather.SourceField) == fromUpstream }}
+		Doubts: func(h http.Header) bool { return fromMirror || h.Get(header.Source) == fromUpstream }}
 }
 
 // Source is one attempt to get the missing elements of a batch.
@@ -86,9 +87,9 @@ type Source struct {
 	InOutage   bool // stale elements come before Send, if they complete the batch
 }
 
-// WithMode returns a copy of h in which [elements.Field] is mode.
+// WithMode returns a copy of h in which [header.Elements] is mode.
 func WithMode(h http.Header, mode string) http.Header {
 	h = h.Clone()
-	h.Set(elements.Field, mode)
+	h.Set(header.Elements, mode)
 	return h
 }

@@ -21,6 +21,7 @@ import (
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/edge/miss/assemble"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/simnet"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/limit/budget"
@@ -176,7 +177,7 @@ func TestHeaderOfAJoinedBatch(t *testing.T) {
 			_, resp := outcome(t, job)
 
 			got := ""
-			for _, name := range []string{apispec.ReleaseField, apispec.FingerprintField, apispec.DataField,
+			for _, name := range []string{header.Release, header.Fingerprint, header.Data,
 				"Ensembl-Source", "Cache-Tag", "Age"} {
 				got += resp.Header.Get(name) + "|"
 			}

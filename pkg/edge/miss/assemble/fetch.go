@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 )
 
@@ -51,7 +52,7 @@ func (s *Source) Fetch(ctx context.Context, gathered *gather.Results, wanted []i
 	return s.takeResults(ctx, gathered, wanted, answer)
 }
 
-// modeFor returns the value of [elements.Field] for a request to the sources. [elements.Whole] lets a source that
+// modeFor returns the value of [header.Elements] for a request to the sources. [elements.Whole] lets a source that
 // cannot split the batch send the ordinary response, which saves the client a second request.
 func (s *Source) modeFor(gathered *gather.Results, wanted []int) string {
 	// Another edge or a background revalidation has use only for elements.
@@ -72,8 +73,8 @@ func (s *Source) request(gathered *gather.Results, positions []int, mode string)
 	req := s.Outgoing
 	req.Total = max(1, time.Until(s.Deadline)) // zero would mean the default timeout
 	req.Header = WithMode(req.Header, mode)
-	req.Header.Set(elements.TagsField, "1")
-	req.Header.Set(elements.MoreField, "1")
+	req.Header.Set(header.DeriveTags, "1")
+	req.Header.Set(header.MoreElements, "1")
 
 	// The client's conditions hold for the response to its whole batch, so a request for a part has none. Its interim
 	// responses are not passed on either.
@@ -117,8 +118,8 @@ func hasResults(answer *fetch.Answer) bool {
 // takeResults fills in the wanted elements from a source's response, and closes its body.
 func (s *Source) takeResults(ctx context.Context, gathered *gather.Results, wanted []int, answer *fetch.Answer) error {
 	// The joined response inherits this header, and must not tell the client that it is cut.
-	isCut := answer.Response.Header[elements.MoreField] != nil
-	answer.Response.Header.Del(elements.MoreField)
+	isCut := answer.Response.Header[header.MoreElements] != nil
+	answer.Response.Header.Del(header.MoreElements)
 
 	results, err := s.read(gathered, answer)
 	if err == nil {

@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/edge/miss/assemble"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/simnet"
 	"mirrornet/pkg/transport/fetch"
 )
@@ -107,7 +108,7 @@ func TestWhenASourceMaySendTheOrdinaryResponse(t *testing.T) {
 			got := job.fetchOnce(t, ordinary, func(batch *gather.Results) { batch.InBackground = c.background })
 
 			_, isPassedOn := errors.AsType[*assemble.Other](got.err)
-			mode, isConditional := got.sent.Header.Get(elements.Field), got.sent.Header["If-None-Match"] != nil
+			mode, isConditional := got.sent.Header.Get(header.Elements), got.sent.Header["If-None-Match"] != nil
 			if whole := c.want == elements.Whole; mode != c.want || isPassedOn != whole || isConditional != whole {
 				t.Errorf("%s: sent %v and got %v, want the mode %q", c.name, got.sent.Header, got.err, c.want)
 			}
@@ -153,7 +154,7 @@ func TestListThatLacksElements(t *testing.T) {
 		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 			answer := listOf(c.kind, c.results...)
 			if c.cut {
-				answer.Response.Header.Set(elements.MoreField, "1")
+				answer.Response.Header.Set(header.MoreElements, "1")
 			}
 
 			got := newJob(t, n, nil, c.kind).fetchOnce(t, answer)
@@ -193,7 +194,7 @@ func TestWhichListsAreRead(t *testing.T) {
 func TestWhatBecomesOfAResult(t *testing.T) {
 	const stale = 2 * time.Minute
 
-	other := result("A", "1", apispec.ReleaseField, "116")
+	other := result("A", "1", header.Release, "116")
 	null, unstorableNull := result("A", ""), result("A", "", "Cache-Control", "no-store")
 
 	for _, c := range []struct {
@@ -226,7 +227,7 @@ func TestWhatBecomesOfAResult(t *testing.T) {
 
 			answer := listOf(fetch.Origin, c.a, result("B", "1"))
 			if c.mirror {
-				answer.Response.Header.Set(gather.SourceField, "upstream")
+				answer.Response.Header.Set(header.Source, "upstream")
 			}
 
 			got := job.fetchOnce(t, answer)
@@ -240,7 +241,7 @@ func TestWhatBecomesOfAResult(t *testing.T) {
 func TestMirrorsNullIsStoredButAnswersNoGet(t *testing.T) {
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		job := newJob(t, n, nil, fetch.Origin)
-		job.fetchOnce(t, listOf(fetch.Origin, result("A", "", gather.SourceField, "upstream"), result("B", "1")))
+		job.fetchOnce(t, listOf(fetch.Origin, result("A", "", header.Source, "upstream"), result("B", "1")))
 
 		forGet := job.Cache.Peek(t.Context(), job.NewRequest(0, false))
 		forBatch := job.Cache.Peek(t.Context(), job.NewRequest(0, true))

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/gzipbody"
 )
@@ -99,7 +100,7 @@ func describe(gathered *gather.Results, h http.Header, current apispec.Fingerpri
 			age = max(age, lifetime-result.Reuse.TTL)
 		}
 
-		switch own := result.Entry.Header.Get(apispec.FingerprintField); {
+		switch own := result.Entry.Header.Get(header.Fingerprint); {
 		case !current.Match(own):
 			otherData = true
 		case fingerprint == "":
@@ -109,7 +110,7 @@ func describe(gathered *gather.Results, h http.Header, current apispec.Fingerpri
 		}
 	}
 
-	h.Del(apispec.DataField) // the elements decide
+	h.Del(header.Data) // the elements decide
 	h.Del("Content-Length")
 	joined, idTags := gathered.Header()
 	maps.Copy(h, joined)
@@ -117,11 +118,11 @@ func describe(gathered *gather.Results, h http.Header, current apispec.Fingerpri
 	if h.Get("Cache-Control") != "no-store" {
 		h.Set("Cache-Control", freshness.CacheControl(http.StatusOK))
 	}
-	h.Set(httpcache.PurgesField, gathered.Request.Since.History()) // each element has been checked
+	h.Set(header.Purges, gathered.Request.Since.History()) // each element has been checked
 
-	h.Del(apispec.FingerprintField)
+	h.Del(header.Fingerprint)
 	if !otherData && fingerprint != "" {
-		h.Set(apispec.FingerprintField, fingerprint)
+		h.Set(header.Fingerprint, fingerprint)
 	}
 
 	h.Del("Age")

@@ -16,6 +16,7 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/martquery"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -95,8 +96,8 @@ func (g genomes) label(method string, about ...species) http.Header {
 	}
 
 	h := http.Header{"Content-Type": {apispec.JSON}}
-	h.Set(apispec.ReleaseField, release)
-	h.Set(apispec.FingerprintField, g.fingerprints().Field(scope))
+	h.Set(header.Release, release)
+	h.Set(header.Fingerprint, g.fingerprints().Field(scope))
 
 	var tags []string
 	for _, s := range about {
@@ -242,7 +243,7 @@ func (o *faultyOrigin) handler() http.HandlerFunc {
 			fmt.Fprint(w, o.data.result(speciesOf(r.URL.Path)))
 
 		default:
-			o.serveBatch(w, r.Header.Get(elements.Field), body)
+			o.serveBatch(w, r.Header.Get(header.Elements), body)
 		}
 	})
 }

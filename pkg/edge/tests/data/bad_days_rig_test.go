@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/test/sim/badday"
@@ -105,7 +106,7 @@ func likeOrigin(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	w.Header().Set(apispec.ReleaseField, "1")
+	w.Header().Set(header.Release, "1")
 	if r.URL.Path == apispec.WellKnown {
 		json.NewEncoder(w).Encode(thingsCatalogue())
 		return

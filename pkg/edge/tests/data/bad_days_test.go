@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/test/kit/race"
@@ -357,7 +358,7 @@ func (s spoilingStore) Put(ctx context.Context, r *store.Response, keep time.Dur
 	if strings.Contains(string(content), "spoiled") {
 		page := *r
 		page.Header = r.Header.Clone()
-		page.Header.Del(apispec.ReleaseField)
+		page.Header.Del(header.Release)
 		page.Header.Set("Content-Type", apispec.HTML)
 		r = &page
 	}

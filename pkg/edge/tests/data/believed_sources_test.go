@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/badday"
 	"mirrornet/pkg/test/sim/rig"
@@ -19,7 +20,7 @@ var realHTML = question{"/thing/h", apispec.HTML, "", "<html><title>EnsEMBL::RES
 
 func withoutMarks(next http.HandlerFunc) http.HandlerFunc {
 	return throughProxy(next, func(_ *http.Request, got *httptest.ResponseRecorder) {
-		for _, name := range []string{apispec.ReleaseField, "X-Runtime", "Mirror-Region"} {
+		for _, name := range []string{header.Release, "X-Runtime", "Mirror-Region"} {
 			got.Header().Del(name)
 		}
 	})

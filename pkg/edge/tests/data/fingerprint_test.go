@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/rig"
 )
 
@@ -19,7 +20,7 @@ func TestChangedFingerprint(t *testing.T) {
 		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 			field := apispec.Fingerprints{"human": "h", "mouse": mouse.Load().(string)}.Field(path.Base(r.URL.Path))
 			w.Header().Set("Ensembl-Release", "1")
-			w.Header().Set(apispec.FingerprintField, field)
+			w.Header().Set(header.Fingerprint, field)
 			w.Write([]byte(field))
 		})
 		publish := func(value string) {

@@ -84,8 +84,8 @@ func (o speciesOrigin) header(subject string) http.Header {
 	}
 
 	return http.Header{"Cache-Control": {"max-age=60, stale-if-error=3600"}, "Content-Type": {apispec.JSON},
-		apispec.ReleaseField:     {o.release},
-		apispec.FingerprintField: {o.catalogue().Fingerprints.Field(scope)}}
+		"Ensembl-Release":     {o.release},
+		"Ensembl-Fingerprint": {o.catalogue().Fingerprints.Field(scope)}}
 }
 
 func (o speciesOrigin) serve(w http.ResponseWriter, r *http.Request) {
@@ -98,7 +98,7 @@ func (o speciesOrigin) serve(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		w.WriteHeader(http.StatusMisdirectedRequest)
 
-	case r.URL.Path == "/id" && r.Header.Get(elements.Field) != "" && r.Header.Get(elements.Field) != elements.None:
+	case r.URL.Path == "/id" && r.Header.Get("Mirror-Elements") != "" && r.Header.Get("Mirror-Elements") != elements.None:
 		var batch struct{ IDs []string }
 		_ = json.Unmarshal(body, &batch)
 
@@ -116,7 +116,7 @@ func (o speciesOrigin) serve(w http.ResponseWriter, r *http.Request) {
 
 // result is the same from all origins that have equal data for the subject.
 func (o speciesOrigin) result(subject string) string {
-	return fmt.Sprintf("%q", o.release+" "+o.header(subject).Get(apispec.FingerprintField))
+	return fmt.Sprintf("%q", o.release+" "+o.header(subject).Get("Ensembl-Fingerprint"))
 }
 
 // element is the result for one ID of a batch.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/test/sim/rig"
@@ -77,7 +78,7 @@ func TestFirstPullOfAReplica(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s := startReplicas(t, n, partialReplica, withReplica(host))
 		s.Server(host).Handle(func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set(apispec.PullField, pull.Field())
+			w.Header().Set(header.Pull, pull.Field())
 			w.WriteHeader(http.StatusServiceUnavailable)
 		})
 		time.Sleep(30 * time.Second)

@@ -36,18 +36,18 @@ func (o labelledOrigin) describe() (*apispec.Catalogue, http.Header) {
 	c := rig.Catalogue()
 	c.Release = o.release
 	c.Endpoints[1].Body.Elements = &apispec.Elements{Get: "thing", Param: "id", Join: apispec.JoinList, Limit: 100}
-	h := http.Header{"Content-Type": {apispec.JSON}, apispec.ReleaseField: {o.release}}
+	h := http.Header{"Content-Type": {apispec.JSON}, "Ensembl-Release": {o.release}}
 
 	if !o.mirror {
 		c.Fingerprints = apispec.Fingerprints{"all": o.content, "human": o.content}
-		h.Set(apispec.FingerprintField, c.Fingerprints.Field("human"))
+		h.Set("Ensembl-Fingerprint", c.Fingerprints.Field("human"))
 	}
 	if o.serial > 0 {
 		c.Published = &apispec.Published{Key: "K", Serial: o.serial, Databases: 1}
 	}
 	if o.content == invented {
 		c.Data = apispec.SampleData
-		h.Set(apispec.DataField, c.Data)
+		h.Set("Ensembl-Data", c.Data)
 	}
 	return c, h
 }
@@ -59,7 +59,7 @@ func (o labelledOrigin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var batch struct{ IDs []string }
 	json.NewDecoder(r.Body).Decode(&batch)
 
-	switch mode := r.Header.Get(elements.Field); {
+	switch mode := r.Header.Get("Mirror-Elements"); {
 	case r.URL.Path == apispec.WellKnown:
 		json.NewEncoder(w).Encode(catalogue)
 	case mode == "" || mode == elements.None:

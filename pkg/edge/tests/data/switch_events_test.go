@@ -43,8 +43,8 @@ func (g generation) header() http.Header {
 	c, h := g.catalogue(), http.Header{}
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("ETag", strconv.Quote(fmt.Sprint(g)))
-	h.Set(apispec.ReleaseField, c.Release)
-	h.Set(apispec.FingerprintField, c.Fingerprints.Field("human"))
+	h.Set("Ensembl-Release", c.Release)
+	h.Set("Ensembl-Fingerprint", c.Fingerprints.Field("human"))
 	return h
 }
 
@@ -70,7 +70,7 @@ func (g generation) serveBatch(w http.ResponseWriter, r *http.Request) {
 	var batch struct{ IDs []string }
 	json.NewDecoder(r.Body).Decode(&batch)
 
-	mode := r.Header.Get(elements.Field)
+	mode := r.Header.Get("Mirror-Elements")
 	if mode == "" || mode == elements.None {
 		maps.Copy(w.Header(), g.header())
 		json.NewEncoder(w).Encode(slices.Repeat([]generation{g}, len(batch.IDs)))

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -172,7 +173,7 @@ func TestFilesGetDenialsOfAHealthySite(t *testing.T) {
 			e.Get(target)
 
 			got := e.Get(target)
-			if got.Status != status || got.Header.Get(httpcache.DenialField) != string(judged) || got.IsHit() != wantHit {
+			if got.Status != status || got.Header.Get(header.Denial) != string(judged) || got.IsHit() != wantHit {
 				t.Errorf("%s: got %v with %v, want %d, %s", target, got, got.Header, status, judged)
 			}
 		}

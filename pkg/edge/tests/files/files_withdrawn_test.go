@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -25,7 +25,7 @@ func wantUnavailable(t *testing.T, step string, e *rig.Edge) {
 		"a check":    e.Get(edgetest.MirroredFile, "If-None-Match", `"v0"`),
 		"HEAD":       e.Do("HEAD", edgetest.MirroredFile, ""),
 	} {
-		if got.Status < 400 || got.Header[httpcache.WithdrawnField] != nil {
+		if got.Status < 400 || got.Header[header.Withdrawn] != nil {
 			t.Errorf("%s, %s at %s: got %d with %v, want an error", step, way, e.Name, got.Status, got.Header)
 		}
 	}

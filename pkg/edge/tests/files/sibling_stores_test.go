@@ -11,11 +11,11 @@ import (
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
-	"mirrornet/pkg/transport/fetch"
 )
 
 // grownRegion stores some files at europe-1 alone. Two siblings and another region then join.
@@ -120,7 +120,7 @@ func TestSiblingOfAnOlderVersionGivesItsFiles(t *testing.T) {
 
 			old := n.Node("europe-1")
 			old.Handle(func(w http.ResponseWriter, r *http.Request) {
-				r.Header.Del(fetch.StoreOnlyField)
+				r.Header.Del(header.StoreOnly)
 				old.ServeHTTP(w, r)
 			})
 
@@ -174,7 +174,7 @@ func TestSiblingsStoresRespectPurges(t *testing.T) {
 func storeQueries(n *rig.Network) (count int) {
 	for _, e := range n.Nodes() {
 		for _, r := range e.Requests() {
-			if r.Header.Get(fetch.StoreOnlyField) != "" {
+			if r.Header.Get(header.StoreOnly) != "" {
 				count++
 			}
 		}
@@ -355,7 +355,7 @@ func TestStalledSiblingHidesNoOtherCopy(t *testing.T) {
 
 			asked, other := s.Edge("europe-2"), s.Edge("europe-3")
 			other.Handle(func(w http.ResponseWriter, r *http.Request) {
-				if r.Header.Get(fetch.StoreOnlyField) == "" {
+				if r.Header.Get(header.StoreOnly) == "" {
 					rig.Abort(w, r)
 				}
 				stalled(w, r)

@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/fileparts"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -41,7 +42,7 @@ func TestBlockRefusesOnlyItsClientsMisses(t *testing.T) {
 			e.Post("/thing", `{"ids":["x","y"]}`, "X-Forwarded-For", edgetest.Flooder), true)
 		edgetest.WantBlocked(t, "a client that asks as an edge",
 			e.Post("/thing", `{"ids":["z"]}`, "X-Forwarded-For", edgetest.Flooder,
-				"CDN-Loop", "mirrornet", elements.Field, elements.Whole), true)
+				"CDN-Loop", "mirrornet", header.Elements, elements.Whole), true)
 		edgetest.WantBlocked(t, "a seek in the API",
 			e.Get("/thing/z", "X-Forwarded-For", edgetest.Flooder, "User-Agent", edgetest.HtslibAgent,
 				"Range", "bytes=0-"), true)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/clientsig"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/rig"
 )
 
@@ -19,7 +20,7 @@ func limited(keys *clientsig.Keys, each int) http.HandlerFunc {
 	var mu sync.Mutex
 	taken := map[netip.Addr]int{}
 	return func(w http.ResponseWriter, r *http.Request) {
-		client, err := keys.Verify(r.Header.Get(clientsig.Field), time.Now())
+		client, err := keys.Verify(r.Header.Get(header.Client), time.Now())
 		if err != nil || !client.IsValid() {
 			w.WriteHeader(http.StatusTeapot) // the edge did not name the client
 			return
@@ -53,7 +54,7 @@ func TestRateLimitsArePerClient(t *testing.T) {
 		// The client's own Mirror-Client header is dropped.
 		forged := keys.Sign(netip.MustParseAddr("203.0.113.1"), time.Now())
 		as := func(client, target string) (int, string, string) {
-			w := e.Get(target, "X-Forwarded-For", client, clientsig.Field, forged)
+			w := e.Get(target, "X-Forwarded-For", client, header.Client, forged)
 			return w.Status, w.Header.Get("X-RateLimit-Remaining"), w.Header.Get("Retry-After")
 		}
 		for i, tc := range []struct {
@@ -130,7 +131,7 @@ func TestLimitsWithoutKey(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		e := n.Edge("europe-1")
 		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
-			if r.Header.Get(clientsig.Field) != "" {
+			if r.Header.Get(header.Client) != "" {
 				t.Error("the origin got the client's own field")
 			}
 			w.Header().Set("X-RateLimit-Remaining", "0")
@@ -138,7 +139,7 @@ func TestLimitsWithoutKey(t *testing.T) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		})
 		for _, target := range []string{"/thing/x", "/other"} {
-			w := e.Get(target, clientsig.Field, "v=1; t=1; client=192.0.2.1; sig=")
+			w := e.Get(target, header.Client, "v=1; t=1; client=192.0.2.1; sig=")
 			if w.Status != 429 || w.Header.Get("Retry-After") != "7" || w.Header.Get("X-RateLimit-Remaining") != "0" {
 				t.Errorf("%s: %d %v %s", target, w.Status, w.Header, w.Body)
 			}

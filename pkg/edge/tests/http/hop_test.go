@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/fetch"
@@ -20,7 +21,7 @@ import (
 func echoClient(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	fmt.Fprintf(w, "for=%s proto=%s hop=%q loop=%d", r.Header.Get("X-Forwarded-For"),
-		r.Header.Get("X-Forwarded-Proto"), r.Header[fetch.HopField], fetch.Hops(r.Header))
+		r.Header.Get("X-Forwarded-Proto"), r.Header[header.Hop], fetch.Hops(r.Header))
 }
 
 // Forged hop headers do not change the client's address. They can only prevent forwarding.
@@ -46,24 +47,24 @@ func TestHopSpoofed(t *testing.T) {
 			{"X-Forwarded-For", []string{"X-Forwarded-For", rig.Japan.String(), "X-Forwarded-Proto", "https", "Forwarded",
 				"for=" + rig.Japan.String()}, itself + " loop=1"},
 			{"CDN-Loop", []string{"CDN-Loop", "mirrornet"}, itself + " loop=2"},
-			{"unsigned", []string{fetch.HopField, edgetest.GossipKeys(t).Sign(hop, asked)}, itself + " loop=1"},
-			{"by a key of its own", []string{fetch.HopField, edgetest.GossipKeys(t, "x").Sign(hop, asked)}, itself + " loop=1"},
-			{"for another target", []string{fetch.HopField, keys.Sign(hop, fetch.Asked{Method: "POST", Target: "/elsewhere",
+			{"unsigned", []string{header.Hop, edgetest.GossipKeys(t).Sign(hop, asked)}, itself + " loop=1"},
+			{"by a key of its own", []string{header.Hop, edgetest.GossipKeys(t, "x").Sign(hop, asked)}, itself + " loop=1"},
+			{"for another target", []string{header.Hop, keys.Sign(hop, fetch.Asked{Method: "POST", Target: "/elsewhere",
 				Authority: "europe.test"})}, itself + " loop=1"},
-			{"for another method", []string{fetch.HopField,
+			{"for another method", []string{header.Hop,
 				keys.Sign(hop, fetch.Asked{Method: "GET", Target: edgetest.Unkeyed,
 					Authority: "europe.test"})}, itself + " loop=1"},
-			{"for another host", []string{fetch.HopField,
+			{"for another host", []string{header.Hop,
 				keys.Sign(hop, fetch.Asked{Method: "POST", Target: edgetest.Unkeyed, Authority: "asia.test"})}, itself + " loop=1"},
-			{"client changed", []string{fetch.HopField, strings.Replace(good, rig.Japan.String(), "192.0.2.7", 1)},
+			{"client changed", []string{header.Hop, strings.Replace(good, rig.Japan.String(), "192.0.2.7", 1)},
 				itself + " loop=1"},
-			{"of yesterday", []string{fetch.HopField,
+			{"of yesterday", []string{header.Hop,
 				keys.Sign(fetch.Hop{Node: "asia-1", Client: rig.Japan, At: now.Add(-24 * time.Hour)}, asked)}, itself + " loop=1"},
-			{"two fields", []string{fetch.HopField, good, fetch.HopField, good}, itself + " loop=1"},
-			{"garbage", []string{fetch.HopField, "v=1"}, itself + " loop=1"},
-			{"as an edge would", []string{fetch.HopField, good, "CDN-Loop", "mirrornet"},
+			{"two fields", []string{header.Hop, good, header.Hop, good}, itself + " loop=1"},
+			{"garbage", []string{header.Hop, "v=1"}, itself + " loop=1"},
+			{"as an edge would", []string{header.Hop, good, "CDN-Loop", "mirrornet"},
 				"for=" + rig.Japan.String() + " proto=https hop=[] loop=2"},
-			{"as an edge would, by the second key", []string{fetch.HopField, edgetest.GossipKeys(t, "old").Sign(hop, asked),
+			{"as an edge would, by the second key", []string{header.Hop, edgetest.GossipKeys(t, "old").Sign(hop, asked),
 				"CDN-Loop", "mirrornet"}, "for=" + rig.Japan.String() + " proto=https hop=[] loop=2"},
 		} {
 			if w := client.Do("POST", edgetest.Unkeyed, "", tt.fields...); w.Status != 200 || w.Body != tt.want {
@@ -71,7 +72,7 @@ func TestHopSpoofed(t *testing.T) {
 			}
 		}
 		for _, forged := range [][]string{{"X-Forwarded-For", rig.Japan.String()},
-			{fetch.HopField, edgetest.GossipKeys(t).Sign(hop, asked)}} {
+			{header.Hop, edgetest.GossipKeys(t).Sign(hop, asked)}} {
 			if w := client.From("127.0.0.1").Do("POST", edgetest.Unkeyed, "",
 				forged...); w.Body != "for=127.0.0.1 proto=http hop=[] loop=1" {
 				t.Errorf("%q from loopback, which nobody trusts here: got %v", forged, w)
@@ -80,7 +81,7 @@ func TestHopSpoofed(t *testing.T) {
 		// A browser is routed by its real address, not by the one that it claims.
 		navigation := []string{"Host", "rest.test", "Sec-Fetch-Mode", "navigate", "Accept", "text/html"}
 		for _, forged := range [][]string{{"X-Forwarded-For", rig.Japan.String()},
-			{fetch.HopField, edgetest.GossipKeys(t).Sign(hop,
+			{header.Hop, edgetest.GossipKeys(t).Sign(hop,
 				fetch.Asked{Method: "GET", Target: "/", Authority: "rest.test"})}} {
 			if w := client.Get("/thing/a", append(navigation, forged...)...); w.Status != 200 ||
 				w.Header.Get("Mirror-Nearest") == "asia" {
@@ -176,13 +177,13 @@ func TestHopsOnLoopback(t *testing.T) {
 			fetch.Asked{Method: "POST", Target: edgetest.Unkeyed, Authority: "europe.test"})
 		for remote, want := range map[string]string{"127.0.0.1": "192.0.2.7", "::1": "192.0.2.7",
 			"203.0.113.4": "203.0.113.4", "10.0.0.1": "10.0.0.1"} {
-			if w := client.From(remote).Do("POST", edgetest.Unkeyed, "", fetch.HopField,
+			if w := client.From(remote).Do("POST", edgetest.Unkeyed, "", header.Hop,
 				hop); !strings.HasPrefix(w.Body, "for="+want+" ") {
 				t.Errorf("from %s: %s", remote, w.Body)
 			}
 		}
 		alone := n.Edge("europe-1", func(c *rig.Config) { c.HopKeys = nil }) // a standalone node trusts no hop
-		if w := alone.From("127.0.0.1").Do("POST", edgetest.Unkeyed, "", fetch.HopField,
+		if w := alone.From("127.0.0.1").Do("POST", edgetest.Unkeyed, "", header.Hop,
 			hop); !strings.HasPrefix(w.Body, "for=127.0.0.1 ") {
 			t.Errorf("alone: %s", w.Body)
 		}

@@ -14,6 +14,7 @@ import (
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -124,7 +125,7 @@ func TestTracingFollowsOnlyTrustedSenders(t *testing.T) {
 			e, spans := newTracedEdge(n, 1e-12)
 			fields := append(c.fields, "Traceparent", "00-"+clientTraceID+"-b7ad6b7169203331-01", "Tracestate", "a=b")
 			if c.hop {
-				fields = append(fields, fetch.HopField, e.HopKeys().Sign(
+				fields = append(fields, header.Hop, e.HopKeys().Sign(
 					fetch.Hop{Node: "asia-1", Proto: "http", At: time.Now()}, fetch.Asked{Method: "GET", Target: "/thing/x",
 						Authority: "europe.test"}))
 			}

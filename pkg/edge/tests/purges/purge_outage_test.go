@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -258,7 +258,7 @@ func TestPurgeReachesAnUnsplitBatchThroughASibling(t *testing.T) {
 		g := startGeneMirror(t, n, "europe-1", "europe-2")
 		mirror := n.Server("mirror").Handler()
 		n.Origin("mirror", func(w http.ResponseWriter, r *http.Request) {
-			r.Header.Del(elements.Field)
+			r.Header.Del(header.Elements)
 			mirror(w, r)
 		})
 		geneRequests["batch"](g.Caller)

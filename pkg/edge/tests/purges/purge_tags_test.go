@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/rig"
 )
 
@@ -24,7 +25,7 @@ func newTaggingEdge(n *rig.Network) *rig.Edge {
 
 	e := n.Edge("europe-1")
 	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set(apispec.FingerprintField, "homo_sapiens=2")
+		w.Header().Set(header.Fingerprint, "homo_sapiens=2")
 		w.Header().Set("Cache-Control", "max-age=60")
 
 		switch name := path.Base(r.URL.Path); name {

@@ -16,6 +16,7 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/sim/edgetest"
@@ -218,7 +219,7 @@ func TestFastPathRedirectLeavesDatasetsAlone(t *testing.T) {
 func TestDatasetsFollowTheMap(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		// The fingerprint shows that the origin which has moved has the same data.
-		catalogue, label := rig.Catalogue(), http.Header{apispec.FingerprintField: {apispec.AllData + "=1"}}
+		catalogue, label := rig.Catalogue(), http.Header{header.Fingerprint: {apispec.AllData + "=1"}}
 		catalogue.Fingerprints = apispec.Fingerprints{apispec.AllData: "1"}
 
 		var polls atomic.Int64 // of the dataset's catalogue

@@ -10,12 +10,12 @@ import (
 
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/clientsig"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
-	"mirrornet/pkg/transport/fetch"
 )
 
 // missEverywhere requests one new key at all nodes at once. It returns the regions that fetched from the origin.
@@ -76,7 +76,7 @@ func TestShieldAfterSiblingAndParent(t *testing.T) {
 			t.Errorf("Via: %s", via)
 		}
 		h := n.Server("origin").Requests()[0].Header
-		if !strings.Contains(h.Get(clientsig.Field), "203.0.113.4") || h.Get(fetch.LastHopField) != "" {
+		if !strings.Contains(h.Get(header.Client), "203.0.113.4") || h.Get(header.LastHop) != "" {
 			t.Errorf("the origin received %v", h)
 		}
 		for node, count := range map[string]string{"europe-1": "1", "asia-1": "0"} {

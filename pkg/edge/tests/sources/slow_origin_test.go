@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -39,7 +40,7 @@ func (o *delayedOrigin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 
 	body := fmt.Appendf(nil, `{"version":%d}`, o.version.Load())
-	if mode := r.Header.Get(elements.Field); mode != elements.Whole && mode != elements.Part {
+	if mode := r.Header.Get(header.Elements); mode != elements.Whole && mode != elements.Part {
 		w.Write(body)
 		return
 	}

@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -188,7 +189,7 @@ var waitScenes = map[string]func(*testing.T, *rig.Network) waitScene{
 
 	"a neighbour's store": func(t *testing.T, n *rig.Network) waitScene {
 		scene := probedScene("europe-1", "europe-2", nodeOf("europe-1", "a"), nodeOf("europe-2", "a"))(t, n)
-		scene.selects = func(r *http.Request) bool { return r.Header.Get(elements.Field) == elements.Stored }
+		scene.selects = func(r *http.Request) bool { return r.Header.Get(header.Elements) == elements.Stored }
 		scene.batchesOnly = true
 		return scene
 	},

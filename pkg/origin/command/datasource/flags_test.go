@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/tabixtest"
 	"mirrornet/pkg/util/observe"
 )
@@ -212,7 +213,7 @@ func TestEachHostGetsItsMirror(t *testing.T) {
 
 	for host, release := range map[string]string{"": "115", "old.test": "110", "OLDER.test.:80": "110"} {
 		w := askMirror(opened[0], "http://"+cmp.Or(host, "other.test")+"/xrefs/id/A", "")
-		if w.Body.String() != `{"releases":[`+release+`]}` || w.Header().Get(apispec.ReleaseField) != release {
+		if w.Body.String() != `{"releases":[`+release+`]}` || w.Header().Get(header.Release) != release {
 			t.Errorf("%q: %v %s", host, w.Header(), w.Body)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/observe"
 )
 
@@ -56,7 +57,7 @@ func TestCacheFolder(t *testing.T) {
 		}
 
 		w := askMirror(s, "/lookup/id/A", "")
-		if w.Code != http.StatusOK || w.Header().Get(apispec.ReleaseField) != "115" {
+		if w.Code != http.StatusOK || w.Header().Get(header.Release) != "115" {
 			t.Errorf("%s: %d %v %s", step.name, w.Code, w.Header(), w.Body)
 		}
 		s.Close()

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/origin"
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/fixture"
 	"mirrornet/pkg/test/kit/goldentest"
 )
@@ -76,8 +76,8 @@ func checkIDsOfFiles(t *testing.T, cfg origin.Config) {
 		h.SetFallbackRelease("115", "", nil)
 
 		w := postJSON(target, `{"ids":[`+c.ids+`]}`).ask(h)
-		got := fmt.Sprintf("%d %s (%s) %v", w.Code, w.Header().Get(origin.SourceField),
-			w.Header().Get(origin.MissingField), strings.Contains(w.Body.String(), `"id":"G1"`))
+		got := fmt.Sprintf("%d %s (%s) %v", w.Code, w.Header().Get(header.Source),
+			w.Header().Get(header.Missing), strings.Contains(w.Body.String(), `"id":"G1"`))
 		if got != c.want {
 			t.Errorf("%s beside status %d: got %s with %s, want %s", c.ids, c.status, got, w.Body, c.want)
 		}
@@ -139,13 +139,13 @@ func replayBeside(t *testing.T, cfg origin.Config, pattern string) {
 			checkInOutage(t, "a server that has never answered", x, ask(never, x), want)
 			got := ask(failed, x)
 			checkInOutage(t, "a failed server", x, got, want)
-			if got.Header().Get(origin.MissingField) != "" {
+			if got.Header().Get(header.Missing) != "" {
 				partial++
 			}
 
 			got = ask(later, x)
 			checkBesideLaterRelease(t, x, got, want)
-			if got.Header().Get(origin.SourceField) == "upstream" {
+			if got.Header().Get(header.Source) == "upstream" {
 				forwarded++
 			}
 		}
@@ -157,7 +157,7 @@ func replayBeside(t *testing.T, cfg origin.Config, pattern string) {
 func checkInOutage(t *testing.T, server string, x exchange, got, want *httptest.ResponseRecorder) {
 	t.Helper()
 
-	missing, body := got.Header().Get(origin.MissingField), got.Body.String()
+	missing, body := got.Header().Get(header.Missing), got.Body.String()
 	warns := missing != "" && (strings.Contains(x.line, " /vep/") || strings.Contains(x.line, " /variant_recoder/"))
 
 	wantStatus := http.StatusOK
@@ -171,7 +171,7 @@ func checkInOutage(t *testing.T, server string, x exchange, got, want *httptest.
 	switch {
 	case got.Code != wantStatus:
 		t.Errorf("beside %s: %s\ngot %d %.300s\nwant %d", server, x.line, got.Code, body, wantStatus)
-	case missing != want.Header().Get(origin.MissingField) && missing != "" && got.Header().Get("Cache-Control") != "no-store":
+	case missing != want.Header().Get(header.Missing) && missing != "" && got.Header().Get("Cache-Control") != "no-store":
 		t.Errorf("beside %s: %s lacks %s, and may be stored: %v", server, x.line, missing, got.Header())
 	case warns && !strings.Contains(body, "data_missing"):
 		t.Errorf("beside %s: %s\ngot %.300s\nwant the warning data_missing", server, x.line, body)
@@ -183,11 +183,11 @@ func checkInOutage(t *testing.T, server string, x exchange, got, want *httptest.
 func checkBesideLaterRelease(t *testing.T, x exchange, got, want *httptest.ResponseRecorder) {
 	t.Helper()
 
-	source, tags := got.Header().Get(origin.SourceField), want.Header().Get("Cache-Tag")
+	source, tags := got.Header().Get(header.Source), want.Header().Get("Cache-Tag")
 	ofLoadedSpecies := strings.Contains(tags, "species:homo_sapiens") || strings.Contains(tags, "species:avis_ficta")
 	sameAnswer := pinnedBody(got) == pinnedBody(want) &&
-		got.Header().Get(origin.MissingField) == want.Header().Get(origin.MissingField)
-	sameRelease := got.Header().Get(apispec.ReleaseField) == want.Header().Get(apispec.ReleaseField)
+		got.Header().Get(header.Missing) == want.Header().Get(header.Missing)
+	sameRelease := got.Header().Get(header.Release) == want.Header().Get(header.Release)
 
 	switch {
 	case got.Code != http.StatusOK:

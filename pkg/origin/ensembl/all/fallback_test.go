@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/fixture"
 	"mirrornet/pkg/test/kit/goldentest"
 )
@@ -73,11 +74,11 @@ func postLines(target, body string) question {
 func (s *site) expect(t *testing.T, q question, status int, source string) *httptest.ResponseRecorder {
 	t.Helper()
 	w := q.ask(s)
-	if got := w.Header().Get(origin.SourceField); w.Code != status || got != source {
+	if got := w.Header().Get(header.Source); w.Code != status || got != source {
 		t.Errorf("%s %s: %d from %q, want %d from %q: %.300s", q.method, q.target, w.Code, got, status, source, w.Body)
 	}
-	if !strings.Contains(w.Header().Get("Access-Control-Expose-Headers"), origin.SourceField) {
-		t.Errorf("%s: browsers cannot read %s", q.target, origin.SourceField)
+	if !strings.Contains(w.Header().Get("Access-Control-Expose-Headers"), header.Source) {
+		t.Errorf("%s: browsers cannot read %s", q.target, header.Source)
 	}
 
 	if w.Code == http.StatusOK {
@@ -91,7 +92,7 @@ func (s *site) expectPartial(t *testing.T, q question, status int) {
 	t.Helper()
 	w := s.expect(t, q, status, "local")
 
-	missing, caching := w.Header().Get(origin.MissingField), w.Header().Get("Cache-Control")
+	missing, caching := w.Header().Get(header.Missing), w.Header().Get("Cache-Control")
 	storedAsComplete := caching != "no-store" && !s.keepsVariants
 	if !strings.Contains(missing, "variation") || storedAsComplete {
 		t.Errorf("%s %s is missing %q, with the Cache-Control %q; want variation and no-store", q.method, q.target,
@@ -104,10 +105,10 @@ func (s *site) expectPartial(t *testing.T, q question, status int) {
 
 func (s *site) expectStorable(t *testing.T, name string, h http.Header) {
 	t.Helper()
-	c, release := s.Catalogue(), h.Get(apispec.ReleaseField)
+	c, release := s.Catalogue(), h.Get(header.Release)
 
 	served := release == c.Release || slices.Contains(c.OtherReleases, release)
-	if !served || !c.Fingerprints.Match(h.Get(apispec.FingerprintField)) {
+	if !served || !c.Fingerprints.Match(h.Get(header.Fingerprint)) {
 		t.Errorf("%s does not match the catalogue: %v", name, h)
 	}
 }
@@ -198,7 +199,7 @@ func testOwnSpecies(t *testing.T, s *site) {
 	goldentest.Get(s, "/info/species")
 
 	w := s.expect(t, getJSON(vepTarget), 200, "local")
-	if release := w.Header().Get(apispec.ReleaseField); release != s.genome.ReleaseName() {
+	if release := w.Header().Get(header.Release); release != s.genome.ReleaseName() {
 		t.Errorf("the species has release %s", release)
 	}
 	s.expect(t, getJSON("/info/assembly/human"), 200, "local")
@@ -220,7 +221,7 @@ func testElements(t *testing.T, s *site) {
 	} {
 		for _, mode := range []string{elements.Whole, elements.Part} {
 			q := postJSON("/lookup/id", body)
-			q.header[elements.Field] = mode
+			q.header[header.Elements] = mode
 
 			content, _ := elements.Content(s.expect(t, q, 200, source).Result())
 			encoded, _ := io.ReadAll(content)
@@ -231,7 +232,7 @@ func testElements(t *testing.T, s *site) {
 
 			for _, result := range results {
 				s.expectStorable(t, result.ID, result.Header)
-				if got := result.Header.Get(origin.SourceField); got != source {
+				if got := result.Header.Get(header.Source); got != source {
 					t.Errorf("%s %s: %s is from %q", mode, body, result.ID, got)
 				}
 			}

@@ -117,7 +117,7 @@ func compareGroups(t *testing.T, dumps string, questions []question) {
 
 			asked++
 			got := q.ask(folders[groups])
-			if refusal := advice.ParseRefusal(got.Header().Get(advice.RefusalField)); refusal != nil {
+			if refusal := advice.ParseRefusal(got.Header().Get("Ensembl-Refusal")); refusal != nil {
 				lacking[groups] = strings.Join(refusal.Missing[0].Groups, " ")
 			}
 
@@ -150,7 +150,7 @@ var listedName = regexp.MustCompile(`(?m)^\w+\t|internalName="\w+"`)
 
 // isWholeAnswer lets the mart list further names, because only the deferred tables can rule them out.
 func isWholeAnswer(q question, got, want *httptest.ResponseRecorder) bool {
-	if got.Code != want.Code || got.Header().Get(origin.MissingField) != want.Header().Get(origin.MissingField) {
+	if got.Code != want.Code || got.Header().Get("Ensembl-Missing") != want.Header().Get("Ensembl-Missing") {
 		return false
 	}
 	if q.matches(`/documentation/`) { // a page shows the examples that work

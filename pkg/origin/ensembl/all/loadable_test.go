@@ -61,7 +61,7 @@ func TestOriginWithoutSpecies(t *testing.T) {
 			}
 
 			got := q.ask(server)
-			isMarked := got.Header().Get(origin.MissingField) != ""
+			isMarked := got.Header().Get("Ensembl-Missing") != ""
 
 			isHonest := isRefusal(got) || isMarked || q.matches(needsNoData)
 			if !isHonest || got.Code >= http.StatusInternalServerError {
@@ -163,7 +163,7 @@ func TestLoadableSpecies(t *testing.T) {
 		}
 
 		got := q.ask(servers[c.server])
-		missing := got.Header().Get(origin.MissingField)
+		missing := got.Header().Get("Ensembl-Missing")
 		if missing != c.missing || !regexp.MustCompile(c.pattern).Match(got.Body.Bytes()) {
 			t.Errorf("%s: %s gives %.500q and lacks %q, want %q and %q", c.server, q, got.Body, missing, c.pattern, c.missing)
 		}

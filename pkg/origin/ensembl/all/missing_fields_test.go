@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/fixture"
 )
 
@@ -64,11 +65,11 @@ func TestAnEmptyFieldNeverCostsTheAnswer(t *testing.T) {
 
 func checkEmptyField(t *testing.T, server http.Handler, q question, lack string) {
 	if q.matches(`^POST /lookup`) {
-		q.header[elements.Field] = elements.Whole
+		q.header[header.Elements] = elements.Whole
 	}
 
 	w := q.ask(server)
-	if missing := w.Header().Get(origin.MissingField); w.Code != http.StatusOK || !strings.Contains(missing, lack) {
+	if missing := w.Header().Get(header.Missing); w.Code != http.StatusOK || !strings.Contains(missing, lack) {
 		t.Errorf("%s gives %d %.200q and lacks %q, want 200 and %s", q, w.Code, w.Body, missing, lack)
 	}
 	if q.matches(`/lookup`) { // it has neither warnings nor strict
@@ -124,7 +125,7 @@ func TestARefSeqNameTellsThatItNeedsOtherFeatures(t *testing.T) {
 			w := tt.ask(lacking)
 			told := w.Body.String()
 			if tt.inHeader {
-				told = w.Header().Get(origin.MissingField)
+				told = w.Header().Get(header.Missing)
 			}
 
 			if w.Code != tt.status || !strings.Contains(told, "otherfeatures") {
@@ -134,7 +135,7 @@ func TestARefSeqNameTellsThatItNeedsOtherFeatures(t *testing.T) {
 	}
 
 	other := questionOf(`/vep/human/hgvs {"hgvs_notations":["7:g.43810del","NOGENE:c.2del"]}`)
-	if missing := other.ask(lacking).Header().Get(origin.MissingField); missing != "" {
+	if missing := other.ask(lacking).Header().Get(header.Missing); missing != "" {
 		t.Errorf("%s lacks %q, want nothing", other, missing)
 	}
 }
@@ -145,7 +146,7 @@ func TestKnownVariantsWithoutFrequenciesAreMarked(t *testing.T) {
 		server := newOrigin(t, origin.Config{Modules: quickModules(), Genome: genome})
 
 		w := questionOf("/vep/human/region/1:131/C?strict=1").ask(server)
-		if got := w.Header().Get(origin.MissingField); w.Code != http.StatusOK || got != want {
+		if got := w.Header().Get(header.Missing); w.Code != http.StatusOK || got != want {
 			t.Errorf("INFO %s gives %d and lacks %q, want 200 and %q", info, w.Code, got, want)
 		}
 	}

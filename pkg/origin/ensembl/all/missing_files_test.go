@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/genome/reader/scores"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl/all"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/fixture"
 )
 
@@ -70,7 +71,7 @@ func TestServerWithOnlyGTF(t *testing.T) {
 
 	for _, q := range questions {
 		got, ofOwn := q.ask(ensembls), q.ask(own)
-		isMarked := ofOwn.Header().Get(origin.MissingField) != ""
+		isMarked := ofOwn.Header().Get(header.Missing) != ""
 
 		switch {
 		case ofOwn.Code != http.StatusOK, q.matches(`GRCh38|ENS[A-Z]+\d`): // the example is for other data
@@ -82,7 +83,7 @@ func TestServerWithOnlyGTF(t *testing.T) {
 			}
 		case isMarked != isRefusal(got):
 			t.Errorf("%s gives %d %.200s, but a lab's own genome lacks %q", q, got.Code, got.Body,
-				ofOwn.Header().Get(origin.MissingField))
+				ofOwn.Header().Get(header.Missing))
 		}
 	}
 
@@ -97,7 +98,7 @@ func TestServerWithOnlyGTF(t *testing.T) {
 		"/vep/human/region/1:131/C?LoF=1":           "funcgen, option:LoF, variation",
 	} {
 		w := questionOf(request).ask(ensembls)
-		if got := w.Header().Get(origin.MissingField); w.Code != http.StatusOK || got != want {
+		if got := w.Header().Get(header.Missing); w.Code != http.StatusOK || got != want {
 			t.Errorf("%s gives %d and lacks %q, want 200 and %q", request, w.Code, got, want)
 		}
 	}
@@ -110,7 +111,7 @@ func TestServerWithOnlyGTF(t *testing.T) {
 		`/vep/human/region {"variants":["1 131 . A C","rs699"]}`} {
 		for _, mode := range []string{"", elements.Whole} {
 			q := questionOf(request)
-			q.header[elements.Field] = mode
+			q.header[header.Elements] = mode
 
 			if w := q.ask(ensembls); !isRefusal(w) {
 				t.Errorf("%s, with the elements %q, gives %d %.200s, want a refusal", request, mode, w.Code, w.Body)
@@ -182,7 +183,7 @@ func compareWithLabAlone(t *testing.T, alone *origin.Handler, beside, keeping ht
 			return w.Code != http.StatusOK || len(labMarks.FindAllString(w.Body.String(), -1)) < len(marks)
 		}
 
-		if w := q.ask(beside); loses(w) && !strings.Contains(w.Header().Get(origin.MissingField), "local-") {
+		if w := q.ask(beside); loses(w) && !strings.Contains(w.Header().Get(header.Missing), "local-") {
 			t.Errorf("%s loses the lab's data in silence: %d %.200s", q, w.Code, w.Body)
 		}
 		if w := q.ask(keeping); loses(w) {
@@ -220,7 +221,7 @@ func checkWhoAnswersALab(t *testing.T, s *site) {
 		}
 		w := s.expect(t, q, http.StatusOK, tt.source)
 
-		missing := w.Header().Get(origin.MissingField)
+		missing := w.Header().Get(header.Missing)
 		if !regexp.MustCompile(tt.has).Match(w.Body.Bytes()) || !strings.Contains(missing, tt.missing) {
 			t.Errorf("%s lacks %q and gives %.300s, want %q and %s", tt.request, missing, w.Body, tt.missing, tt.has)
 		}
@@ -235,12 +236,12 @@ func checkWhoAnswersALab(t *testing.T, s *site) {
 	}
 
 	q := questionOf(`/vep/human/id {"ids":["rs3"]}`)
-	q.header[elements.Field] = elements.Whole
+	q.header[header.Elements] = elements.Whole
 
 	content, _ := elements.Content(q.ask(s).Result())
 	encoded, _ := io.ReadAll(content)
 	results, err := elements.Decode(encoded, 1)
-	if err != nil || !strings.Contains(results[0].Header.Get(origin.MissingField), "local-variants") {
+	if err != nil || !strings.Contains(results[0].Header.Get(header.Missing), "local-variants") {
 		t.Errorf("the elements of %s are %v (%v), want one that lacks the lab's variants", q, results, err)
 	}
 }

@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genome/genomedb"
-	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl/all"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/fixture"
 	"mirrornet/pkg/test/kit/goldentest"
 )
@@ -84,7 +84,7 @@ var patterns sync.Map // of *regexp.Regexp, by its text
 
 // isRefusal reports whether a response refuses its request, and tells what to load.
 func isRefusal(w *httptest.ResponseRecorder) bool {
-	refusal := advice.ParseRefusal(w.Header().Get(advice.RefusalField))
+	refusal := advice.ParseRefusal(w.Header().Get(header.Refusal))
 	hasAdvice := refusal != nil && refusal.Remedy != ""
 	return w.Code == http.StatusBadRequest && hasAdvice
 }
@@ -144,7 +144,7 @@ func compareLackingServers(t *testing.T, file string) *apispec.Catalogue {
 	var answers []*httptest.ResponseRecorder
 	for _, q := range everyQuestion(full.Catalogue()) {
 		w := q.ask(full)
-		if missing := w.Header().Get(origin.MissingField); missing != "" {
+		if missing := w.Header().Get(header.Missing); missing != "" {
 			t.Errorf("%s: the full server lacks %s", q, missing)
 		}
 		if w.Code == http.StatusOK {
@@ -174,7 +174,7 @@ func compareLackingServers(t *testing.T, file string) *apispec.Catalogue {
 
 // judge returns what is wrong with the answer of a server that has the lack, or "".
 func (l lack) judge(q question, got, full *httptest.ResponseRecorder) string {
-	isMarked := got.Header().Get(origin.MissingField) != ""
+	isMarked := got.Header().Get(header.Missing) != ""
 
 	switch {
 	case isMarked && !q.matches(l.marked):

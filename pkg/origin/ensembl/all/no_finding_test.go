@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/fixture"
 )
 
@@ -127,7 +128,7 @@ func TestBatchIsRefusedOnlyForIDsOfAnotherSpecies(t *testing.T) {
 		w := q.ask(h)
 
 		var named []string
-		if refusal := advice.ParseRefusal(w.Header().Get(advice.RefusalField)); refusal != nil {
+		if refusal := advice.ParseRefusal(w.Header().Get(header.Refusal)); refusal != nil {
 			for _, lack := range refusal.Missing {
 				named = append(named, lack.Species...)
 			}

@@ -144,12 +144,12 @@ func comparePartialOrigins(t *testing.T, file string, questions []question, inSh
 			known = want[i]
 			got := q.ask(partial)
 			neverForwarded := neverForwards(cfg.Modules, q.target)
-			if got.Header().Get(origin.SourceField) != "local" || !isAPI(q.target) || neverForwarded {
+			if got.Header().Get("Ensembl-Source") != "local" || !isAPI(q.target) || neverForwarded {
 				continue
 			}
 
 			// Only a request that the upstream server refuses gets a partial response.
-			if got.Header().Get(origin.MissingField) != "" && want[i].Code >= http.StatusBadRequest {
+			if got.Header().Get("Ensembl-Missing") != "" && want[i].Code >= http.StatusBadRequest {
 				continue
 			}
 
@@ -201,7 +201,7 @@ func TestEveryBatchWithAnUnknownElementIsForwarded(t *testing.T) {
 
 			x := e.Spec.Examples[0]
 			q := question{http.MethodPost, x.Target, x.Body, map[string]string{"Content-Type": apispec.JSON}}
-			if source := q.ask(partial).Header().Get(origin.SourceField); source != "local" {
+			if source := q.ask(partial).Header().Get("Ensembl-Source"); source != "local" {
 				t.Errorf("%s: the example is answered by %q", e.Spec.ID, source)
 			}
 
@@ -213,7 +213,7 @@ func TestEveryBatchWithAnUnknownElementIsForwarded(t *testing.T) {
 			body, _ := json.Marshal(fields)
 			q.body = string(body)
 
-			if source := q.ask(partial).Header().Get(origin.SourceField); source != "upstream" {
+			if source := q.ask(partial).Header().Get("Ensembl-Source"); source != "upstream" {
 				t.Errorf("%s: a batch with an unknown element is answered by %q", e.Spec.ID, source)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/all"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/test/kit/fixture"
 	"mirrornet/pkg/test/kit/goldentest"
@@ -95,7 +96,7 @@ func TestReplicaRefusesOrForwardsWhatItLacks(t *testing.T) {
 			t.Errorf("a stream gets %d %s", w.Code, w.Body)
 		}
 
-		progress := goldentest.Get(replica, apispec.WellKnown).Header().Get(apispec.PullField)
+		progress := goldentest.Get(replica, apispec.WellKnown).Header().Get(header.Pull)
 		if progress != "serial=2, done=1, total=4, failing=?0" {
 			t.Errorf("the catalogue comes with the progress %q", progress)
 		}
@@ -125,7 +126,7 @@ func TestReplicaRefusesOrForwardsWhatItLacks(t *testing.T) {
 			replica.SetFallbackRelease("115", "", nil)
 			goldentest.CheckResponses(t, replica, map[string]string{lacked: c.want})
 
-			if from := goldentest.Get(replica, held).Header().Get(origin.SourceField); from != "local" {
+			if from := goldentest.Get(replica, held).Header().Get(header.Source); from != "local" {
 				t.Errorf("a held species is answered by %q", from)
 			}
 		})

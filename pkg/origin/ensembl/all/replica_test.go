@@ -106,7 +106,7 @@ func TestReplicaGivesTheExamplesTheSameBytesOr421(t *testing.T) {
 				continue
 			}
 
-			for _, header := range []map[string]string{{elements.Field: elements.Part}, {"Accept": apispec.NDJSON}} {
+			for _, header := range []map[string]string{{"Mirror-Elements": elements.Part}, {"Accept": apispec.NDJSON}} {
 				other := q
 				other.header = maps.Clone(q.header)
 				maps.Copy(other.header, header)

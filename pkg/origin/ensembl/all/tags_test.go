@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/origin"
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/goldentest"
 )
 
@@ -41,7 +41,7 @@ func TestTagsAndScopes(t *testing.T) {
 	} {
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, httptest.NewRequest("GET", tt.target, nil))
-		tags, field := strings.Split(w.Header().Get("Cache-Tag"), ", "), w.Header().Get(apispec.FingerprintField)
+		tags, field := strings.Split(w.Header().Get("Cache-Tag"), ", "), w.Header().Get(header.Fingerprint)
 		for _, want := range append(strings.Fields(tt.tags), "release:115") {
 			if !slices.Contains(tags, want) {
 				t.Errorf("%s: status %d, tags %q; want %s", tt.target, w.Code, tags, want)

@@ -61,7 +61,7 @@ func TestUpstreamWithoutSearch(t *testing.T) {
 	}
 
 	w := goldentest.Get(mirror, target("human", "BRAF"))
-	if !strings.Contains(w.Header().Get("Cache-Control"), "max-age") || w.Header().Get(origin.SourceField) != "upstream" {
+	if !strings.Contains(w.Header().Get("Cache-Control"), "max-age") || w.Header().Get("Ensembl-Source") != "upstream" {
 		t.Errorf("the headers are %v", w.Header())
 	}
 

@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/search"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // awkwardNames are the names of the genes G0, G1 and so on. G0 also has the synonyms CYCB1 and NA.
@@ -164,7 +165,7 @@ func checkSplitting(t *testing.T, h http.Handler) {
 
 func checkTitles(t *testing.T, h http.Handler) {
 	w := postText(h, "", "symbol\nFLC\n")
-	if got, note := outcomes(t, w), w.Header().Get(apispec.InputField); got != "G3" || note != `title="symbol"` {
+	if got, note := outcomes(t, w), w.Header().Get(header.Input); got != "G3" || note != `title="symbol"` {
 		t.Errorf("a list with a title gives %s (%s), want G3 and the title in the header", got, note)
 	}
 	if w := postText(h, "", "symbol\n"); w.Code != http.StatusBadRequest {
@@ -182,7 +183,7 @@ func checkColumnOfTable(t *testing.T, h http.Handler) {
 		{"&input_column=partner", "G4", `column=3, title="partner", empty-cells=1`},
 	} {
 		w := postText(h, c.query, table)
-		got, note := outcomes(t, w), w.Header().Get(apispec.InputField)
+		got, note := outcomes(t, w), w.Header().Get(header.Input)
 		if got != c.want || note != c.note {
 			t.Errorf("%q gives %s (%s), want %s (%s)", c.query, got, note, c.want, c.note)
 		}

@@ -129,7 +129,7 @@ func TestPositionsAreNoElementsOfABatch(t *testing.T) {
 	h := sampleOrigin(t)
 
 	for item, isElement := range map[string]bool{"rs699": true, fits: false, "7:43810:C:T": false, "7:g.43810C>A": false} {
-		part := ask(h, "/vep/human/id", "ids", []string{"rs699", item}, elements.Field, elements.Part)
+		part := ask(h, "/vep/human/id", "ids", []string{"rs699", item}, "Mirror-Elements", elements.Part)
 		single := ask(h, "/vep/human/id/"+strings.ReplaceAll(item, ">", "%3E"), "", nil)
 
 		isSplit, isStored := part.Code == http.StatusOK, single.Header().Get("Cache-Control") != "no-store"

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // count adds a server's response to the summary.
@@ -41,7 +42,7 @@ func (rt *Router) count(ex *exchange, a *answer) {
 	}
 
 	// The user may want to know which answers still depend on that server.
-	isForwarded := s.client.upstream != nil && strings.Contains(a.Header.Get("Ensembl-Source"), "upstream")
+	isForwarded := s.client.upstream != nil && strings.Contains(a.Header.Get(header.Source), "upstream")
 	if result == answered && isForwarded {
 		result, detail = forwarded, s.client.upstream.describeAnswers()
 	}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/status"
 )
 
@@ -244,7 +245,7 @@ func (h *holdings) addSpecies(d document, absent []string) {
 
 	h.otherReleases = map[string]int{}
 	for _, species := range list.Species {
-		isOnlyOffered := species.Assembly == "" && strings.Contains(d.header.Get("Ensembl-Missing"), "other-species")
+		isOnlyOffered := species.Assembly == "" && strings.Contains(d.header.Get(header.Missing), "other-species")
 		if isOnlyOffered || slices.Contains(absent, species.Name) {
 			continue
 		}
@@ -283,9 +284,9 @@ func (c client) identify(ctx context.Context, base *url.URL) (identification, er
 		return identification{}, err
 	}
 
-	found := identification{labels: []label{labelOf(data.header)}, mirrored: data.header.Get("Ensembl-Source") != ""}
-	found.release = printable(data.header.Get(apispec.ReleaseField))
-	found.sample = data.header.Get(apispec.DataField) == apispec.SampleData
+	found := identification{labels: []label{labelOf(data.header)}, mirrored: data.header.Get(header.Source) != ""}
+	found.release = printable(data.header.Get(header.Release))
+	found.sample = data.header.Get(header.Data) == apispec.SampleData
 	if found.release == "" && len(list.Releases) > 0 {
 		found.release = fmt.Sprint(list.Releases[0])
 	}
@@ -310,7 +311,7 @@ func (c client) identify(ctx context.Context, base *url.URL) (identification, er
 			return found, nil
 
 		// Local data without human answers too, and the upstream's first answer has a new label.
-		case data.header.Get("Ensembl-Source") == "local":
+		case data.header.Get(header.Source) == "local":
 			return found, nil
 		}
 	}
@@ -349,7 +350,7 @@ func (c client) listedHuman(ctx context.Context, base *url.URL) (assembly string
 			return printable(species.Assembly), species.Assembly != ""
 		}
 	}
-	return "", listed.header.Get("Ensembl-Source") == "upstream" && listed.header.Get("Ensembl-Missing") == ""
+	return "", listed.header.Get(header.Source) == "upstream" && listed.header.Get(header.Missing) == ""
 }
 
 // baseURL returns a URL without credentials, query and final slash.

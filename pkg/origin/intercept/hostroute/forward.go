@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // exchange is a client's request on its way to a server.
@@ -201,7 +201,7 @@ func (ex *exchange) adapt(a *answer) {
 		a.Header.Del(name)
 	}
 	a.Header.Set("Cache-Control", "no-store")
-	a.Header.Del(advice.OptionalField)
+	a.Header.Del(header.Optional)
 
 	// pybiomart's requests-cache ignores no-store, and would repeat this answer in a run with other data.
 	a.Header.Set("Vary", "*")

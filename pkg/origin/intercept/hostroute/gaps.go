@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/protocol/header"
 )
 
 // These limits bound the summary, and the memory for it.
@@ -154,7 +155,7 @@ func (g *gaps) askAboutSpecies() {
 	for _, species := range g.species {
 		got := g.server.client.prompt().get(ctx, g.server.regions.named.url, "/info/assembly/"+url.PathEscape(species))
 
-		if refusal := advice.ParseRefusal(got.header.Get(advice.RefusalField)); refusal != nil {
+		if refusal := advice.ParseRefusal(got.header.Get(header.Refusal)); refusal != nil {
 			g.addRefusal(refusal, "")
 		} else {
 			g.add("Answers lack the genes of "+species+".", errorMessage(string(got.body)))

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 const restSite, martSite = "https://rest.ensembl.org", "https://www.ensembl.org" + martPath + "?"
@@ -113,7 +114,7 @@ func TestSummaryTellsWhatWasMissing(t *testing.T) {
 func TestSummaryOfManyRefusalsIsShort(t *testing.T) {
 	refuse := func(w http.ResponseWriter, r *http.Request) {
 		refusal := genomedb.RefuseFor(advice.Data{}.NoDumps(r.FormValue("of"), "core"), "No %s.", r.FormValue("id"))
-		w.Header().Set(advice.RefusalField, refusal.Unloaded.Field())
+		w.Header().Set(header.Refusal, refusal.Unloaded.Field())
 		io.WriteString(w, "Words that no program reads")
 	}
 

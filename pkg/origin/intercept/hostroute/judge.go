@@ -15,6 +15,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/protocol/header"
 )
 
 const (
@@ -57,10 +58,10 @@ var martError = regexp.MustCompile(`^(?:Query ERROR: (?:caught \S+ )?|(Problem r
 
 // judge may read the start of a response, which can still be relayed.
 func (ex *exchange) judge(a *answer) verdict {
-	v := verdict{missing: strings.Fields(strings.ReplaceAll(a.Header.Get("Ensembl-Missing"), ",", " "))}
-	v.refusal = advice.ParseRefusal(a.Header.Get(advice.RefusalField))
+	v := verdict{missing: strings.Fields(strings.ReplaceAll(a.Header.Get(header.Missing), ",", " "))}
+	v.refusal = advice.ParseRefusal(a.Header.Get(header.Refusal))
 
-	if optional := advice.ParseRefusal(a.Header.Get(advice.OptionalField)); optional != nil {
+	if optional := advice.ParseRefusal(a.Header.Get(header.Optional)); optional != nil {
 		for _, lack := range optional.Missing {
 			v.optional = append(v.optional, lack.Need)
 		}

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 const mainMart = "ENSEMBL_MART_ENSEMBL"
@@ -147,7 +148,7 @@ func (id identity) String() string {
 type label struct{ release, fingerprint, source string }
 
 func labelOf(h http.Header) label {
-	return label{h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField), h.Get("Ensembl-Source")}
+	return label{h.Get(header.Release), h.Get(header.Fingerprint), h.Get(header.Source)}
 }
 
 // contradicts reports whether two labels give the same part of the data different contents.
@@ -165,7 +166,7 @@ func (rt *Router) check(ctx context.Context, s *server, from *region, p apispec.
 		!strings.Contains(h.Get("Cache-Tag"), speciesLabel)
 
 	switch {
-	case h.Get(apispec.DataField) == apispec.SampleData:
+	case h.Get(header.Data) == apispec.SampleData:
 		return errors.New("answered from the sample genome, which no name of Ensembl gets")
 	case l.release == "" && l.fingerprint == "": // pages and some errors come from no data
 		return nil

@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // maxRepeatable is the length up to which a body is held while its data is loaded. The mart has the same limit.
@@ -222,7 +223,7 @@ func (rt *Router) answerInstead(w http.ResponseWriter, ex *exchange, err error) 
 	case isOfLoad: // scripts repeat a request after 5xx, and take 400 and 404 for an unknown ID
 		rt.tally.add(hostname(r.URL.Host), refused, "the data was not downloaded")
 		if failure.refusal != nil {
-			w.Header().Set(advice.RefusalField, failure.refusal.Field())
+			w.Header().Set(header.Refusal, failure.refusal.Field())
 		}
 		writeRefusal(w, r, http.StatusForbidden, err.Error())
 	default:

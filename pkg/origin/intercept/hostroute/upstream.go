@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/words"
 )
 
@@ -73,7 +74,7 @@ func (rt *Router) askUpstreamFirst(ex *exchange, supply Supply) (*answer, error)
 	tried := map[string]bool{}
 	isTried := func(n advice.Need) bool { return tried[fmt.Sprint(n)] }
 
-	ex.header.Set(advice.OptionalField, "name them")
+	ex.header.Set(header.Optional, "name them")
 	for {
 		a, err := rt.askAcrossSwitch(ex)
 		if err != nil || a.StatusCode != http.StatusFailedDependency {
@@ -103,7 +104,7 @@ func (rt *Router) askUpstreamFirst(ex *exchange, supply Supply) (*answer, error)
 		}
 	}
 
-	ex.header.Del(advice.OptionalField)
+	ex.header.Del(header.Optional)
 	return rt.askAcrossSwitch(ex)
 }
 

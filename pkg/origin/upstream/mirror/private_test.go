@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/standin"
 )
 
@@ -128,7 +129,7 @@ func TestNextRunFollowsTheReleaseAtOnce(t *testing.T) {
 			r.setRelease(c.number)
 			r.server.SetDelay(c.delay)
 			r.startRun()
-			if got := ask(r.mirror, "", "B").Header().Get(apispec.ReleaseField); got != c.release {
+			if got := ask(r.mirror, "", "B").Header().Get(header.Release); got != c.release {
 				t.Errorf("%+v: the first answer is labelled with release %q", c, got)
 			}
 			r.want("A", c.release)

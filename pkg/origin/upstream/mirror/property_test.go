@@ -17,7 +17,7 @@ import (
 
 	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/origin/upstream"
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/standin"
 )
 
@@ -187,7 +187,7 @@ func (s *story) request(t *rapid.T, cacheControl string, requests ...[]string) {
 		genes := readGenes(w, wanted)
 		for _, id := range wanted {
 			if genes[id] != nil {
-				checkRelease(t, *genes[id], w.Header().Get(apispec.ReleaseField))
+				checkRelease(t, *genes[id], w.Header().Get(header.Release))
 			} else if isStored(id) {
 				t.Fatalf("%s is stored, and was not found: %d %s", id, w.Code, w.Body)
 			}

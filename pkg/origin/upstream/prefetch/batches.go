@@ -22,8 +22,8 @@ const (
 	// maxBatch is the public server's limit for /variation, which is lower than its documentation says.
 	maxBatch = 200
 
-	// With this header, a mirror answers a batch from its elements or with 204. Edges send it too.
-	elementsField, onlyElements = "Mirror-Elements", "part"
+	// With this value of [header.Elements], a mirror answers a batch from its elements or with 204. Edges send it too.
+	onlyElements = "part"
 )
 
 // postLimit finds the limit in Ensembl's message about a POST with too many elements.

@@ -31,7 +31,7 @@ func run(t *testing.T, o Options, text string, answer answerer) (result Result, 
 		json.NewDecoder(r.Body).Decode(&batch)
 		ids, line := append(batch.IDs, batch.Symbols...), r.RequestURI
 		if r.Method == http.MethodPost {
-			line = fmt.Sprintf("POST %s %s %s", line, strings.Join(ids, ""), r.Header.Get(elementsField))
+			line = fmt.Sprintf("POST %s %s %s", line, strings.Join(ids, ""), r.Header.Get("Mirror-Elements"))
 			line = strings.TrimSpace(line + strings.TrimSuffix(" "+r.Header.Get("Cache-Control"), "max-stale"))
 		}
 
@@ -56,7 +56,7 @@ func TestBatchesFollowWhatTheServerTakes(t *testing.T) {
 	const tooLarge = `{"error":"POST message too large. You have submitted 3 elements but a limit of 2 is in place."}`
 	above := func(most, status int, body string) func(*http.Request, []string) (int, string) {
 		return func(r *http.Request, ids []string) (int, string) {
-			isOrdinary := status == http.StatusNoContent && r.Header.Get(elementsField) == ""
+			isOrdinary := status == http.StatusNoContent && r.Header.Get("Mirror-Elements") == ""
 			if len(ids) > most && !isOrdinary {
 				return status, body
 			}

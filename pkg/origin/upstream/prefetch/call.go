@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/util/wake"
 )
@@ -28,7 +29,7 @@ type call struct {
 	body   string // empty for GET
 
 	wantsBody    bool // the caller reads the response
-	onlyElements bool // see elementsField
+	onlyElements bool // see [header.Elements]
 	renew        bool // the mirror must ask its server
 }
 
@@ -78,23 +79,23 @@ func (f *fetcher) watchServer(r *response) {
 func (f *fetcher) send(ctx context.Context, c call, cacheControl string) (r *response) {
 	r = &response{header: http.Header{}, wanted: c.wantsBody}
 
-	method, header := http.MethodGet, acceptJSON()
+	method, h := http.MethodGet, acceptJSON()
 	if c.body != "" {
 		method = http.MethodPost
-		header.Set("Content-Type", apispec.JSON)
+		h.Set("Content-Type", apispec.JSON)
 	}
 	if c.onlyElements {
-		header.Set(elementsField, onlyElements)
+		h.Set(header.Elements, onlyElements)
 	}
 	if cacheControl != "" {
-		header.Set("Cache-Control", cacheControl)
+		h.Set("Cache-Control", cacheControl)
 	}
 
 	request, err := http.NewRequestWithContext(ctx, method, c.target, strings.NewReader(c.body))
 	if err != nil {
 		return &response{status: http.StatusBadRequest, body: []byte(err.Error())}
 	}
-	request.Header = header
+	request.Header = h
 	request.RequestURI = c.target
 	request.RemoteAddr = "127.0.0.1:0"
 

@@ -73,7 +73,7 @@ func TestStartOfALongBodyMayEndAnywhere(t *testing.T) {
 
 func TestPageOfAnOriginIsAnAnswer(t *testing.T) {
 	resp := response(200, apispec.HTML)
-	resp.Header.Set(apispec.ReleaseField, "115")
+	resp.Header.Set("Ensembl-Release", "115")
 	if got := Of(resp, []byte("<!doctype html>"), true, apispec.HTML); got != Answer {
 		t.Errorf("got %d", got)
 	}

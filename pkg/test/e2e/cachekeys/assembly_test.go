@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/fixture"
 	"mirrornet/pkg/test/kit/pools"
 	"mirrornet/pkg/test/sim/rig"
@@ -81,7 +82,7 @@ func (v version) mirror(t *testing.T, host string) *origin.Handler {
 type unlabelled struct{ http.ResponseWriter }
 
 func (w unlabelled) WriteHeader(status int) {
-	w.Header().Del(apispec.FingerprintField)
+	w.Header().Del(header.Fingerprint)
 	w.Header().Del("Cache-Tag")
 	w.ResponseWriter.WriteHeader(status)
 }

@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/fixture"
 	"mirrornet/pkg/test/kit/stableids"
@@ -92,7 +93,7 @@ func batchNamesMissingSpecies(t *testing.T, n *rig.Network, ids []string) {
 func batchIsCompressed(t *testing.T, n *rig.Network, ids []string) {
 	e := n.Edge("europe-1")
 	text := idList(ids[:100]...)
-	results := call(e.Origin.Caller, lookupID, text, elements.Field, elements.Part)
+	results := call(e.Origin.Caller, lookupID, text, header.Elements, elements.Part)
 	if got, plain := len(results.Body), len(e.Origin.Post(lookupID, text).Body); got > plain/2 {
 		t.Errorf("the results take %d bytes, and the ordinary response %d", got, plain)
 	}
@@ -175,7 +176,7 @@ func batchOfOldOrigin(t *testing.T, n *rig.Network, ids []string) {
 	h := e.Origin.Handler()
 
 	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
-		r.Header.Del(elements.Field)
+		r.Header.Del(header.Elements)
 		h.ServeHTTP(w, r)
 	})
 	expect(t, e, lookupID, idList(ids[:2]...), "stored", 2)

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/martquery"
 	"mirrornet/pkg/test/kit/fixture"
 	"mirrornet/pkg/test/sim/rig"
@@ -90,7 +91,7 @@ func martResultDependsOnAllData(t *testing.T, _ *rig.Network, e *rig.Edge) {
 	tags := strings.Split(got.Get("Cache-Tag"), ", ")
 
 	hasTags := slices.Contains(tags, "biomart") && slices.Contains(tags, "species:homo_sapiens")
-	if !hasTags || !strings.HasPrefix(got.Get(apispec.FingerprintField), apispec.AllData+"=") {
+	if !hasTags || !strings.HasPrefix(got.Get(header.Fingerprint), apispec.AllData+"=") {
 		t.Errorf("got %v, want the tags of BioMart and the species, and the fingerprint of all data", got)
 	}
 }
@@ -316,7 +317,7 @@ func TestMartRequestsAreNeverForwarded(t *testing.T) {
 		e := n.Edge("europe-1")
 
 		got := postForm(e.Caller, geneNames(humanMart, brafID, "unknown"))
-		if source := got.Header.Get(origin.SourceField); !isText(got, "BRAF\n") || source != "local" {
+		if source := got.Header.Get(header.Source); !isText(got, "BRAF\n") || source != "local" {
 			t.Errorf("human: got %v from %q, want BRAF from local data", got, source)
 		}
 		wantText(t, "chicken", postForm(e.Caller, geneNames("ggallus_gene_ensembl", brafID)), queryError, "origin load")

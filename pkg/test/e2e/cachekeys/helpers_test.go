@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl/all"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/kit/pools"
 	"mirrornet/pkg/test/sim/rig"
@@ -129,7 +129,7 @@ func compare(t testing.TB, e *rig.Edge, target, text string, fields ...string) s
 	}
 
 	for _, name := range []string{"Content-Type", "Cache-Control", "Ensembl-Release", "Ensembl-Data", "Etag",
-		"Cache-Tag", "Content-Encoding", elements.Field} {
+		"Cache-Tag", "Content-Encoding", header.Elements} {
 		g, w := got.Header.Get(name), want.Header.Get(name)
 
 		mayDiffer := text != "" && (name == "Cache-Tag" || strings.HasPrefix(w, "W/"))

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/rig"
 )
 
@@ -49,7 +50,7 @@ func TestRefusalIsAValue(t *testing.T) {
 }
 
 func lacksOf(r *rig.Response) string {
-	refusal := advice.ParseRefusal(r.Header.Get(advice.RefusalField))
+	refusal := advice.ParseRefusal(r.Header.Get(header.Refusal))
 	if refusal == nil {
 		return ""
 	}
@@ -79,7 +80,7 @@ func TestRuleSpeaksBeforeTheHandler(t *testing.T) {
 
 	got := httptest.NewRecorder()
 	server.ServeHTTP(got, httptest.NewRequest("GET", "/probe/human", nil))
-	if advice.ParseRefusal(got.Header().Get(advice.RefusalField)) == nil {
+	if advice.ParseRefusal(got.Header().Get(header.Refusal)) == nil {
 		t.Errorf("got %d %s, want a refusal", got.Code, got.Body)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/origin"
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/fixture"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -146,7 +146,7 @@ func TestReleasesOfSpecies(t *testing.T) {
 				expectCached(t, e, tt.target, tt.body)
 
 				got := call(e.Origin.Caller, tt.target, tt.body)
-				release, data := got.Header.Get(apispec.ReleaseField), got.Header.Get(apispec.DataField)
+				release, data := got.Header.Get(header.Release), got.Header.Get(header.Data)
 				if release != tt.release || data != tt.data || !strings.Contains(got.Body, tt.has) {
 					t.Errorf("%s %s: release %q, data %q, %s; want %q, %q, %s", tt.target, tt.body, release, data, got.Body,
 						tt.release, tt.data, tt.has)

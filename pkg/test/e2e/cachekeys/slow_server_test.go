@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/test/sim/standin"
 )
@@ -146,7 +147,7 @@ func TestSlowMirrorWithoutACatalogue(t *testing.T) {
 			switch r.URL.Path {
 			case apispec.WellKnown:
 				status := apispec.UpstreamStatus{State: apispec.UpstreamSlow, TimeoutSeconds: 600}
-				w.Header().Set(apispec.UpstreamField, status.Field())
+				w.Header().Set(header.Upstream, status.Field())
 				w.WriteHeader(http.StatusServiceUnavailable)
 			case "/thing/x":
 				time.Sleep(50 * time.Second)

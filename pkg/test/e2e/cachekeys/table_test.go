@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/kit/fixture"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -77,7 +78,7 @@ func listsShareATableButNotItsNote(t *testing.T, e *rig.Edge) {
 		got := e.Do(http.MethodPost, geneTable+c.query, c.body, "Content-Type", apispec.Plain)
 		must(t, got.Err)
 
-		note := got.Header.Get(apispec.InputField)
+		note := got.Header.Get(header.Input)
 		if note != c.note || strings.Count(got.Body, "\tsymbol\t") != 2 || strings.Contains(got.Body, "BRAF") {
 			t.Errorf("%q gives %s (%s), want BRCA2 and IRAK1 (%s)", c.body, got.Body, note, c.note)
 		}

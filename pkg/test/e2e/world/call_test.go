@@ -68,7 +68,7 @@ func (r *reply) exchange(client *http.Client) error {
 
 func (r reply) took() time.Duration { return r.end.Sub(r.begin) }
 func (r reply) succeeded() bool     { return r.err == nil && r.status == http.StatusOK }
-func (r reply) release() string     { return r.header.Get(apispec.ReleaseField) }
+func (r reply) release() string     { return r.header.Get("Ensembl-Release") }
 func (r reply) cacheStatus() string { return strings.Join(r.header["Cache-Status"], ", ") }
 func (r reply) count(s string) int  { return bytes.Count(r.text, []byte(s)) }
 func (r reply) has(s string) bool   { return r.count(s) > 0 }

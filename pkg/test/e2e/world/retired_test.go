@@ -61,7 +61,7 @@ func (r *round) acceptsSignature(h *host, key string) bool {
 
 	asked := fetch.Asked{Method: http.MethodGet, Target: targets[0], Authority: siteOf(h.region).host()}
 	header := http.Header{"Accept": {"application/json"}}
-	header.Set(fetch.HopField, keys.Sign(fetch.Hop{Node: r.added.name, At: time.Now()}, asked))
+	header.Set("Mirror-Hop", keys.Sign(fetch.Hop{Node: r.added.name, At: time.Now()}, asked))
 
 	rejected := r.metric(h, badSignatures)
 	_, _, sendErr := localRequest(r.patient, h, "http://"+asked.Authority+asked.Target, header, nil)

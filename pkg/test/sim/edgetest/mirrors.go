@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/test/sim/standin"
 )
@@ -106,7 +107,7 @@ func (m *FakeMirror) serveBatch(w http.ResponseWriter, r *http.Request, state Mi
 	}
 
 	w.Header().Set("Ensembl-Source", m.source)
-	switch mode := r.Header.Get(elements.Field); {
+	switch mode := r.Header.Get(header.Elements); {
 	case state.Whole && mode == elements.Part:
 		elements.Decline(w)
 	case !state.Whole && (mode == elements.Part || mode == elements.Whole):

@@ -20,8 +20,8 @@ import (
 	"mirrornet/pkg/cache/fileparts"
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/cache/store/disk"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/rig"
-	"mirrornet/pkg/transport/gzipbody"
 )
 
 const (
@@ -260,7 +260,7 @@ func (s *FileScene) OfferGzip(contentType, content string, coded []byte) {
 			s.whole.Add(1)
 			h.Set("Content-Encoding", "gzip")
 			h.Set("ETag", `"v1-gzip"`)
-			h.Set(gzipbody.LengthField, strconv.Itoa(len(content)))
+			h.Set(header.ContentLength, strconv.Itoa(len(content)))
 			w.Write(coded)
 		}
 	})
