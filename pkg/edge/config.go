@@ -142,6 +142,6 @@ func (e *Edge) topologySettings() topology.Settings {
 
 func (e *Edge) cacheSettings() httpcache.Settings {
 	s := e.settings.Load()
-	return httpcache.Settings{Store: e.store, Now: e.deps.Now, Logger: e.deps.Logger, Metrics: e.deps.Metrics,
-		Timeout: s.Timeout, BodyTimeout: s.BodyTimeout, MaxObject: s.MaxObject, RefuseIncomplete: s.RefuseIncompleteFiles}
+	return httpcache.Settings{Timeout: s.Timeout, BodyTimeout: s.BodyTimeout, MaxObject: s.MaxObject,
+		RefuseIncomplete: s.RefuseIncompleteFiles}
 }

@@ -88,7 +88,7 @@ func New(id Identity, deps Deps, s Settings) (*Edge, error) {
 
 	e.fetcher = e.newFetcher()
 	e.datasets = newDatasets(e.newDefaultDataset())
-	e.cache = e.newCache(deps.Tiers.Disk, e.cacheSettings)
+	e.cache = e.newCache(e.store, deps.Tiers.Disk, e.cacheSettings)
 	e.files = e.newFileMirror()
 	e.connectCache(e.datasets.standard)
 	e.buildRequestPath()
@@ -115,9 +115,10 @@ func (e *Edge) newFetcher() *fetch.Client {
 	})
 }
 
-// newCache returns a cache whose long bodies go to disk, which may be nil.
-func (e *Edge) newCache(diskTier *disk.Store, settings func() httpcache.Settings) *httpcache.Cache {
+// newCache returns a cache that keeps its responses in db. Long bodies go to diskTier, which may be nil.
+func (e *Edge) newCache(db store.Store, diskTier *disk.Store, settings func() httpcache.Settings) *httpcache.Cache {
 	return httpcache.New(httpcache.Config{
+		Store: db, Now: e.deps.Now, Logger: e.deps.Logger, Metrics: e.deps.Metrics,
 		Settings: settings, Purges: e.deps.Purges.Log(), RequestOf: requestOf, OriginsOf: e.originsOf,
 		Background: e.inBackground, LimitsClients: e.limitsClients,
 		Budget: &e.bodies, Disk: diskTier, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,

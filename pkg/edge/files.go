@@ -131,9 +131,8 @@ func (e *Edge) newFileCache() *httpcache.Cache {
 	}
 
 	files := tiered.New(tiered.Tiers{Disk: diskTier})
-	return e.newCache(diskTier, func() httpcache.Settings {
+	return e.newCache(files, diskTier, func() httpcache.Settings {
 		s := e.cacheSettings()
-		s.Store = files
 		s.MaxObject = 0
 		s.RefuseIncomplete = true
 		return s

@@ -122,7 +122,7 @@ func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, ex *excha
 	status, _, err := respond.Write(w, r, src, extra, respond.Options{Callback: p.callback, Now: now})
 	switch {
 	case err != nil && status == 0: // the stored body cannot be decoded; nothing was written
-		ex.dataset.cache.Settings().Store.Delete(r.Context(), resp.Entry.Key)
+		ex.dataset.cache.Store.Delete(r.Context(), resp.Entry.Key)
 		rs.logger.Warn("a stored response is damaged", "endpoint", ex.outcome.Endpoint, "error", redact.Cause(err))
 		rs.fail(w, r, &failure{status: http.StatusServiceUnavailable,
 			message: "the cached response was damaged and has been deleted; try again", retryAfter: 1})

@@ -35,12 +35,8 @@ var (
 	ErrIncomplete = errors.New("httpcache: the site has failed, and only parts of the file are stored")
 )
 
-// Settings are the values that the owner of a [Cache] may replace after New.
+// Settings are the values of a [Cache] that a reload may change.
 type Settings struct {
-	Store   store.Store
-	Now     func() time.Time
-	Logger  *slog.Logger
-	Metrics Metrics
 	// Timeout is the response header timeout for all sources together.
 	Timeout time.Duration
 	// BodyTimeout is how long a body may be stalled; see stall.go.
@@ -53,6 +49,11 @@ type Settings struct {
 
 // Config configures a [Cache].
 type Config struct {
+	Store   store.Store
+	Now     func() time.Time
+	Logger  *slog.Logger
+	Metrics Metrics
+
 	Settings func() Settings // called at each use
 	Purges   *purge.Log      // may be nil
 	// RequestOf returns what purges match of the request with a key: its Method, Target and InBatch. The key is without
@@ -74,7 +75,7 @@ type Config struct {
 	// The remaining fields apply to streamed bodies. They are unused if every body is [Buffered].
 
 	Budget  *budget.Budget
-	Disk    *disk.Store         // the tier of Settings.Store that takes long bodies; may be nil
+	Disk    *disk.Store         // the tier of Store that takes long bodies; may be nil
 	Resumer *fetch.Client       // continues an interrupted download; may be nil
 	Report  func(fetch.Attempt) // is called for each interrupted download; may be nil
 	// IsDown, if not nil, reports whether health checks find a source down. Its stalled downloads are then cut.
@@ -176,7 +177,7 @@ func (c *Cache) MustPass(ctx context.Context, req *Request, lookup Lookup) bool 
 	if req.Method == http.MethodHead || req.needsPartial(lookup) || c.prefersParts(ctx, req, lookup) {
 		return true
 	}
-	return req.NeedsFullBody && !lookup.Found() && c.tooLongKeys.Has(req.collapseKey(), c.Settings().Now())
+	return req.NeedsFullBody && !lookup.Found() && c.tooLongKeys.Has(req.collapseKey(), c.Now())
 }
 
 // revalidation is a background revalidation: a fetch that no client waits for.
@@ -223,8 +224,7 @@ func (c *Cache) Revalidating(key string) bool { return c.latestRevalidation(key)
 
 // Invalidate deletes the responses stored under key (RFC 9111 §4.4).
 func (c *Cache) Invalidate(ctx context.Context, key string) {
-	cfg := c.Settings()
-	c.storage.invalidations.add(key, cfg.Now()) // first, so that a running fetch cannot store its response afterwards
+	c.storage.invalidations.add(key, c.Now()) // first, so that a running fetch cannot store its response afterwards
 	c.storage.delete(ctx, key)
 }
 

@@ -33,10 +33,9 @@ type site struct {
 func newSite(cacheControl string) *site {
 	s := &site{cacheControl: cacheControl, body: "body"}
 	s.client = fetch.New(fetch.Config{Node: "test", Transport: s})
-	settings := httpcache.Settings{Store: memory.New(memory.Config{}), Now: time.Now,
-		Timeout: time.Minute, BodyTimeout: time.Minute, Metrics: httpcache.NoMetrics{}}
+	settings := httpcache.Settings{Timeout: time.Minute, BodyTimeout: time.Minute}
 	s.cache = httpcache.New(httpcache.Config{Settings: func() httpcache.Settings { return settings },
-		Budget: new(budget.Budget)})
+		Store: memory.New(memory.Config{}), Now: time.Now, Metrics: httpcache.NoMetrics{}, Budget: new(budget.Budget)})
 	return s
 }
 

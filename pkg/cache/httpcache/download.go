@@ -188,7 +188,6 @@ func (c *Cache) expectsToStore(req *Request, resp *Response) bool {
 
 // downloadRest reads the rest of the body, and stores the response if it gets all of it.
 func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) {
-	cfg := c.Settings()
 	body, d := resp.Stream, resp.in
 	ending := fanout.ErrTruncated
 
@@ -204,17 +203,17 @@ func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) 
 
 		cause := recover()
 		if cause != nil {
-			cfg.Logger.Error("panic while fetching", "panic", redact.Panic(cause), "stack", string(debug.Stack()))
+			c.Logger.Error("panic while fetching", "panic", redact.Panic(cause), "stack", string(debug.Stack()))
 			ending = fanout.ErrTruncated
 		}
 
 		body.Finish(ending)
 		if reason := body.UnstoredReason(); reason != "" {
-			cfg.Metrics.Unstored(reason)
+			c.Metrics.Unstored(reason)
 		}
 	}()
 
-	ending = c.readToEnd(ctx, req, resp, cfg.BodyTimeout)
+	ending = c.readToEnd(ctx, req, resp, c.Settings().BodyTimeout)
 	if ending != io.EOF {
 		return
 	}

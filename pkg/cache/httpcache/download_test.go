@@ -149,7 +149,7 @@ func (panicking) Read([]byte) (int, error) { panic("a fault") }
 func TestPanicInADownloadIsLoggedAndEndsItsReaders(t *testing.T) {
 	withRig(t, func(r *rig) {
 		var log strings.Builder
-		r.settings.Logger = slog.New(slog.NewTextHandler(&log, nil))
+		r.Logger = slog.New(slog.NewTextHandler(&log, nil))
 
 		resp := reply(200, inFile, "body")
 		resp.Body = io.NopCloser(io.MultiReader(paused{io.EOF}, panicking{}))
@@ -179,7 +179,7 @@ func TestBrokenDownloadLeavesPartsUnlessAWholeCopyIsStored(t *testing.T) {
 			}
 			s.breakOff()
 
-			s.settings.Store.Delete(s.t.Context(), "key")
+			s.Store.Delete(s.t.Context(), "key")
 			s.expect("parts", s.lookUp().InParts(), !hasCopy)
 		})
 	}

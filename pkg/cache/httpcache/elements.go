@@ -29,12 +29,12 @@ func (b InBatch) subject(dataset string) purge.Subject {
 
 // Peek returns the stored response, fresh or stale, or nil. It never fetches.
 func (c *Cache) Peek(ctx context.Context, req *Request) *Response {
-	return c.PeekIn(ctx, c.Settings().Store, req)
+	return c.PeekIn(ctx, c.Store, req)
 }
 
-// PeekIn is like Peek, but reads a store that was derived from [Settings.Store], as by [store.AboveDisk].
+// PeekIn is like Peek, but reads a store that was derived from [Config.Store], as by [store.AboveDisk].
 func (c *Cache) PeekIn(ctx context.Context, from store.Store, req *Request) *Response {
-	now := c.Settings().Now
+	now := c.Now
 
 	// A GET is for an element, which is never long. It saves the read for the newer formats.
 	var lookup Lookup
@@ -70,7 +70,7 @@ type Adopter struct {
 
 // NewAdopter returns an Adopter for responses of a status. Their requests must differ only in the element.
 func (c *Cache) NewAdopter(outer *fetch.Answer, status int) *Adopter {
-	return &Adopter{cache: c, to: c.Settings().Store, outer: outer, status: status}
+	return &Adopter{cache: c, to: c.Store, outer: outer, status: status}
 }
 
 // SkipDisk makes Adopt use only the tiers above the disk; see [store.DiskSkipper].
@@ -82,7 +82,7 @@ func (ad *Adopter) SkipDisk() { ad.to = store.AboveDisk(ad.to) }
 func (ad *Adopter) Adopt(ctx context.Context, req *Request, header http.Header, body []byte) *Response {
 	c, outer := ad.cache, ad.outer
 
-	age, cached := cachedFor(header, c.Settings().Now().Sub(outer.RequestTime))
+	age, cached := cachedFor(header, c.Now().Sub(outer.RequestTime))
 	if cached && !outer.Source.Kind.Edge() && req.purgedWithin(age, &store.Response{Tags: req.Tags, Header: header}) {
 		return nil // only a request for the whole batch gets past the origin's own cache
 	}

@@ -29,7 +29,7 @@ const allKeys = "*"
 
 // AcceptEncoding returns the Accept-Encoding to send for req, or "".
 func (c *Cache) AcceptEncoding(req *Request) string {
-	off, now := &c.loader.withoutGzip, c.Settings().Now()
+	off, now := &c.loader.withoutGzip, c.Now()
 	if off.Has(allKeys, now) || off.Has(req.fetchKey(), now) || (req.Endpoint == nil && NamesArchive(req.Target)) {
 		return ""
 	}
@@ -77,7 +77,7 @@ func (l *loader) mustAskPlain(req *Request, sent http.Header, a *fetch.Answer) b
 	}
 
 	if rfc9111.NoTransform(a.Response.Header) {
-		l.withoutGzip.Add(allKeys, verbatimFor, l.Settings().Now())
+		l.withoutGzip.Add(allKeys, verbatimFor, l.Now())
 		return true
 	}
 

@@ -86,7 +86,7 @@ func (c *Cache) ErasePurged(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot erase the purged responses: %w", err)
 	}
-	c.Settings().Logger.Debug("erased the purged responses from the disk", "records", records, "took", time.Since(began))
+	c.Logger.Debug("erased the purged responses from the disk", "records", records, "took", time.Since(began))
 
 	c.erased = wanted
 	_ = c.Disk.SaveBlob(ctx, erasedBlob, []byte(wanted)) // without it, the next process only repeats the pass

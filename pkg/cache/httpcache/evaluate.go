@@ -29,7 +29,7 @@ type incoming struct {
 // newResponse evaluates the header of a source's answer. isGzip means that the body is the gzip of what the header
 // describes. If the answer is a 304 for the stored response, newResponse closes its body.
 func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzip bool) *Response {
-	now, header := l.Settings().Now(), a.Response.Header
+	now, header := l.Now(), a.Response.Header
 	resp := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(lookup)}
 
 	// Complete the source's header.

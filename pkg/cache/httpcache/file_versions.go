@@ -240,11 +240,11 @@ func classifyChange(old, next *store.Response, stage responseStage) versionChang
 func (c *Cache) noteChange(ctx context.Context, req *Request, change versionChange) {
 	// The operator gets one warning for each period.
 	if change == conflict && !c.passesRanges(req) {
-		c.withoutParts.Add(req.collapseKey(), passRangesFor, c.Settings().Now())
+		c.withoutParts.Add(req.collapseKey(), passRangesFor, c.Now())
 
 		// Only files get here, so the path is no variant. A query may still hold what a client has sent.
 		file, _, _ := strings.Cut(req.Target, "?")
-		c.Settings().Logger.Warn("passing on the ranges of a file whose versions conflict; "+
+		c.Logger.Warn("passing on the ranges of a file whose versions conflict; "+
 			"the site's machines may have different ETags",
 			"dataset", req.Dataset, "target", file, "for", passRangesFor.String())
 	}
@@ -270,5 +270,5 @@ func (c *Cache) deleteHtslibIndexes(ctx context.Context, req *Request) {
 
 // passesRanges reports whether the ranges of the request's file currently go to the source, and not into parts.
 func (c *Cache) passesRanges(req *Request) bool {
-	return c.withoutParts.Has(req.collapseKey(), c.Settings().Now())
+	return c.withoutParts.Has(req.collapseKey(), c.Now())
 }

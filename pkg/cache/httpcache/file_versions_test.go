@@ -118,7 +118,7 @@ func TestWholeFileShowsAConflictOnlyToAnOpening(t *testing.T) {
 	} {
 		withFile(t, 100, func(s *fileSite) {
 			var log strings.Builder
-			s.settings.Logger = slog.New(slog.NewTextHandler(&log, nil))
+			s.Logger = slog.New(slog.NewTextHandler(&log, nil))
 
 			for range 2 {
 				s.fetch(s.edited(), reply(200, tagged+firstDate, "old"))

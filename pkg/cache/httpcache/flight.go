@@ -146,7 +146,7 @@ func (c *Cache) runFlight(ctx context.Context, flight Flight, publish func(*Resp
 		c.prepareDownload(ctx, req, resp, flight.Stored)
 	}
 	if c.pausesCollapsing(resp) {
-		c.pausedKeys.Add(req.collapseKey(), collapsePause, c.Settings().Now())
+		c.pausedKeys.Add(req.collapseKey(), collapsePause, c.Now())
 	}
 
 	if resp.in != nil {
@@ -195,7 +195,7 @@ func (c *Cache) fetchResponse(ctx context.Context, flight Flight) (*Response, er
 		stored.response = nil
 	}
 
-	c.Settings().Metrics.Flight()
+	c.Metrics.Flight()
 	resp, err := flight.Fetch(ctx, req, stored)
 	if err != nil {
 		return nil, err

@@ -89,7 +89,7 @@ func (inv *inventory) add(head disk.RecordHead) {
 	}
 
 	// A purged record may not have been erased yet. Only what may replace an error is of use in an outage.
-	lookup := req.evaluateStored(head.Response, store.TierDisk, inv.Settings().Now)
+	lookup := req.evaluateStored(head.Response, store.TierDisk, inv.Now)
 	if !lookup.StaleIfError() {
 		return
 	}

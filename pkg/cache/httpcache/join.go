@@ -36,7 +36,6 @@ const (
 // waiter is a request within [Cache.Join]. Its flight and key change from round to round.
 type waiter struct {
 	cache     *Cache
-	settings  Settings
 	flight    Flight
 	key       flightKey
 	notBefore time.Time // another request's fetch must not have begun earlier; zero unless Request.NoFallback is set
@@ -45,7 +44,7 @@ type waiter struct {
 // Collapses reports whether a request may share its response with others. It may not if it says no-store, or for
 // collapsePause after a response for its key could not be shared.
 func (c *Cache) Collapses(req *Request) bool {
-	paused := c.pausedKeys.Has(req.collapseKey(), c.Settings().Now())
+	paused := c.pausedKeys.Has(req.collapseKey(), c.Now())
 	return !paused && !req.rules().NoStore()
 }
 
@@ -53,13 +52,13 @@ func (c *Cache) Collapses(req *Request) bool {
 // response, Join fetches another. Unless Join fails, the caller closes the Result.
 func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 	req := flight.Request
-	w := waiter{cache: c, settings: c.Settings(), flight: flight, key: c.flightKey(flight)}
+	w := waiter{cache: c, flight: flight, key: c.flightKey(flight)}
 
 	if !c.Collapses(req) {
 		return w.fetchAlone(ctx)
 	}
 	if req.NoFallback {
-		w.notBefore = w.settings.Now()
+		w.notBefore = c.Now()
 	}
 
 	var last *Response
@@ -111,7 +110,7 @@ func (w *waiter) receive(ctx context.Context, resp *Response, collapsed bool) (R
 	// The next flight begins after the purge. It must not validate a stored response that the purge has removed.
 	if req.arrivedAfterPurgeOf(resp) {
 		w.flight.Request = req.atCurrentPosition()
-		w.flight.Stored = req.AfterPurges(w.flight.Stored, w.settings.Now)
+		w.flight.Stored = req.AfterPurges(w.flight.Stored, w.cache.Now)
 		w.key.afterPurge = w.flight.Request.Since.Stamp()
 		return Result{}, nextFlight
 	}
@@ -131,7 +130,7 @@ func (w *waiter) receive(ctx context.Context, resp *Response, collapsed bool) (R
 	}
 
 	// The response may be private, and so may the next one. The waiters therefore all fetch at the same time.
-	mayShare := req.canShare(resp, w.settings.Now())
+	mayShare := req.canShare(resp, w.cache.Now())
 	if !mayShare && resp.isArrivingInFile() {
 		mayShare = w.cache.stillValid(ctx, w.flight, resp) // a 304 saves a second long download
 	}
@@ -139,7 +138,7 @@ func (w *waiter) receive(ctx context.Context, resp *Response, collapsed bool) (R
 		return Result{}, ownFlight
 	}
 
-	w.settings.Metrics.Collapsed()
+	w.cache.Metrics.Collapsed()
 	tracing.FromContext(ctx).Collapsed(resp.leader)
 	return resp.resultFor(ctx, collapsed)
 }
@@ -179,7 +178,7 @@ func (resp *Response) resultFor(ctx context.Context, collapsed bool) (Result, ro
 
 // fetchAlone runs a flight that no other request can join. Its response is stored like any other.
 func (w *waiter) fetchAlone(ctx context.Context) (Result, error) {
-	w.settings.Metrics.Unshared()
+	w.cache.Metrics.Unshared()
 
 	var own singleflight.Group[flightKey, *Response]
 	resp, _, err := own.Do(ctx, w.key, w.cache.work(w.flight))

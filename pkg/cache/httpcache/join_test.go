@@ -33,7 +33,7 @@ func (c *counts) Broken(result string) {
 
 func (r *rig) count() *counts {
 	c := new(counts)
-	r.settings.Metrics = c
+	r.Metrics = c
 	return c
 }
 

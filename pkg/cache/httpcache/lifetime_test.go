@@ -88,12 +88,12 @@ func TestExportedResponseKeepsItsAge(t *testing.T) {
 			r.fetch(r.request(""), reply(200, dated+lifetime, "body"))
 			time.Sleep(20 * time.Second)
 
-			export := r.Export(r.settings.Store)
+			export := r.Export(r.Store)
 			entries, fresh := export.Get(r.t.Context(), "key")
 			absent, _ := export.Get(r.t.Context(), "other")
 			r.expect("entries", []any{len(entries), fresh, len(absent)}, []any{1, true, 0})
 
-			r.settings.Store.Delete(r.t.Context(), "key")
+			r.Store.Delete(r.t.Context(), "key")
 			time.Sleep(time.Hour)
 			r.Import(r.t.Context(), entries[0], time.Now())
 
@@ -120,7 +120,7 @@ func TestVariantIsExportedOnlyWithItsIndex(t *testing.T) {
 	withRig(t, func(r *rig) {
 		variant := "key\n" + strconv.FormatInt(time.Now().UnixNano(), 36) + "\nA=1:1;"
 		exported := func() int {
-			entries, _ := r.Export(r.settings.Store).Get(r.t.Context(), variant)
+			entries, _ := r.Export(r.Store).Get(r.t.Context(), variant)
 			return len(entries)
 		}
 
@@ -131,7 +131,7 @@ func TestVariantIsExportedOnlyWithItsIndex(t *testing.T) {
 		r.fetch(r.request("A: 2"), reply(200, minute+"|Vary: B", "b"))
 		r.expect("with another index", exported(), 0)
 
-		r.settings.Store.Delete(r.t.Context(), "key")
+		r.Store.Delete(r.t.Context(), "key")
 		r.expect("without an index", exported(), 0)
 	})
 }
@@ -173,14 +173,14 @@ func TestLastingResponseServesAtAnyAge(t *testing.T) {
 func TestClockAdjustmentAgesNoResponse(t *testing.T) {
 	withRig(t, func(r *rig) {
 		arrived := time.Now().Add(-time.Hour - time.Minute)
-		r.settings.Store.Put(r.t.Context(), &store.Response{Key: "key", Status: 200, Header: header(minute),
+		r.Store.Put(r.t.Context(), &store.Response{Key: "key", Status: 200, Header: header(minute),
 			RequestTime: arrived, ResponseTime: arrived, ClockSet: time.Hour}, time.Hour)
 		r.expect("age", r.Peek(r.t.Context(), r.request("")).Reuse.Age, time.Minute)
 
-		entries, fresh := r.Export(r.settings.Store).Get(r.t.Context(), "key")
+		entries, fresh := r.Export(r.Store).Get(r.t.Context(), "key")
 		r.expect("fresh", fresh, false)
 
-		r.settings.Store.Delete(r.t.Context(), "key")
+		r.Store.Delete(r.t.Context(), "key")
 		received, _ := store.Unmarshal(store.Marshal(entries[0]))
 		r.Import(r.t.Context(), received, time.Now())
 		r.expect("age of the copy", r.Peek(r.t.Context(), r.request("")).Reuse.Age, time.Minute)

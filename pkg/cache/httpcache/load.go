@@ -72,7 +72,7 @@ func (c *Cache) ask(ctx context.Context, req *Request, lookup Lookup, wait time.
 		}
 
 		got := Fetched{Answer: a, request: req, sent: sent, deadline: deadline, PassedOldCopy: passedOldCopy}
-		bypass := req.bypassFor(header, lookup, a, l.Settings().Now())
+		bypass := req.bypassFor(header, lookup, a, l.Now())
 		notModified := a.Response.StatusCode == http.StatusNotModified
 		askPlain := l.mustAskPlain(req, header, a)
 

@@ -96,7 +96,7 @@ func (c *Cache) expectedLength(req *Request, body *fanout.Body) int64 {
 		return body.Length
 	}
 
-	last, known := c.lengths.Get(req.fetchKey(), c.Settings().Now())
+	last, known := c.lengths.Get(req.fetchKey(), c.Now())
 	if !known {
 		return -1
 	}
@@ -107,7 +107,7 @@ func (c *Cache) expectedLength(req *Request, body *fanout.Body) int64 {
 // such a body little room. The next download of the key gets the room that it needs, or none if it is too long.
 func (c *Cache) learnLength(req *Request, resp *Response) {
 	if resp.in.triedFile && resp.Stream.Length < 0 {
-		now := c.Settings().Now()
+		now := c.Now()
 		c.lengths.Put(req.fetchKey(), resp.Stream.Size(), now.Add(keepStale), now)
 		c.Disk.NoteOversized(req.fetchKey(), resp.Stream.Size())
 	}
@@ -123,7 +123,7 @@ func (c *Cache) noteTooLong(req *Request, body *fanout.Body) (isTooLong bool) {
 		return false
 	}
 
-	c.tooLongKeys.Add(req.collapseKey(), tooLongFor, c.Settings().Now())
+	c.tooLongKeys.Add(req.collapseKey(), tooLongFor, c.Now())
 	return true
 }
 
@@ -137,7 +137,7 @@ func (c *Cache) noteTooLongAndPause(req *Request, body *fanout.Body) (isTooLong 
 
 	// Later clients cannot read a long body without a file, so they should not wait for its flight.
 	if body.Windowed() && !c.AlwaysCollapse {
-		c.pausedKeys.Add(req.collapseKey(), collapsePause, c.Settings().Now())
+		c.pausedKeys.Add(req.collapseKey(), collapsePause, c.Now())
 	}
 	return true
 }

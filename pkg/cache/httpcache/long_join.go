@@ -20,7 +20,7 @@ func (c *Cache) stillValid(ctx context.Context, flight Flight, resp *Response) b
 	}
 
 	// The response is not for this client even if it is current, as for a client with credentials.
-	if !flight.Request.CanReuse(resp, c.Settings().Now()) {
+	if !flight.Request.CanReuse(resp, c.Now()) {
 		return false
 	}
 
@@ -63,7 +63,7 @@ func (c *Cache) FromDownload(ctx context.Context, req *Request) (Result, bool) {
 	if reader == nil {
 		return Result{}, false
 	}
-	c.Settings().Metrics.Collapsed()
+	c.Metrics.Collapsed()
 
 	res := Result{Response: resp, Collapsed: true, Reader: reader}
 	if req.Range == "" {
@@ -101,7 +101,7 @@ func (c *Cache) downloadServes(req *Request, resp *Response) bool {
 	if req.purged(resp.stamp, resp.Entry) != purge.Valid {
 		return false
 	}
-	return req.canShare(resp, c.Settings().Now())
+	return req.canShare(resp, c.Now())
 }
 
 // offsetFor returns where a client with this Range header begins, and whether it should read from the download.

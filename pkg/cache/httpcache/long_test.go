@@ -30,7 +30,7 @@ func (r *rig) addDiskOf(bytes int64) {
 	}
 	r.t.Cleanup(func() { diskTier.Close() })
 
-	r.Disk, r.settings.Store = diskTier, tiered.New(tiered.Tiers{Memory: r.memory, Disk: diskTier})
+	r.Disk, r.Store = diskTier, tiered.New(tiered.Tiers{Memory: r.memory, Disk: diskTier})
 }
 
 // arriving returns a response whose body the test writes.

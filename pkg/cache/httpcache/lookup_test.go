@@ -33,8 +33,8 @@ func (s *watchedStore) Delete(ctx context.Context, key string) {
 }
 
 func (r *rig) watchStore() *watchedStore {
-	watched := &watchedStore{Store: r.settings.Store}
-	r.settings.Store = watched
+	watched := &watchedStore{Store: r.Store}
+	r.Store = watched
 	return watched
 }
 
@@ -107,7 +107,7 @@ func TestStoredResponsesThatARequestMayNotUse(t *testing.T) {
 		// An earlier release has stored it, perhaps for a client with credentials.
 		untagged := &store.Response{Key: "key", Status: 200, Header: header(`Etag: "1"`), ResponseTime: time.Now(),
 			Tags: []string{" " + string(r.edited().Since.Stamp())}}
-		r.settings.Store.Put(r.t.Context(), untagged, time.Hour)
+		r.Store.Put(r.t.Context(), untagged, time.Hour)
 		r.expect("no lifetime and no tag", r.lookUp().Found(), false)
 		r.expect("the same in the catalogue", r.lookUp(withoutVary).Found(), true)
 	})
@@ -160,7 +160,7 @@ func TestWholeCopyRemovesTheParts(t *testing.T) {
 		s.storeParts(1)
 		s.fetch(s.edited(), reply(200, secondVersion, "body"))
 
-		s.settings.Store.Delete(s.t.Context(), "key")
+		s.Store.Delete(s.t.Context(), "key")
 		s.expect("parts after the eviction of the copy", s.lookUp().InParts(), false)
 	})
 }
@@ -258,7 +258,7 @@ func TestLongBodyReplacesAnotherUnderTheSameKey(t *testing.T) {
 
 func TestOnlyAnIndexTakesVariants(t *testing.T) {
 	withRig(t, func(r *rig) {
-		r.settings.Store.Put(r.t.Context(), &store.Response{Key: "key", Status: 200, Vary: []string{"A"}}, time.Hour)
+		r.Store.Put(r.t.Context(), &store.Response{Key: "key", Status: 200, Vary: []string{"A"}}, time.Hour)
 		r.fetch(r.request("A: 1"), reply(200, minute+"|Vary: A", "body"))
 		r.expect("stored", r.stored("A: 1"), "fresh 200 body")
 	})

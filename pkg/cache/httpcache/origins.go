@@ -140,7 +140,7 @@ func (c *Cache) extendLineage(last *Origins, dataset string, ids []string) linea
 		err = c.Disk.SaveBlob(ctx, lineageBlob+dataset, text)
 	}
 	if err != nil {
-		c.Settings().Logger.Warn("the disk tier cannot record its origins, so some responses may be fetched again",
+		c.Logger.Warn("the disk tier cannot record its origins, so some responses may be fetched again",
 			"error", err)
 	}
 	return next

@@ -149,7 +149,7 @@ func (c *Cache) Complete(ctx context.Context, req *Request, a *fetch.Answer) *Re
 	defer c.Budget.Release(room)
 
 	got := rfc9111.Response{Status: http.StatusPartialContent, Header: a.Response.Header, RequestTime: a.RequestTime,
-		ResponseTime: c.Settings().Now()}
+		ResponseTime: c.Now()}
 	body, err := io.ReadAll(io.LimitReader(c.BodyOf(a), MaxBody+1))
 	if err != nil || !rfc9111.OnePart(got) {
 		return nil

@@ -140,7 +140,7 @@ func (c *Cache) shouldFetchMissingParts(req *Request, contentType string, length
 	}
 
 	// The client forbids any fetch, so its response would break off at the first missing part.
-	return !req.OnlyIfCached(c.Settings().Now())
+	return !req.OnlyIfCached(c.Now())
 }
 
 func (req *Request) hasSeveralRanges() bool { return strings.Contains(req.Range, ",") }

@@ -265,7 +265,7 @@ func (r *partsRequest) giveUpParts(ctx context.Context, answer *http.Response) {
 
 	// htslib is about to seek in this file. Each seek would be sent twice: for whole parts, and then as it is.
 	if req.opensFile() && status < http.StatusMultipleChoices {
-		r.withoutParts.Add(req.collapseKey(), verbatimFor, r.Settings().Now())
+		r.withoutParts.Add(req.collapseKey(), verbatimFor, r.Now())
 	}
 }
 

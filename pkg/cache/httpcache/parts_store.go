@@ -54,7 +54,7 @@ func (c *Cache) keepHead(ctx context.Context, req *Request, resp *Response) {
 
 	if resp.Stored {
 		head := *resp.Entry
-		c.storage.put(context.WithoutCancel(ctx), c.Settings().Store, req, resp, &head)
+		c.storage.put(context.WithoutCancel(ctx), c.Store, req, resp, &head)
 	}
 }
 
@@ -118,7 +118,7 @@ func (s storedParts) hasRoom(bytes int) bool {
 		return false
 	}
 
-	now := c.Settings().Now()
+	now := c.Now()
 	saved, known := c.savedParts.Get("", now)
 	if !known {
 		saved = new(atomic.Int64)

@@ -136,7 +136,7 @@ func (s *storage) isOvertaken(ctx context.Context, in store.Store, req *Request,
 		return false
 	}
 
-	lookup := s.lookUpFrom(ctx, in, req, s.Settings().Now)
+	lookup := s.lookUpFrom(ctx, in, req, s.Now)
 	if !lookup.Found() {
 		lookup = lookup.fileHead()
 	}
@@ -165,7 +165,7 @@ func (s *storage) updateStamp(ctx context.Context, req *Request, lookup Lookup) 
 	s.writes.add(req.fetchKey(), time.Time{}) // concurrent hits need not write too
 	r := *lookup.response
 	req.Origins.mark(&r, req.Since.Stamp())
-	s.Settings().Store.Put(context.WithoutCancel(ctx), &r, req.retention(&r, lookup.reuse.TTL))
+	s.Store.Put(context.WithoutCancel(ctx), &r, req.retention(&r, lookup.reuse.TTL))
 }
 
 // atCurrentPosition returns a copy of req for a fetch that starts now. All requests that have waited for a purged

@@ -87,7 +87,7 @@ func (req *Request) bypassFor(sent http.Header, lookup Lookup, a *fetch.Answer, 
 func (c *Cache) BypassFor(req *Request, sent http.Header, a *fetch.Answer) *Bypass {
 	asked := &Request{Kind: req.Kind, Dataset: req.Dataset, Target: req.Target, Body: req.Body, Tags: req.Tags,
 		purges: c.Purges}
-	return asked.bypassFor(sent, Lookup{}, a, c.Settings().Now())
+	return asked.bypassFor(sent, Lookup{}, a, c.Now())
 }
 
 // AskForOldCopy follows an [Cache.Ask] that has [Fetched.PassedOldCopy] and has failed. It accepts the origin's softly

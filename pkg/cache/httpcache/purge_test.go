@@ -109,7 +109,7 @@ func TestNewStampKeepsAResponseForOutages(t *testing.T) {
 func TestInvalidationOutlastsAFailedDeleteOfAFile(t *testing.T) {
 	withRig(t, func(r *rig) {
 		r.addDisk()
-		r.settings.Store = undeletable{r.settings.Store}
+		r.Store = undeletable{r.Store}
 		request := func() *httpcache.Request {
 			p := r.request("")
 			r.SetFileKey(p, "file")
@@ -128,9 +128,9 @@ func TestInvalidationOutlastsAFailedDeleteOfAFile(t *testing.T) {
 
 func TestExportFollowsInvalidations(t *testing.T) {
 	withRig(t, func(r *rig) {
-		r.settings.Store = undeletable{r.settings.Store}
+		r.Store = undeletable{r.Store}
 		r.fetch(r.request(""), reply(200, minute, "body"))
-		export := r.Export(r.settings.Store)
+		export := r.Export(r.Store)
 		r.expect("before", export.Invalidated("key"), false)
 
 		time.Sleep(time.Second)

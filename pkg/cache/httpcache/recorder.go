@@ -27,7 +27,7 @@ func (c *Cache) Record(ctx context.Context, req *Request, a *fetch.Answer) *Reco
 		return nil
 	}
 	got := rfc9111.Response{Status: a.Response.StatusCode, Header: a.Response.Header.Clone(),
-		RequestTime: a.RequestTime, ResponseTime: c.Settings().Now()}
+		RequestTime: a.RequestTime, ResponseTime: c.Now()}
 	if got.Status != http.StatusOK && !rfc9111.OnePart(got) {
 		return nil
 	}

@@ -30,8 +30,7 @@ func (p *Progress) Add(b []byte) {
 // FetchRest fetches the rest of resp.Stream for one client that has fallen behind the shared download. The source must
 // confirm a strong ETag, or repeat the bytes that the client has. The caller closes the result.
 func (c *Cache) FetchRest(ctx context.Context, resp *Response, have *Progress) (io.ReadCloser, error) {
-	cfg := c.Settings()
-	cfg.Metrics.Unshared()
+	c.Metrics.Unshared()
 
 	var a *fetch.Answer
 	var err error
@@ -44,7 +43,7 @@ func (c *Cache) FetchRest(ctx context.Context, resp *Response, have *Progress) (
 	}
 
 	if err != nil {
-		cfg.Metrics.Broken("cut")
+		c.Metrics.Broken("cut")
 		return nil, err
 	}
 	return c.BodyOf(a), nil

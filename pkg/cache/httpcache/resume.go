@@ -38,14 +38,14 @@ func (c *Cache) resume(ctx context.Context, resp *Response, cause error) bool {
 
 	// The source may send the same corrupt gzip again, so the next clients get the body without compression.
 	if cause == ErrCorrupt {
-		c.loader.withoutGzip.Add(d.request.fetchKey(), verbatimFor, cfg.Now())
+		c.loader.withoutGzip.Add(d.request.fetchKey(), verbatimFor, c.Now())
 	}
 
 	if body.Size() >= d.sizeAtReset+resumeProgress {
 		d.resumes, d.sizeAtReset = 0, body.Size()
 	}
 	if !c.mayResume(resp, cause) {
-		cfg.Metrics.Broken("cut")
+		c.Metrics.Broken("cut")
 		return false
 	}
 	d.resumes++
@@ -58,11 +58,11 @@ func (c *Cache) resume(ctx context.Context, resp *Response, cause error) bool {
 
 	rest, err := c.awaitRest(ctx, resp, d.sourcesForRest())
 	if err != nil {
-		cfg.Metrics.Broken("cut")
+		c.Metrics.Broken("cut")
 		return false
 	}
 
-	cfg.Metrics.Broken("resumed")
+	c.Metrics.Broken("resumed")
 	d.Answer = rest
 	body.SetTimeout(d.Within, cfg.BodyTimeout)
 	return true

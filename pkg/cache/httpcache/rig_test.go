@@ -56,9 +56,9 @@ func withRig(t *testing.T, test func(*rig)) {
 		r := &rig{t: t, purges: purge.New(purge.Config{})}
 		r.source = fetch.Source{Kind: fetch.Origin, Name: "source", URL: &url.URL{Scheme: "http", Host: "source.test"}}
 		r.memory = memory.New(memory.Config{Bytes: 4 << 20})
-		r.settings = httpcache.Settings{Store: r.memory, Now: time.Now,
-			Timeout: time.Minute, BodyTimeout: time.Minute, Metrics: httpcache.NoMetrics{}}
+		r.settings = httpcache.Settings{Timeout: time.Minute, BodyTimeout: time.Minute}
 		r.Cache = httpcache.New(httpcache.Config{Settings: func() httpcache.Settings { return r.settings },
+			Store: r.memory, Now: time.Now, Metrics: httpcache.NoMetrics{},
 			Budget: &budget.Budget{Limit: 40 << 20}, Purges: r.purges.Log(),
 			Resumer: fetch.New(fetch.Config{Transport: r})})
 

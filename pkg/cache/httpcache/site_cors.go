@@ -29,7 +29,7 @@ func (req *Request) corsKey(website string) string { return req.Key + "\nwebsite
 
 // SiteCORS returns the stored answer for the request's file and a website, however old it is.
 func (c *Cache) SiteCORS(ctx context.Context, req *Request, website string) (_ SiteCORS, isKnown bool) {
-	r, tier, found := c.Settings().Store.Get(ctx, req.corsKey(website))
+	r, tier, found := c.Store.Get(ctx, req.corsKey(website))
 	if !found || !req.Origins.owns(r, tier) {
 		return SiteCORS{}, false
 	}
@@ -39,7 +39,7 @@ func (c *Cache) SiteCORS(ctx context.Context, req *Request, website string) (_ S
 		return SiteCORS{}, false
 	}
 
-	hasExpired := c.Settings().Now().Sub(r.ResponseTime).Abs() >= corsLifetime
+	hasExpired := c.Now().Sub(r.ResponseTime).Abs() >= corsLifetime
 	return SiteCORS{Header: r.Header, IsStale: hasExpired || verdict == purge.Soft}, true
 }
 
@@ -49,17 +49,17 @@ func (c *Cache) KeepSiteCORS(ctx context.Context, req *Request, website string, 
 		return
 	}
 
-	now := c.Settings().Now()
+	now := c.Now()
 	r := &store.Response{Key: req.corsKey(website), Status: http.StatusNoContent, Header: h,
 		RequestTime: now, ResponseTime: now}
 	req.Origins.mark(r, req.Since.Stamp())
-	c.Settings().Store.Put(context.WithoutCancel(ctx), r, keepLasting)
+	c.Store.Put(context.WithoutCancel(ctx), r, keepLasting)
 }
 
 // RenewSiteCORS runs ask in the background, but only once in an answer's lifetime: a viewer sends many ranges, and the
 // site may hang.
 func (c *Cache) RenewSiteCORS(req *Request, website string, ask func(context.Context)) {
-	key, now := req.corsKey(website), c.Settings().Now()
+	key, now := req.corsKey(website), c.Now()
 	if c.renewedCORS.Has(key, now) {
 		return
 	}

@@ -64,7 +64,7 @@ func withFile(t *testing.T, length int64, test func(*fileSite)) {
 
 	withRig(t, func(r *rig) {
 		r.addDisk()
-		r.settings.Logger = slog.New(slog.DiscardHandler)
+		r.Logger = slog.New(slog.DiscardHandler)
 		r.Background = func(work func(context.Context)) bool {
 			go work(r.t.Context())
 			return true

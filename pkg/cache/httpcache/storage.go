@@ -39,11 +39,10 @@ type storage struct {
 
 // lookUp reads the response that the request selects and evaluates its freshness.
 func (s *storage) lookUp(ctx context.Context, req *Request) Lookup {
-	cfg := s.Settings()
-	return s.lookUpFrom(ctx, cfg.Store, req, cfg.Now)
+	return s.lookUpFrom(ctx, s.Store, req, s.Now)
 }
 
-// lookUpFrom is lookUp with from in place of [Settings.Store].
+// lookUpFrom is lookUp with from in place of [Config.Store].
 func (s *storage) lookUpFrom(ctx context.Context, from store.Store, req *Request, now func() time.Time) Lookup {
 	lookup := s.lookUpOlderFormats(ctx, from, req, now)
 

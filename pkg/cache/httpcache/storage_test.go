@@ -36,7 +36,7 @@ func (undeletable) Delete(context.Context, string) {}
 
 func TestInvalidationOutlastsAFailedDelete(t *testing.T) {
 	withRig(t, func(r *rig) {
-		r.settings.Store = undeletable{r.settings.Store}
+		r.Store = undeletable{r.Store}
 		r.fetch(r.request(""), reply(200, minute, "old"))
 		time.Sleep(time.Second)
 
@@ -98,7 +98,7 @@ func TestBatchHitGetsTheLatestStamp(t *testing.T) {
 			r.purges.Purge(r.t.Context(), purge.Request{Tags: []string{tag}})
 			r.LookUp(r.t.Context(), batch())
 
-			entry, _, _ := r.settings.Store.Get(r.t.Context(), "key")
+			entry, _, _ := r.Store.Get(r.t.Context(), "key")
 			r.expect("stamp", httpcache.StampOf(entry), r.purges.Log().Position().Stamp())
 			r.expect("tags", len(entry.Tags), 1)
 		}

@@ -35,10 +35,10 @@ func (req *Request) retention(r *store.Response, lifetime time.Duration) time.Du
 // keep stores a fetched response with its complete body, if it is storable. After a 304, that writes the whole record
 // again, but does not copy a body file.
 func (c *Cache) keep(ctx context.Context, req *Request, resp *Response, body store.Body) {
-	c.keepIn(ctx, c.Settings().Store, req, resp, body)
+	c.keepIn(ctx, c.Store, req, resp, body)
 }
 
-// keepIn is keep with to in place of [Settings.Store].
+// keepIn is keep with to in place of [Config.Store].
 func (c *Cache) keepIn(ctx context.Context, to store.Store, req *Request, resp *Response, body store.Body) {
 	// The stored response stays for outages, unless the caller knows that it is wrong.
 	if !resp.storable {
@@ -170,7 +170,7 @@ func isIndexFor(r *store.Response, vary []string) bool {
 
 // delete removes the responses under a key, in all formats.
 func (s *storage) delete(ctx context.Context, key string) {
-	s.Settings().Store.Delete(ctx, key)
+	s.Store.Delete(ctx, key)
 	if s.Disk != nil {
 		s.Disk.Delete(ctx, key+newerFormats)
 	}
@@ -183,12 +183,12 @@ func (s *storage) putResponse(ctx context.Context, req *Request, got rfc9111.Res
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}}
 
 	resp.setVariant(req, got.Header)
-	resp.Reuse = rfc9111.Evaluate(req.rules(), got, req.Policy, s.Settings().Now())
+	resp.Reuse = rfc9111.Evaluate(req.rules(), got, req.Policy, s.Now())
 
 	resp.Stored = s.mayStore(req, resp) && s.fits(body)
 	if resp.Stored {
 		entry := *resp.Entry
-		s.put(ctx, s.Settings().Store, req, resp, &entry)
+		s.put(ctx, s.Store, req, resp, &entry)
 	}
 	return resp
 }
@@ -214,7 +214,7 @@ func (s *storage) updateByHEAD(ctx context.Context, req *Request, got rfc9111.Re
 	isComparable := lookup.mayBeUpdatedBy(got.Header)
 	alignETag(stored, got.Header)
 	if !isComparable || !rfc9111.HeadUpdates(ForRules(stored), got, stored.Body.Len()) {
-		s.Settings().Store.Delete(ctx, stored.Key)
+		s.Store.Delete(ctx, stored.Key)
 		return
 	}
 

@@ -28,7 +28,7 @@ func (c *Cache) Export(from store.Store) *Export {
 	v := c.storage.invalidations
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	return &Export{&c.Config, from, c.Settings().Now(), v, v.all}
+	return &Export{&c.Config, from, c.Now(), v, v.all}
 }
 
 // primaryKey removes the part of a key that selects a variant.
@@ -78,7 +78,7 @@ func (e *Export) Invalidated(key string) bool { return e.invalidations.of(primar
 // Import returns false if the key is already stored or was ever invalidated here, or if the response is hard-purged or
 // too long.
 func (c *Cache) Import(ctx context.Context, r *store.Response, began time.Time) bool {
-	db, keep := c.Settings().Store, keepStale
+	db, keep := c.Store, keepStale
 	invalidated := func() bool { return c.storage.invalidations.of(primaryKey(r.Key)) > 0 }
 	if _, _, stored := db.Get(ctx, r.Key); stored || invalidated() || !c.fits(r.Body) {
 		return false

@@ -91,7 +91,7 @@ func confirmedAt(requested time.Time, h http.Header) time.Time {
 // tagWithdrawn stores the file's whole copy and its head again, with the tag.
 func (c *Cache) tagWithdrawn(req *Request) (hasTagged bool) {
 	for _, key := range [...]string{req.Key, req.Key + newerFormats} {
-		lookup := req.lookUpIn(context.Background(), c.Disk, key, c.Settings().Now)
+		lookup := req.lookUpIn(context.Background(), c.Disk, key, c.Now)
 		if !lookup.Found() || !lookup.withdrawn {
 			continue
 		}

@@ -51,9 +51,9 @@ func TestWhichResponsesAreAccepted(t *testing.T) {
 		{kind: ownOrigins, status: 421, want: ErrNotHeld},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			settings := httpcache.Settings{Store: memory.New(memory.Config{Bytes: 1 << 20}), Now: time.Now}
 			m := missWith(&topology.Snapshot{Down: c.down, Slow: c.slow})
-			m.Cache.Settings = func() httpcache.Settings { return settings }
+			m.Cache.Store, m.Cache.Now = memory.New(memory.Config{Bytes: 1 << 20}), time.Now
+			m.Cache.Settings = func() httpcache.Settings { return httpcache.Settings{} }
 			m.Catalogue = leader.New(leader.Config{})
 			m.View, m.Safe, m.fromMirror = m.Catalogue.View(), true, c.mirror
 
@@ -63,7 +63,7 @@ func TestWhichResponsesAreAccepted(t *testing.T) {
 
 			at := attempt{step: step{kind: c.kind}}
 			if c.stored {
-				settings.Store.Put(t.Context(), &store.Response{Key: "key", Status: 200, ResponseTime: time.Now()}, time.Hour)
+				m.Cache.Store.Put(t.Context(), &store.Response{Key: "key", Status: 200, ResponseTime: time.Now()}, time.Hour)
 				at.stored = m.Cache.LookUp(t.Context(), p)
 			}
 			if c.otherCopy {

@@ -41,7 +41,7 @@ func (s *stage) storeElements(age time.Duration, body []byte) {
 
 	then := time.Now().Add(-age)
 	for i := range results.Elements {
-		s.Cache.Settings().Store.Put(s.t.Context(), &store.Response{Key: results.NewRequest(i, false).Key, Status: 200,
+		s.Cache.Store.Put(s.t.Context(), &store.Response{Key: results.NewRequest(i, false).Key, Status: 200,
 			Header: http.Header{"Cache-Control": {"max-age=60"}}, Body: store.NewBody(body), RequestTime: then,
 			ResponseTime: then}, time.Hour)
 	}

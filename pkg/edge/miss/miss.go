@@ -110,7 +110,7 @@ func (f *Fetcher) newMiss(ctx context.Context, r Request) *miss {
 		fromMirror: forwards && !r.Kind.IsStrict(), patience: f.Patience(limit, true)}
 }
 
-func (m *miss) now() time.Time { return m.Cache.Settings().Now() }
+func (m *miss) now() time.Time { return m.Cache.Now() }
 
 // timeout returns the response header timeout for all steps together.
 func (m *miss) timeout() time.Duration { return cmp.Or(m.patience, m.Cache.Settings().Timeout) }

@@ -39,14 +39,14 @@ func (s *rangeSource) First(ctx context.Context, h http.Header, stale httpcache.
 func (s *rangeSource) Further(ctx context.Context, h http.Header) (*fetch.Answer, error) {
 	r := s.request.Admitted()
 	r.Snapshot = s.fetcher.Topology.Snapshot()
-	r.Arrived = s.fetcher.Cache.Settings().Now()
+	r.Arrived = s.fetcher.Cache.Now()
 
 	got, err := s.send(ctx, r, h, httpcache.Lookup{})
 	return got.Answer, err
 }
 
 func (s *rangeSource) send(ctx context.Context, r Request, h http.Header, stale httpcache.Lookup) (Reply, error) {
-	if r.OnlyIfCached(s.fetcher.Cache.Settings().Now()) && !r.StoreOnly {
+	if r.OnlyIfCached(s.fetcher.Cache.Now()) && !r.StoreOnly {
 		return Reply{}, ErrNotCached
 	}
 

@@ -205,9 +205,12 @@ func (s *stage) newFetcher(network *fetch.Client) *Fetcher {
 	}
 
 	purges := purge.New(purge.Config{})
-	settings := httpcache.Settings{Store: memory.New(memory.Config{Bytes: 256 << 20}), Now: time.Now,
-		Logger: logger, Metrics: s.metrics, Timeout: 100 * time.Second}
+	settings := httpcache.Settings{Timeout: 100 * time.Second}
 	cache := httpcache.New(httpcache.Config{
+		Store:      memory.New(memory.Config{Bytes: 256 << 20}),
+		Now:        time.Now,
+		Logger:     logger,
+		Metrics:    s.metrics,
 		Settings:   func() httpcache.Settings { return settings },
 		Purges:     purges.Log(),
 		Budget:     new(budget.Budget),
@@ -316,7 +319,7 @@ func (s *stage) loseOrigins() {
 // storeStaleCopy stores an expired 200 for the request, and returns its lookup.
 func (s *stage) storeStaleCopy() httpcache.Lookup {
 	then := time.Now().Add(-time.Minute)
-	s.Cache.Settings().Store.Put(s.t.Context(), &store.Response{Key: s.Key, Status: 200, RequestTime: then,
+	s.Cache.Store.Put(s.t.Context(), &store.Response{Key: s.Key, Status: 200, RequestTime: then,
 		ResponseTime: then, Header: http.Header{"Cache-Control": {"max-age=1"}}}, time.Hour)
 
 	return s.Cache.LookUp(s.t.Context(), s.Request.Request)

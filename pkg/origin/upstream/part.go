@@ -93,7 +93,7 @@ func (p *part) keep(ctx context.Context, chosen []int, portions []batches.Portio
 // forget deletes the stored result of element n.
 func (p *part) forget(ctx context.Context, n int) {
 	for _, batchOnly := range [...]bool{false, true} {
-		p.batch.Cache.Settings().Store.Delete(ctx, p.batch.NewRequest(p.wanted[n], batchOnly).Key)
+		p.batch.Cache.Store.Delete(ctx, p.batch.NewRequest(p.wanted[n], batchOnly).Key)
 	}
 }
 

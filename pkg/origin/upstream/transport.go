@@ -106,9 +106,12 @@ func newTransport(c Config, usual manners, entries store.Store) *Transport {
 		t.index, t.keys = c.Catalogue, cachekey.New(c.Catalogue)
 	}
 
-	settings := httpcache.Settings{Store: entries, Now: t.now, Logger: t.logger, Timeout: t.sender.timeout,
-		BodyTimeout: t.sender.timeout, Metrics: httpcache.NoMetrics{}}
+	settings := httpcache.Settings{Timeout: t.sender.timeout, BodyTimeout: t.sender.timeout}
 	t.cache = httpcache.New(httpcache.Config{
+		Store:          entries,
+		Now:            t.now,
+		Logger:         t.logger,
+		Metrics:        httpcache.NoMetrics{},
 		Settings:       func() httpcache.Settings { return settings },
 		Disk:           c.Tiers.Disk,
 		IsDown:         func(fetch.Source) bool { return t.sender.monitor.Unreachable() },

@@ -53,8 +53,9 @@ func newRig(t *testing.T, db store.Store) *rig {
 		t.Fatal(err)
 	}
 
-	settings := httpcache.Settings{Store: db, Now: time.Now, Timeout: time.Minute}
-	cache := httpcache.New(httpcache.Config{Settings: func() httpcache.Settings { return settings }})
+	settings := httpcache.Settings{Timeout: time.Minute}
+	cache := httpcache.New(httpcache.Config{Store: db, Now: time.Now,
+		Settings: func() httpcache.Settings { return settings }})
 	return &rig{T: t, index: index, engine: &gather.Engine{Cache: cache, Budget: new(budget.Budget)}}
 }
 

@@ -32,12 +32,12 @@ const workers = 32
 
 // Read looks up the elements. The caller closes the Results.
 func (j *Job) Read(ctx context.Context) *Results {
-	from := j.Cache.Settings().Store
+	from := j.Cache.Store
 	if j.SkipsDisk {
 		from = store.AboveDisk(from)
 	}
 
-	r := &Results{Job: j, Began: j.Cache.Settings().Now()}
+	r := &Results{Job: j, Began: j.Cache.Now()}
 	r.Elements = make([]Element, len(j.Batch.IDs))
 
 	positions := r.Missing()
@@ -103,7 +103,7 @@ func InParallel(positions []int, f func(i int)) {
 
 // lookUp gives element i the better of its two stored responses.
 func (r *Results) lookUp(ctx context.Context, i int) {
-	from := r.Cache.Settings().Store
+	from := r.Cache.Store
 
 	get := r.lookUpGet(ctx, from, i)
 	if r.Elements[i].From == Missing {

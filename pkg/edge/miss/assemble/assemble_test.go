@@ -97,10 +97,10 @@ func newJob(t *testing.T, n *simnet.Network, s servers, kind fetch.Kind) *job {
 		n.Host(string(server)).Serve(s)
 	}
 
-	settings := httpcache.Settings{Store: memory.New(memory.Config{Bytes: 4 << 20}), Now: time.Now}
+	cache := httpcache.New(httpcache.Config{Store: memory.New(memory.Config{Bytes: 4 << 20}), Now: time.Now,
+		Settings: func() httpcache.Settings { return httpcache.Settings{} }})
 	network := fetch.New(fetch.Config{Transport: n.Host("edge").Transport()})
-	engine := &gather.Engine{Budget: new(budget.Budget),
-		Cache: httpcache.New(httpcache.Config{Settings: func() httpcache.Settings { return settings }})}
+	engine := &gather.Engine{Budget: new(budget.Budget), Cache: cache}
 
 	version := &leader.Version{Index: index, Keys: cachekey.New(index)}
 	post, _, _ := index.Resolve("POST", "/id", "", http.Header{"Content-Type": {apispec.JSON}})
@@ -349,7 +349,7 @@ func TestOnlyASuccessfulGetIsAnElement(t *testing.T) {
 
 			var get httpcache.Request
 			job.Cache.SetKey(&get, job.catalogue.Keys.Get(job.Batch.Get, job.Batch.Targets[0], apispec.JSON))
-			job.Cache.Settings().Store.Put(t.Context(), &store.Response{Key: get.Key, Status: status,
+			job.Cache.Store.Put(t.Context(), &store.Response{Key: get.Key, Status: status,
 				Header: http.Header{"Cache-Control": {"max-age=60"}}, Body: store.NewBody([]byte(`"stored"`)),
 				RequestTime: time.Now(), ResponseTime: time.Now()}, time.Hour)
 

@@ -79,7 +79,7 @@ func (j *job) fetchOnce(t *testing.T, answer *fetch.Answer, prepare ...func(*gat
 // storeA stores the element A, which is fresh for a minute.
 func (j *job) storeA(t *testing.T, age time.Duration) {
 	then := time.Now().Add(-age)
-	j.Cache.Settings().Store.Put(t.Context(), &store.Response{Key: j.NewRequest(0, false).Key, Status: 200,
+	j.Cache.Store.Put(t.Context(), &store.Response{Key: j.NewRequest(0, false).Key, Status: 200,
 		Header: http.Header{"Cache-Control": {"max-age=60"}}, Body: store.NewBody([]byte(`"stored"`)),
 		RequestTime: then, ResponseTime: then}, time.Hour)
 }
