@@ -2,23 +2,12 @@ package edge
 
 import (
 	"bytes"
-	"log/slog"
 	"net/http"
 	"net/netip"
 	"unsafe"
 
 	"mirrornet/pkg/transport/fastpath"
-	"mirrornet/pkg/util/observe"
 )
-
-// requestLogs gives access to Deps.Access and Deps.AccessLog.
-type requestLogs struct {
-	access    *observe.AccessLog
-	accessLog *slog.Logger
-}
-
-// logsRequests reports whether an access log is on.
-func (l *requestLogs) logsRequests() bool { return l.accessLog != nil || l.access.Enabled() }
 
 // logRequest logs a request that net/http served.
 func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
@@ -28,12 +17,6 @@ func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
 		return
 	}
 
-	if dp.accessLog != nil {
-		observe.LogAccess(dp.accessLog, ex.outcome)
-	}
-	if !dp.access.Enabled() {
-		return
-	}
 	o := ex.outcome
 	o.Protocol = r.Proto
 	o.Referer = cutForLog(r.Referer())

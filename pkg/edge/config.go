@@ -123,7 +123,6 @@ type Deps struct {
 	Metrics   *observe.Metrics
 	Access    *observe.AccessLog // may be nil
 	Tracer    *tracing.Tracer    // nil disables tracing
-	AccessLog *slog.Logger       // if not nil, gets a record for each request; Access is faster
 	Logger    *slog.Logger
 	Transport http.RoundTripper // defaults to a fetch.Pool
 	Now       func() time.Time  // defaults to time.Now

@@ -125,7 +125,7 @@ func (dp *dispatcher) route(r *http.Request, ex *exchange) {
 	o.Nearest = string(d.Nearest)
 	o.Why = d.Why()
 
-	if dp.logsRequests() { // only the log needs the text
+	if dp.access.Enabled() { // only the log needs the text
 		o.Reason = d.Reason()
 	}
 	if d.Action != route.Redirect { // a redirect has no Server-Timing

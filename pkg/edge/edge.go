@@ -137,15 +137,11 @@ func (e *Edge) newCache(db store.Store, diskTier *disk.Store, settings func() ht
 func (e *Edge) newAliases() *aliases {
 	al := &aliases{
 		bodiesInStore: e.deps.AliasHeads, onUse: e.deps.AliasUsed, purges: e.deps.Purges,
-		locator: e.deps.Locator, metrics: e.deps.Metrics, now: e.deps.Now, requestLogs: e.newRequestLogs(),
+		locator: e.deps.Locator, metrics: e.deps.Metrics, now: e.deps.Now, access: e.deps.Access,
 		clients: e.clients, table: e.deps.Aliases,
 	}
 	al.writes.seed = maphash.MakeSeed()
 	return al
-}
-
-func (e *Edge) newRequestLogs() requestLogs {
-	return requestLogs{access: e.deps.Access, accessLog: e.deps.AccessLog}
 }
 
 // buildRequestPath creates the parts from last to first. Each gets only what it reads.
@@ -178,7 +174,7 @@ func (e *Edge) buildRequestPath() {
 
 	e.dispatcher = &dispatcher{
 		region: e.id.Region, mode: e.id.Catalogue, hopKeys: e.deps.HopKeys, locator: e.deps.Locator, tracer: e.deps.Tracer,
-		metrics: e.deps.Metrics, logger: e.deps.Logger, now: e.deps.Now, requestLogs: e.newRequestLogs(),
+		metrics: e.deps.Metrics, logger: e.deps.Logger, now: e.deps.Now, access: e.deps.Access,
 		members: e.deps.Members, settings: &e.settings,
 		clients: e.clients, datasets: e.datasets, topology: e.topology, admission: e.admission,
 		api: e.api, responder: e.responder, aliases: e.aliases,

@@ -36,7 +36,7 @@ type aliases struct {
 	locator       Locator
 	metrics       *observe.Metrics
 	now           func() time.Time
-	requestLogs
+	access        *observe.AccessLog // may be nil
 
 	clients   *clientResolver
 	datasets  *datasets
@@ -61,8 +61,7 @@ func (e *Edge) FastPath() fastpath.Config {
 		Class:        al.class,
 		Suspended:    al.catchingUp,
 		Now:          al.clock,
-		Hit:          al.countResponse,
-		Log:          al.logResponse,
+		Hit:          al.served,
 		Closing:      e.Closing,
 		Spill:        &e.responder.slow.disk,
 		Budget:       &e.bodies,
@@ -105,17 +104,21 @@ func (al *aliases) newMetrics(o observe.Outcome, status int) (*aliasMetrics, int
 	metrics := &aliasMetrics{series: al.metrics.Series(o)}
 	size := int64(unsafe.Sizeof(aliasMetrics{}))
 
-	// The template takes room in the table, so an alias has it only if a log needs it.
-	if al.logsRequests() {
+	// The template takes room in the table, so an alias has it only if the log needs it.
+	if al.access.Enabled() {
 		metrics.outcome = &o
 		size += int64(unsafe.Sizeof(o)) + int64(len(o.Target)+len(o.Host)+len(o.Reason))
 	}
 	return metrics, size
 }
 
-// countResponse counts a response of the fast path, and writes it to Deps.AccessLog. target is nil unless it is a
-// redirect. logResponse writes the other access log, Deps.Access.
-func (al *aliases) countResponse(peer netip.AddrPort, a *fastpath.Alias, target []byte, sent int64) {
+// served logs and counts a response of the fast path.
+func (al *aliases) served(peer netip.AddrPort, a *fastpath.Alias, head []byte, sent int64) {
+	al.logResponse(peer, a, head, sent)
+	al.countResponse(a, sent)
+}
+
+func (al *aliases) countResponse(a *fastpath.Alias, sent int64) {
 	metrics := a.Data.(*aliasMetrics)
 
 	// The store does not see these hits. The most popular responses would look unused to it, and to a warm start.
@@ -124,18 +127,5 @@ func (al *aliases) countResponse(peer netip.AddrPort, a *fastpath.Alias, target 
 		al.onUse(metrics.cacheKey)
 	}
 
-	if al.accessLog != nil {
-		o := *metrics.outcome
-		o.Start = al.now()
-		o.Client = al.clients.at(peer)
-		o.Country = al.locator.Locate(o.Client).Country
-		o.Bytes = sent
-
-		// A redirect's alias serves many targets, and its template has only the first.
-		if target != nil {
-			o.Target = string(target)
-		}
-		observe.LogAccess(al.accessLog, o)
-	}
 	metrics.series.Add(0, sent)
 }

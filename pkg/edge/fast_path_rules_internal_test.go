@@ -5,7 +5,6 @@ import (
 	"hash/maphash"
 	"net/http"
 	"net/http/httptest"
-	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -247,7 +246,7 @@ func TestStoreLearnsOfAnAliasesHits(t *testing.T) {
 	s := newAliasScene()
 	s.al.onUse = func(key string) { used = key }
 
-	s.al.countResponse(netip.AddrPort{}, s.hitAlias(), nil, 0)
+	s.al.countResponse(s.hitAlias(), 0)
 	if used != s.resp.Entry.Key {
 		t.Errorf("the used key is %q, want %q", used, s.resp.Entry.Key)
 	}

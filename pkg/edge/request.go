@@ -45,7 +45,7 @@ type dispatcher struct {
 	metrics  *observe.Metrics
 	logger   *slog.Logger
 	now      func() time.Time
-	requestLogs
+	access   *observe.AccessLog // may be nil
 
 	clients   *clientResolver
 	datasets  *datasets
@@ -251,7 +251,7 @@ func (dp *dispatcher) end(r *http.Request, ex *exchange) {
 	if o.Action != "self" && ex.hop.Node != "" {
 		dp.topology.CountForwarded(ex.snapshot, ex.hop.Node)
 	}
-	if dp.logsRequests() {
+	if dp.access.Enabled() {
 		dp.logRequest(r, ex)
 	}
 

@@ -66,11 +66,7 @@ func (m Match) AppendHead(b []byte) (head, body []byte) {
 	return b[:len(b)-length], b[len(b)-length:]
 }
 
-// Served reports a response to Config.Log and Config.Hit.
+// Served reports a response to Config.Hit.
 func (client *Client) Served(m Match, request []byte, bytes int64) {
-	c := &client.c
-	if c.l.Log != nil {
-		c.l.Log(m.client, m.alias, request, bytes)
-	}
-	c.l.Hit(m.client, m.alias, m.target, bytes)
+	client.c.l.Hit(m.client, m.alias, request, bytes)
 }

@@ -38,15 +38,13 @@ type Config struct {
 	// generation. If it is nil, no peer is trusted.
 	Trusts func(peer netip.AddrPort) bool
 	// ForwardedFor, if not nil, returns the client that a trusted proxy names, or the zero Addr. list holds the request's
-	// X-Forwarded-For lines, joined by commas, and is valid only during the call. For that request, Class, Hit and Log
+	// X-Forwarded-For lines, joined by commas, and is valid only during the call. For that request, Class and Hit
 	// get this client with port 0 instead of the peer.
 	ForwardedFor func(list []byte) netip.Addr
 	// Hit, if not nil, is called after each response is handed to the kernel. It must not block or allocate. bytes
-	// counts the body bytes that were sent. target is set only for an alias with Alike, and is valid only during the
+	// counts the body bytes that were sent. head holds the request line and the headers, and is valid only during the
 	// call.
-	Hit func(client netip.AddrPort, a *Alias, target []byte, bytes int64)
-	// Log, if not nil, is called before Hit, under the same rules. head holds the request line and the headers.
-	Log func(client netip.AddrPort, a *Alias, head []byte, bytes int64)
+	Hit func(client netip.AddrPort, a *Alias, head []byte, bytes int64)
 	// Closing, if not nil, is called before a connection is closed, unless its socket leads to a proxy.
 	Closing func(*net.TCPConn)
 	// Suspended, if not nil, is called for each request. If it returns true, the handler gets the request.

@@ -263,7 +263,8 @@ func TestEvictionDuringWrite(t *testing.T) {
 func TestAliasServesManyTargets(t *testing.T) {
 	told := make(chan string, 100)
 	s := serve(t, true, func(_ *http.Server, c *Config) {
-		c.Hit = func(_ netip.AddrPort, a *Alias, target []byte, n int64) {
+		c.Hit = func(_ netip.AddrPort, a *Alias, head []byte, n int64) {
+			target := strings.Fields(string(head))[1]
 			told <- fmt.Sprintf("%d %s %d", a.Status, target, n)
 		}
 	})

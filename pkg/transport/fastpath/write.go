@@ -34,7 +34,6 @@ type responseBatch struct {
 type hit struct {
 	alias  *Alias
 	head   []byte // of the request
-	target []byte // set for a redirect alias
 	length int    // body length
 	end    int    // offset of the response's end in the batch
 	client netip.AddrPort
@@ -126,10 +125,9 @@ func (c *conn) redirectAlias(batch *responseBatch, now time.Time) *Alias {
 
 // add appends a response to the batch and sends the batch if it is full.
 func (c *conn) add(fd uintptr, batch *responseBatch, a *Alias, body []byte, at time.Time) error {
-	length, target := len(body), []byte(nil)
+	length := len(body)
 	if a.Alike != nil {
-		target = batch.request.target
-		batch.out, length = a.appendRedirect(batch.out, target)
+		batch.out, length = a.appendRedirect(batch.out, batch.request.target)
 	} else {
 		batch.out = a.appendHead(batch.out, at)
 	}
@@ -137,7 +135,7 @@ func (c *conn) add(fd uintptr, batch *responseBatch, a *Alias, body []byte, at t
 		batch.out = append(batch.out, body...)
 		body = nil
 	}
-	batch.hits[batch.count] = hit{a, batch.raw, target, length, len(batch.out) + len(body), batch.from.client}
+	batch.hits[batch.count] = hit{a, batch.raw, length, len(batch.out) + len(body), batch.from.client}
 	batch.count++
 	if body == nil && len(batch.out) < flushBytes && batch.count < len(batch.hits) {
 		return nil
@@ -174,10 +172,7 @@ func (c *conn) send(fd uintptr, batch *responseBatch, body []byte) error {
 	for i := range batch.hits[:batch.count] {
 		h := &batch.hits[i]
 		sent := int64(min(h.length, max(0, n-h.end+h.length)))
-		if c.l.Log != nil {
-			c.l.Log(h.client, h.alias, h.head, sent)
-		}
-		c.l.Hit(h.client, h.alias, h.target, sent)
+		c.l.Hit(h.client, h.alias, h.head, sent)
 		*h = hit{}
 	}
 

@@ -386,7 +386,7 @@ func TestFastPathFollowsASwitch(t *testing.T) {
 
 		for g := range generation(2) {
 			n.Await(func() bool {
-				b.LogLines.Reset()
+				b.AccessLog.Take()
 				b.Normal(t, edgetest.Peers[0], head)
 				_, replayed := b.Fast(t, edgetest.Peers[0], head)
 				return replayed
@@ -395,7 +395,7 @@ func TestFastPathFollowsASwitch(t *testing.T) {
 
 			for _, id := range []string{fmt.Sprint("miss", g), "x"} {
 				got := b.Get("/thing/" + id)
-				b.LogLines.Reset()
+				b.AccessLog.Take()
 
 				if _, replayed := b.Fast(t, edgetest.Peers[0], head); replayed || got.Body != fmt.Sprint(g+1) {
 					t.Fatalf("%s: got %v, want generation %d; the old data is replayed: %t", id, got, g+1, replayed)

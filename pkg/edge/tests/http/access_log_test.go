@@ -77,7 +77,7 @@ func TestFastPathAccessLogDoesNotAllocate(t *testing.T) {
 	e := rig.New(t).Edge("europe-1", rig.FastPath, func(c *rig.Config) { c.Access = logs.Access })
 	logs.Access.Configure(observe.AccessConfig{Enabled: true})
 
-	log := e.FastPath().Log
+	log := e.FastPath().Hit
 	r := e.NewRequest("GET", "/thing/x", nil)
 	key, _ := fastpath.AppendForwardedKey(nil, r, nil, false)
 	a := edgetest.AliasOf(e, r, key)

@@ -1,10 +1,8 @@
 package http_test
 
 import (
-	"bytes"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -293,19 +291,20 @@ func TestFastPathKnowsItsClients(t *testing.T) {
 }
 
 func TestFastPathLogs(t *testing.T) {
-	var log bytes.Buffer
-	e := rig.New(t).Edge("europe-1", rig.FastPath,
-		func(c *rig.Config) { c.AccessLog = slog.New(slog.NewTextHandler(&log, nil)) })
+	n := rig.New(t)
+	log := n.NewAccessLog()
+	e := n.Edge("europe-1", rig.FastPath, log.Attach)
 	c := e.DialFastPath("127.0.0.1")
 	c.Warm("GET", "/thing/x?expand=1")
 	if _, byFastPath := edgetest.CountedRequests(e, "serve"); byFastPath != 1 {
 		t.Errorf("the fast path has counted %d requests, want 1", byFastPath)
 	}
-	for _, want := range []string{"tier=lane", "cache=hit", "endpoint=thing", `target="/thing/x?expand=1"`,
-		"host=europe.test", "status=200", "region=europe"} {
-		lines := strings.Split(strings.TrimSpace(log.String()), "\n")
-		if last := lines[len(lines)-1]; !strings.Contains(last, want) {
-			t.Errorf("no %s in %s", want, last)
+
+	lines := log.Take()
+	for field, want := range (rig.LogLine{"tier": "lane", "cache": "hit", "endpoint": "thing",
+		"target": "/thing/x?expand=1", "host": "europe.test", "status": 200.0, "region": "europe"}) {
+		if last := lines[len(lines)-1]; last[field] != want {
+			t.Errorf("%s is not %v in %v", field, want, last)
 		}
 	}
 }

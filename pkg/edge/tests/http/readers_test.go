@@ -1,10 +1,8 @@
 package http_test
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -200,16 +198,17 @@ func TestResponseToAKeyIsSharedOnlyIfTheSiteSaysSo(t *testing.T) {
 
 func TestAccessLogOmitsSuccessfulProbes(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		var log bytes.Buffer
+		log := n.NewAccessLog()
 		n.Origin("origin", rig.Echo)
-		e := n.Edge("europe-1", rig.Probing, func(c *rig.Config) { c.AccessLog = slog.New(slog.NewTextHandler(&log, nil)) })
+		e := n.Edge("europe-1", rig.Probing, log.Attach)
 		n.Edge("asia-1", rig.Probing)
 
 		time.Sleep(time.Minute)
 		e.Get(edge.HealthPath)
 		e.Get("/thing/a", "User-Agent", "mirrornet-health")
 
-		if text := log.String(); strings.Contains(text, edge.HealthPath) || !strings.Contains(text, "/thing/a") {
+		text := fmt.Sprint(log.Take())
+		if strings.Contains(text, edge.HealthPath) || !strings.Contains(text, "/thing/a") {
 			t.Errorf("the log has\n%s\nwant no probe, but the client that poses as one", text)
 		}
 	})

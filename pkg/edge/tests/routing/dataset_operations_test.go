@@ -1,8 +1,7 @@
 package routing_test
 
 import (
-	"bytes"
-	"log/slog"
+	"fmt"
 	"strconv"
 	"strings"
 	"sync"
@@ -80,12 +79,10 @@ func TestWarmStartSkipsUnknownDatasets(t *testing.T) {
 
 func TestLogAndMetricsNameTheDataset(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		var log bytes.Buffer
+		log := n.NewAccessLog()
 		n.Peer("asia-1", nil)
 		edgetest.DeclareDatasets(n, nil)
-		e := n.Edge("europe-1", func(c *rig.Config) {
-			c.AccessLog = slog.New(slog.NewJSONHandler(&log, nil))
-		})
+		e := n.Edge("europe-1", log.Attach)
 		announceDatasets(e, "asia-1", "e115")
 
 		e.Get("/thing/a", "Host", "grch37.rest.test")
@@ -93,9 +90,9 @@ func TestLogAndMetricsNameTheDataset(t *testing.T) {
 			e.Get(target, "Host", "rest.test", "Accept", "text/html", "X-Forwarded-For", rig.Japan.String())
 		}
 
-		lines := strings.Split(log.String(), "\n")
-		if !strings.Contains(lines[0], `"dataset":"grch37"`) || strings.Contains(lines[1], "dataset") {
-			t.Errorf("the log is %s", &log)
+		lines := log.Take()
+		if lines[0]["dataset"] != "grch37" || strings.Contains(fmt.Sprint(lines[1]), "dataset") {
+			t.Errorf("the log is %v", lines)
 		}
 
 		for _, labels := range []string{

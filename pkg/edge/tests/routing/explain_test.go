@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"net/http/httptest"
 	"net/url"
 	"reflect"
@@ -18,28 +17,28 @@ import (
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/util/geo"
-	"mirrornet/pkg/util/observe"
 )
 
 // The access log, the explanation and its short form use the same words.
 func TestOneVocabulary(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		var log bytes.Buffer
-		e := n.Edge("europe-1", func(c *rig.Config) { c.AccessLog = observe.NewLogger(&log, false, slog.LevelInfo) })
+		log := n.NewAccessLog()
+		e := n.Edge("europe-1", log.Attach)
 		n.Peer("asia-1", rig.Respond(200, "from asia"))
 		seen := map[string]bool{}
 		check := func(client, host string, navigate bool) {
 			t.Helper()
-			log.Reset()
+			log.Take()
 			accept, param := "application/json", ""
 			if navigate {
 				accept, param = "text/html", "&navigate=1"
 			}
 			e.Get("/thing/x", "X-Forwarded-For", client, "Host", host, "Accept", accept)
-			var logged map[string]any
-			if err := json.Unmarshal(log.Bytes(), &logged); err != nil {
-				t.Fatal(err)
+			lines := log.Take()
+			if len(lines) != 1 {
+				t.Fatalf("not one log line: %v", lines)
 			}
+			logged := lines[0]
 			var x status.Explanation
 			if err := json.Unmarshal([]byte(e.Get("/-/route?addr="+client+"&host="+host+param).Body), &x); err != nil {
 				t.Fatal(err)

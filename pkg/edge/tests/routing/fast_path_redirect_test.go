@@ -2,8 +2,6 @@ package routing_test
 
 import (
 	"bufio"
-	"encoding/json"
-	"log/slog"
 	"maps"
 	"net/http"
 	"slices"
@@ -15,7 +13,6 @@ import (
 
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/health"
-	"mirrornet/pkg/test/kit/logtest"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 	"mirrornet/pkg/transport/fastpath"
@@ -34,13 +31,11 @@ func loadPage(c *rig.FastPathConn, target string, lines ...string) *rig.Response
 
 // The fast path's redirects equal the normal path's, for each target.
 func TestFastPathRedirects(t *testing.T) {
-	lines := &logtest.Buffer{}
 	n := rig.New(t)
+	log := n.NewAccessLog()
 	n.Peer("asia-1", nil)
 	homeInAsia(n)
-	e := n.Edge("europe-1", rig.FastPath, func(c *rig.Config) {
-		c.AccessLog = slog.New(slog.NewJSONHandler(lines, nil))
-	})
+	e := n.Edge("europe-1", rig.FastPath, log.Attach)
 	c := e.DialFastPath("127.0.0.1")
 	warm := func() { n.Await(func() bool { return loadPage(c, "/thing/warm").ByFastPath }) }
 	for _, target := range []string{"/", "/network", "/thing/x", "/thing/y?a=1;b=2", "/a/b:c@1.5~x?q=%3b&r=1"} {
@@ -57,7 +52,8 @@ func TestFastPathRedirects(t *testing.T) {
 			!maps.EqualFunc(got.Header, want.Header, slices.Equal[[]string]) {
 			t.Errorf("%s: %+v, not %d %v %q", target, got, want.Status, want.Header, want.Body)
 		}
-		if last := lastLogLine(t, lines); last["target"] != target || last["action"] != "redirect" ||
+		lines := log.Take()
+		if last := lines[len(lines)-1]; last["target"] != target || last["action"] != "redirect" ||
 			last["bytes"] != float64(len(got.Body)) || last["region"] != "asia" {
 			t.Errorf("%s is logged as %v", target, last)
 		}
@@ -134,14 +130,6 @@ func TestSharesRedirect(t *testing.T) {
 
 var longTarget = []byte("/overlap/region/human/7:140424943-140624564?" +
 	"feature=gene;feature=transcript;content-type=application/json")
-
-func lastLogLine(t *testing.T, log *logtest.Buffer) (line map[string]any) {
-	text := strings.TrimSpace(log.String())
-	if err := json.Unmarshal([]byte(text[strings.LastIndexByte(text, '\n')+1:]), &line); err != nil {
-		t.Fatal(err)
-	}
-	return line
-}
 
 // redirectAlias repeats a page load and returns the alias that the edge records for the fast path.
 func redirectAlias(e *rig.Edge, target string) *fastpath.Alias {

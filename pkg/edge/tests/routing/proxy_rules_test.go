@@ -4,14 +4,12 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
 	"mirrornet/pkg/edge/topology"
-	"mirrornet/pkg/test/kit/logtest"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -75,12 +73,13 @@ func TestProxiedInterimResponseReachesItsClient(t *testing.T) {
 
 func TestLogTellsThatAnotherRegionHasFailed(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		lines := new(logtest.Buffer)
+		log := n.NewAccessLog()
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1", func(c *rig.Config) { c.AccessLog = slog.New(slog.NewJSONHandler(lines, nil)) })
+		e := n.Edge("europe-1", log.Attach)
 
 		e.Get("/thing/x", "Host", "asia.test")
-		if last := lastLogLine(t, lines); last["region"] != "europe" || !strings.Contains(lines.String(), "no answer") {
+		lines := log.Take()
+		if last := lines[len(lines)-1]; last["region"] != "europe" || !strings.Contains(fmt.Sprint(lines), "no answer") {
 			t.Errorf("the log has %v", last)
 		}
 	})

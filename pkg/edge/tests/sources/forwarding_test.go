@@ -1,13 +1,12 @@
 package sources_test
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -65,16 +64,17 @@ func TestSchemesHaveSeparateKeys(t *testing.T) {
 // An aborted response is counted and logged.
 func TestAbortedResponseIsLogged(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		var log bytes.Buffer
-		e := n.Edge("europe-1", func(c *rig.Config) { c.AccessLog = slog.New(slog.NewTextHandler(&log, nil)) })
+		log := n.NewAccessLog()
+		e := n.Edge("europe-1", log.Attach)
 		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 			io.WriteString(w, "part")
 			http.NewResponseController(w).Flush()
 			panic(http.ErrAbortHandler)
 		})
 		e.Do("POST", "/other", "")
-		if !strings.Contains(log.String(), "/other") {
-			t.Errorf("access log: %q", log.String())
+		lines := log.Take()
+		if !slices.ContainsFunc(lines, func(line rig.LogLine) bool { return line["target"] == "/other" }) {
+			t.Errorf("access log: %v", lines)
 		}
 	})
 }

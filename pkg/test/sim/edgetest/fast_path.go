@@ -4,8 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"crypto/tls"
-	"encoding/json"
-	"log/slog"
 	"maps"
 	"net"
 	"net/http"
@@ -23,7 +21,7 @@ import (
 // BothPaths sends requests to the normal path and to the fast path of one edge. It needs no socket.
 type BothPaths struct {
 	*rig.Edge
-	LogLines    *bytes.Buffer               // the lines that no result has read
+	AccessLog   *rig.AccessLog              // has the lines that no result has read
 	Connections map[string]*fastpath.Client // by peer
 }
 
@@ -35,10 +33,10 @@ func NewBothPaths(t testing.TB, n *rig.Network, options ...rig.Option) *BothPath
 		t.Skip("the fast path is off with this Go; see pkg/transport/fastpath/README.md")
 	}
 
-	b := &BothPaths{LogLines: &bytes.Buffer{}, Connections: map[string]*fastpath.Client{}}
+	b := &BothPaths{AccessLog: n.NewAccessLog(), Connections: map[string]*fastpath.Client{}}
 	n.Peer("asia-1", nil)
-	b.Edge = n.Edge("europe-1", append(options, func(c *rig.Config) {
-		c.Aliases, c.AccessLog = fastpath.NewTable(16<<20), slog.New(slog.NewJSONHandler(b.LogLines, nil))
+	b.Edge = n.Edge("europe-1", append(options, b.AccessLog.Attach, func(c *rig.Config) {
+		c.Aliases = fastpath.NewTable(16 << 20)
 	})...)
 
 	l, err := fastpath.Wrap(nil, new(http.Server), b.FastPath())
@@ -55,17 +53,18 @@ func NewBothPaths(t testing.TB, n *rig.Network, options ...rig.Option) *BothPath
 type Result struct {
 	status int
 	header http.Header
-	logged map[string]any
+	logged rig.LogLine
 }
 
 func (b *BothPaths) result(t *testing.T, status int, h http.Header) Result {
-	var logged map[string]any
-	if err := json.Unmarshal(b.LogLines.Bytes(), &logged); err != nil {
-		t.Fatalf("not one log line: %v: %s", err, b.LogLines)
+	lines := b.AccessLog.Take()
+	if len(lines) != 1 {
+		t.Fatalf("not one log line: %v", lines)
 	}
-	b.LogLines.Reset()
+	logged := lines[0]
 
-	for _, name := range []string{"time", "tier", "duration", "duration_ms"} {
+	// The head that a test gives to the fast path says HTTP/1.1.
+	for _, name := range []string{"time", "tier", "protocol"} {
 		delete(logged, name)
 	}
 	for _, name := range []string{"Date", "Server-Timing", "Content-Length"} {

@@ -57,8 +57,10 @@ func newServer(t testing.TB) *server {
 	var err error
 	s.fastPath, err = fastpath.Wrap(nil, s.http, fastpath.Config{Table: fastpath.NewTable(4 << 20),
 		Now: func() time.Time { return start },
-		Hit: func(netip.AddrPort, *fastpath.Alias, []byte, int64) { s.hits.Add(1) },
-		Log: func(_ netip.AddrPort, _ *fastpath.Alias, head []byte, _ int64) { s.logged.Store(string(head)) }})
+		Hit: func(_ netip.AddrPort, _ *fastpath.Alias, head []byte, _ int64) {
+			s.logged.Store(string(head))
+			s.hits.Add(1)
+		}})
 	must(t, err)
 	s.serveHTTP2 = newServe(t, s)
 	layer, err := h2.New(s.http, s.fastPath)
