@@ -16,9 +16,9 @@ import (
 // columnSeparators are tried in order. R's write.table uses a space.
 var columnSeparators = []string{"\t", ";", ",", " "}
 
-// splitRow returns the cells of a line, without their quotes and the spaces around them. isOpen reports that a cell
-// starts with a quote and does not end with one. That cell is taken as it is.
-func splitRow(line, separator string) (cells []string, isOpen bool) {
+// splitRow returns the cells of a line, without their quotes and the spaces around them. open is the number of the
+// first cell that starts with a quote and does not end with one, or 0. That cell is taken as it is.
+func splitRow(line, separator string) (cells []string, open int) {
 	endsCell := func(rest string) bool {
 		between, _, _ := strings.Cut(rest, separator)
 		return strings.TrimSpace(between) == ""
@@ -29,12 +29,14 @@ func splitRow(line, separator string) (cells []string, isOpen bool) {
 		if quoted {
 			_, line, more = strings.Cut(rest, separator)
 		} else {
-			isOpen = isOpen || textfile.IsUnclosed(line)
+			if open == 0 && textfile.IsUnclosed(line) {
+				open = len(cells) + 1
+			}
 			cell, line, more = strings.Cut(line, separator)
 		}
 		cells = append(cells, strings.TrimSpace(cell))
 	}
-	return cells, isOpen
+	return cells, open
 }
 
 // startsWithRowName reports whether a row has a first cell without a title, as R writes it. An untitled last cell looks
@@ -95,8 +97,8 @@ func commaError(column, cell string) error {
 		"without grouping", column, cell)
 }
 
-// checkCommas returns an error if a number in the first rows of an indexed table has a comma. In VCF, and in a row with
-// several alleles, commas separate the items of a list.
+// checkCommas returns an error if the first rows of an indexed table have commas within numbers. In VCF, and in a row
+// with several alleles, commas separate the items of a list. So do those of a rare cell such as 12,15.
 func (t *table) checkCommas(s *settings) error {
 	var numbers []placed
 	for i, p := range t.values {
@@ -109,13 +111,33 @@ func (t *table) checkCommas(s *settings) error {
 	}
 
 	var misread error
+	rows, commas := 0, make([]int, len(numbers))
+	examples := make([]string, len(numbers))
+
 	err := t.firstRows(context.Background(), t.spellings, func(_ spelling, r *Row) {
-		hasOneAllele := !strings.Contains(at(r.cells, t.cells["alt"].at), ",")
-		for _, p := range numbers {
-			if cell := at(r.cells, p.at); hasOneAllele && commaNumber.MatchString(cell) {
+		if strings.Contains(at(r.cells, t.cells["alt"].at), ",") {
+			return
+		}
+
+		rows++
+		for i, p := range numbers {
+			cell := at(r.cells, p.at)
+			if !commaNumber.MatchString(cell) {
+				continue
+			}
+
+			commas[i]++
+			examples[i] = strings.Clone(cell)
+			if fraction.MatchString(cell) || grouped.MatchString(cell) {
 				misread = commaError(p.column.text, cell)
 			}
 		}
 	})
+
+	for i, p := range numbers {
+		if isUsual := commas[i] > max(rows/2, 1); isUsual {
+			misread = commaError(p.column.text, examples[i])
+		}
+	}
 	return cmp.Or(err, misread)
 }

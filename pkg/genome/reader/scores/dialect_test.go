@@ -28,6 +28,12 @@ func TestTablesAsProgramsSaveThem(t *testing.T) {
 		{"thousands or decimals", "gene\tscore\nABC\t1,250\n", "1,250", "column=score"},
 		{"no genes", "gene\tscore\n\t1\n", "", "no row"},
 		{"a list", "gene\tscore\nABC\t1,2\n", "1,2", "column=score"},
+		{"an untitled remark", "gene\tname\tscore\nABC\tx\t0.25\tcheck this\n", "0.25", "line=2"},
+		{"an untitled number", "gene\tscore\nABC\t0.25\t2019\n", "0.25", "line=2"},
+		{"a last ditto mark", "gene\tscore\tnote\nABC\t0.25\t\"\n", "0.25", ""},
+		{"an inner ditto mark", "gene,note,score\nABC,\",0.25\n", "0.25", ""},
+		{"a line break in a last note", "gene\tscore\tnote\nABC\t0.25\t\"a\nb\"\n", "0.25", ""},
+		{"a line break in a first note", "note\tgene\tscore\n\"a\nb\"\tABC\t0.25\n", "0.25", ""},
 	} {
 		logged.Reset()
 		s, err := openOne(t, "My:\n  match: name\n  gene: gene\n  values: {my: score}", c.table, unindexed)
@@ -73,6 +79,11 @@ func TestTableThatWouldBeMisreadIsRefused(t *testing.T) {
 		{"only decimal commas", byGene, "gene\tscore\nABC\t0,25\n", unindexed, ""},
 		{"an indexed number", byAllele, titles + "7 5 A C 0,25\n", indexed, `"0,25"`},
 		{"an indexed mean", mean, titles + "7 5 A C 0,25\n", indexed, `"0,25"`},
+		{"an indexed list", byAllele, titles + "7 5 A C 12\n7 6 A C 12,15\n", indexed, ""},
+		{"commas in most rows", byAllele, titles + "7 5 A C 3,5\n7 6 A C 12,15\n", indexed, `"12,15"`},
+		{"a ditto mark as the value", byGene, "gene\tscore\nABC\t\"\n", unindexed, "line 2 has a quote"},
+		{"a comma in a broken cell", byGene, "gene,note,score\nABC,\"a, 7\nb\",0.25\n", unindexed, "line 2 has a quote"},
+		{"a text in place of the value", byGene, "gene\tscore\nABC\tx\t0.25\n", unindexed, "line 2 has 3 cells"},
 		{"a number for each allele", byAllele, titles + "7 5 A C,G 1,25\n", indexed, ""},
 	} {
 		_, err := openOne(t, c.settings, c.table, c.columns)

@@ -155,15 +155,11 @@ type rowReader struct {
 	kept      []int // see compact
 
 	begun, hasRowNames bool
+	longRow            int // the first line with more cells than the header
 }
 
 func (r *rowReader) read(text string, number int) error {
-	cells, isOpen := splitRow(text, r.separator)
-	if isOpen {
-		return fmt.Errorf("line %d has a quote that does not end in that line, so cells would be lost: remove the quote, or "+
-			"the line breaks from its cell", number)
-	}
-
+	cells, open := splitRow(text, r.separator)
 	if r.isTitled && !r.begun {
 		if slices.Equal(cells, r.names) {
 			return nil
@@ -171,13 +167,21 @@ func (r *rowReader) read(text string, number int) error {
 		r.begun, r.hasRowNames = true, startsWithRowName(text, cells, len(r.names))
 	}
 	if r.hasRowNames {
-		cells = cells[1:]
+		cells, open = cells[1:], open-1
+	}
+
+	if open > 0 && r.losesValue(cells, open) {
+		return fmt.Errorf("line %d has a quote that does not end in that line, so cells would be lost: remove the quote, or "+
+			"the line breaks from its cell", number)
 	}
 
 	untitled := cells[min(len(cells), len(r.names)):]
 	if r.isTitled && strings.Join(untitled, "") != "" {
-		return fmt.Errorf("line %d has %d cells, and the header has %d, so its columns may be shifted: give each column a "+
-			"title, and quote a cell that contains the separator %q", number, len(cells), len(r.names), r.separator)
+		if r.separator != "\t" || r.isShifted(cells) {
+			return fmt.Errorf("line %d has %d cells, and the header has %d, so its columns may be shifted: give each column a "+
+				"title, and quote a cell that contains the separator %q", number, len(cells), len(r.names), r.separator)
+		}
+		r.longRow = cmp.Or(r.longRow, number)
 	}
 
 	for _, column := range r.kept {
@@ -190,7 +194,43 @@ func (r *rowReader) read(text string, number int) error {
 	return nil
 }
 
-// finish converts the numbers of the values.
+// losesValue reports whether the open quote in a column cuts or moves a cell that is in use.
+func (r *rowReader) losesValue(cells []string, open int) bool {
+	last := slices.Max(r.kept)
+
+	switch {
+	case slices.Contains(r.kept, open):
+		return true
+	case open > last:
+		return false
+	case len(cells) < last:
+		// The row continues in another line, where only a first cell leaves the others in their columns.
+		return open > 1
+	}
+
+	// Unless the quote is a ditto mark, a separator after it may be text.
+	return r.separator != "\t" && cells[open-1] != `"`
+}
+
+// isShifted reports whether a row with untitled cells has pushed a number out of the last column in use. Otherwise
+// those cells are a remark.
+func (r *rowReader) isShifted(cells []string) bool {
+	isNumber := func(cell string) bool {
+		_, err := strconv.ParseFloat(strings.Replace(cell, ",", ".", 1), 64)
+		return err == nil
+	}
+
+	for cells[len(cells)-1] == "" {
+		cells = cells[:len(cells)-1]
+	}
+
+	last := slices.Max(r.kept)
+	pushed := at(cells, last+len(cells)-len(r.names))
+	followsUnused := last > len(r.kept) // such a cell may have had a tab
+	return isNumber(pushed) && (followsUnused || !isNumber(at(cells, last)))
+}
+
+// finish converts the numbers of the values, and warns of what may have been misread.
 func (r *rowReader) finish(s *settings) error {
 	for i, column := range r.kept {
 		var types []Type // of the values that are the column's whole cell
@@ -218,6 +258,10 @@ func (r *rowReader) finish(s *settings) error {
 
 	if len(r.rows) == 0 {
 		slog.Warn("a table of scores has no row with a gene or transcript: check its columns and filters", "file", r.name)
+	}
+	if r.longRow > 0 {
+		slog.Warn("a table of scores has cells without a title, which are ignored: give each column a title",
+			"file", r.name, "line", r.longRow)
 	}
 	return nil
 }
