@@ -9,8 +9,8 @@ import (
 	"mirrornet/pkg/protocol/advice"
 )
 
-// FilesWithSamples returns the VCF files that a folder reads in place although they have samples. Versions up to 0.10.0
-// loaded them so, and loading them again copies them without the samples.
+// FilesWithSamples returns the VCF files that a folder reads in place although they may reveal samples. Versions up to
+// 0.10.0 loaded them so, and loading them again copies them without the samples.
 func FilesWithSamples(ctx context.Context, w *folder.Writer) (files []advice.VariantFile, err error) {
 	for _, d := range w.Manifest().Databases {
 		for _, vcf := range d.VariantFiles() {
@@ -23,12 +23,12 @@ func FilesWithSamples(ctx context.Context, w *folder.Writer) (files []advice.Var
 				return nil, fmt.Errorf("%w; put the loaded file there or into the data folder", err)
 			}
 
-			hasSamples, err := vcfscan.HasSamples(path)
+			sign, err := vcfscan.SignOfSamples(path)
 			if err != nil {
 				return nil, err
 			}
-			if hasSamples {
-				files = append(files, advice.VariantFile{Species: d.Owner, Path: path})
+			if sign != "" {
+				files = append(files, advice.VariantFile{Species: d.Owner, Path: path, Sign: sign})
 			}
 		}
 	}

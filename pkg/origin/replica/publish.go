@@ -100,8 +100,8 @@ func checkNoSamples(ctx context.Context, w *folder.Writer, dir string) error {
 		return err
 	}
 
-	return fmt.Errorf("%s cannot be published, because anyone could then download the samples in %s; %s", dir,
-		files[0].Path, advice.DropSamples(files, dir))
+	return fmt.Errorf("%s cannot be published, because anyone could then download %s, and %s; %s", dir,
+		files[0].Path, files[0].Sign, advice.DropSamples(files, dir))
 }
 
 // raiseSerial gives the folder the serial of its publication.

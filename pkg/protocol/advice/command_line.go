@@ -42,7 +42,10 @@ func Verify(db string) string {
 }
 
 // VariantFile is a VCF file that was loaded for a species.
-type VariantFile struct{ Species, Path string }
+type VariantFile struct {
+	Species, Path string
+	Sign          string // a clause that tells how it reveals samples
+}
 
 // DropSamples tells how to make the data folder db hold copies of some files, which lack their samples.
 func DropSamples(files []VariantFile, db string) string {
@@ -53,7 +56,7 @@ func DropSamples(files []VariantFile, db string) string {
 		}
 		loads[len(loads)-1] = append(loads[len(loads)-1], f.Path)
 	}
-	return recommend("load the variants again, which copies them without the samples", loads...)
+	return recommend("load the variants again, which copies them without header and samples", loads...)
 }
 
 // SearchGenomes tells how to search a site's genomes for a query, which may be empty. So is site for Ensembl's.

@@ -41,8 +41,8 @@ func TestOnlyFilesWithoutSamplesStayInPlace(t *testing.T) {
 		if err := os.WriteFile(path, data, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if found, err := HasSamples(path); err != nil || found != c.hasSamples {
-			t.Errorf("%s: HasSamples gives %t, %v", name, found, err)
+		if sign, err := SignOfSamples(path); err != nil || (sign != "") != c.hasSamples {
+			t.Errorf("%s: SignOfSamples gives %q, %v", name, sign, err)
 		}
 	}
 }
@@ -63,7 +63,7 @@ func TestCommandsThatNameSamples(t *testing.T) {
 		"view --samples-file names.txt -G": false,
 		"view -G -v snps -Oz all.vcf.gz":   false,
 	} {
-		if got := hasSamples([]byte("##bcftools_viewCommand=" + command)); got != want {
+		if got := signOfSamples([]byte("##bcftools_viewCommand="+command)) != ""; got != want {
 			t.Errorf("%s: got %t, want %t", command, got, want)
 		}
 	}
@@ -77,13 +77,28 @@ func TestOtherProgramsThatNameSamples(t *testing.T) {
 		`##GATKCommandLine=<ID=ApplyVQSR,CommandLine="ApplyVQSR --variant sites.vcf.gz">`:              false,
 		`##DRAGENCommandLine=<ID=dragen,CommandLineOptions="-1 P1_R1.fastq.gz">`:                       true,
 		`##bcftoolsCommand=mpileup -f ref.fa P1.bam`:                                                   true,
-		`##bcftools_mergeCommand=merge P1.vcf.gz P2.vcf.gz`:                                            true,
+		`##bcftools_mergeCommand=merge chr21.sites.vcf.gz chr22.sites.vcf.gz`:                          false,
+		`##GATKCommandLine=<ID=GenotypeGVCFs,CommandLine="GenotypeGVCFs -V chr22.g.vcf.gz">`:           false,
+		`##GATKCommandLine=<ID=GenotypeGVCFs,CommandLine="GenotypeGVCFs -V P1/chr22.g.vcf.gz">`:        true,
+		`##INFO=<ID=DP,Number=1,Type=Integer,Description="Depth in recal.bam">`:                        false,
+		`##FILTER=<ID=low,Description="Few reads in recal.bam">`:                                       false,
+		`##FORMAT=<ID=DP,Number=1,Type=Integer,Description="Depth in recal.bam">`:                      false,
 		`##bcftools_annotateCommand=annotate --rename-chrs names.txt GCF_000001405.40.gz`:              false,
 		`##INFO=<ID=DP,Number=1,Type=Integer,Description="Depth in the .bam or gVCF files">`:           false,
 	} {
-		if got := hasSamples([]byte(line)); got != want {
+		if got := signOfSamples([]byte(line)) != ""; got != want {
 			t.Errorf("%s: got %t, want %t", line, got, want)
 		}
+	}
+}
+
+func TestReasonQuotesTheHeader(t *testing.T) {
+	options := strings.Repeat(" --option", 500)
+	got, err := summarize(t, compress(t, "##cmdline=call"+options+" P1.bam"+options+"\n"+header+first, true))
+
+	isQuoted := strings.Contains(got.Copied, "##cmdline=call") && strings.Contains(got.Copied, "P1.bam")
+	if err != nil || !isQuoted || len(got.Copied) > 300 {
+		t.Errorf("got %q, %v; want the line's start and the file's name", got.Copied, err)
 	}
 }
 
@@ -106,6 +121,8 @@ func TestCopyKeepsNoLineOfTheHeader(t *testing.T) {
 	if err != nil || !bytes.Equal(copied.Bytes(), plain(first+second)) {
 		t.Errorf("the copy is %q (%v), want only the sites", &copied, err)
 	}
+
+	idx.Files[0].Copied = "" // only the load's report has it
 	if noted := fmt.Sprintf("%+v", idx.Files); strings.Contains(noted, "JANEDOE") {
 		t.Errorf("the load has noted %s", noted)
 	}

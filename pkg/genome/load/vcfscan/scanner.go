@@ -58,8 +58,8 @@ func (s *scanner) indexInPlace(ctx context.Context) error {
 
 	return bgzipLines(s.Path, func(line []byte, offset int64) error {
 		// A file that is read in place is published whole.
-		if hasSamples(line) {
-			return errSamples
+		if sign := signOfSamples(line); sign != "" {
+			return samplesError{sign}
 		}
 
 		// The readers of such a file cut its lines only at LF.

@@ -130,8 +130,8 @@ func (idx *Index) addFile(ctx context.Context, c Config, path string) error {
 	}
 
 	summary, err := idx.scan(ctx, c, path, true)
-	if errors.Is(err, errNotBgzip) || errors.Is(err, errUnsorted) || errors.Is(err, errSamples) ||
-		errors.Is(err, errReturns) {
+	_, hasSamples := errors.AsType[samplesError](err)
+	if hasSamples || errors.Is(err, errNotBgzip) || errors.Is(err, errUnsorted) || errors.Is(err, errReturns) {
 		reason := err.Error()
 		idx.dropFile()
 		summary, err = idx.scan(ctx, c, path, false)
