@@ -28,7 +28,7 @@ type locus struct {
 	attributes string         // of the mRNA
 	cds        []string       // rows as "start end attributes"; nil means 201-350 and 501-650
 	matches    []string       // cDNA_match rows; @ is the accession
-	hasSibling bool           // the gene also has a transcript with the usual CDS
+	otherIn    string         // the gene of another transcript, which has the usual CDS; g@ is the locus's own
 	bases      map[int]string // replace random ones, which have no T and so no stop codon
 }
 
@@ -67,8 +67,11 @@ func serveLoci(t *testing.T, strand int, all ...locus) *loci {
 		row(&genes, "exon", "101 350 Parent=rna-@")
 		row(&genes, "exon", "501 700 Parent=rna-@")
 
-		if c.hasSibling {
-			row(&genes, "mRNA", "101 700 ID=sibling@;Parent=g@")
+		if c.otherIn != "" {
+			if c.otherIn != "g@" {
+				row(&genes, "gene", "101 700 ID="+c.otherIn+";gene_biotype=protein_coding")
+			}
+			row(&genes, "mRNA", "101 700 ID=sibling@;Parent="+c.otherIn)
 			row(&genes, "CDS", "201 350 Parent=sibling@")
 			row(&genes, "CDS", "501 650 Parent=sibling@")
 		}
@@ -327,7 +330,8 @@ func TestExonWithoutItsCDSGetsNoTerm(t *testing.T) {
 		l := serveLoci(t, 1,
 			locus{name: "biotype", cds: []string{}, attributes: "biotype=protein_coding"},
 			locus{name: "mrna", cds: []string{}},
-			locus{name: "sibling", cds: []string{}, hasSibling: true},
+			locus{name: "sibling", cds: []string{}, otherIn: "g@"},
+			locus{name: "overlap", cds: []string{}, otherIn: "other@"},
 		)
 
 		for _, c := range []struct {
@@ -337,7 +341,7 @@ func TestExonWithoutItsCDSGetsNoTerm(t *testing.T) {
 		}{
 			{"biotype", 510, ""}, {"mrna", 150, ""}, {"mrna", 510, ""},
 			{"mrna", 50, "upstream_gene_variant"}, {"mrna", 351, "splice_donor_variant"}, {"mrna", 420, "intron_variant"},
-			{"sibling", 201, "start_lost"},
+			{"sibling", 201, "start_lost"}, {"overlap", 201, "start_lost"},
 		} {
 			got := l.annotate(t, "", l.change(c.locus, c.position, c.position, "T"))
 			if got.Term != c.term || strings.Contains(got.Error, "no CDS") != (c.term == "") {

@@ -137,7 +137,9 @@ func TestInputIsChecked(t *testing.T) {
 		{"chr7:43810:C:NA", "error: variant skipped", "missing value"},
 		{"NC_000007.14:43809:C:NA", "error: variant skipped", "missing value"},
 		{"7 43810 . N NA", "43811-43810 -/A", ""},
-		{"7-43810-C-A, 7-43810-C-G", "error: variant skipped", "one variant a line"},
+		{"rs699, rs700", "error: variant skipped", "one variant a line"},
+		{"7-43810-C-A chr7_43810_C_A", "43810-43810 C/A ambiguous_input", "one variant a line"},
+		{"7-43810-C-A,7-83414-C-A", "43810-43810 C/A ambiguous_input", "one variant a line"},
 		{"7 43810 43900 wibble", "43810-43900 wibble ambiguous_input", "no known type"},
 		{"7 43810 43900 del", "43810-43900 deletion", ""},
 

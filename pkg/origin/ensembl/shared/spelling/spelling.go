@@ -37,6 +37,8 @@ type Entry struct {
 	Fields []string
 	// Ignored is the text after the variant, if that may be a part of it or a second variant.
 	Ignored string
+	// IsList means that the ignored text plainly consists of other variants.
+	IsList bool
 	// Fault tells what is wrong with a Faulty entry, and what to write.
 	Fault string
 }
@@ -178,7 +180,7 @@ func firstColumn(_, text string) (Entry, bool) {
 		}
 
 		if ok {
-			e.Ignored = ignored(row[1:], separator)
+			e.Ignored, e.IsList = ignored(row[1:], separator), isList(text)
 			return e, true
 		}
 	}
@@ -206,39 +208,26 @@ func ignored(rest []string, separator byte) string {
 	return strings.TrimSpace(strings.Join(rest, " "))
 }
 
-// IsList reports whether the ignored text consists of further variants in the entry's own notation, as in rs1, rs2. A
-// name in another notation is usually that of the same variant, and any other word makes the line a row of a table.
-func (e Entry) IsList() bool {
-	if e.Ignored == "" {
+// isList reports whether a line consists of different IDs of one database, as rs1, rs2 does. Positions and HGVS names
+// prove no list, because they differ for one variant on another assembly or transcript.
+func isList(text string) bool {
+	ids := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return strings.ContainsRune(separators, r) })
+
+	// A table's titles may be unknown to us, as lead,proxy is. So what programs write is a row.
+	isPair := len(ids) == 2 && !strings.Contains(text, " ")
+	if isPair || strings.Contains(text, "\t") {
 		return false
 	}
 
-	own, hasOther := notationOf(e.Text), false
-	for _, word := range strings.Fields(e.Ignored) {
-		word = strings.Trim(word, separators)
-		if own == "" || notationOf(word) != own {
+	database := func(id string) string { return strings.TrimRight(id, "0123456789") }
+	hasOther := false
+	for _, id := range ids {
+		if !knownID.MatchString(id) || database(id) != database(ids[0]) {
 			return false
 		}
-		hasOther = hasOther || word != e.Text
+		hasOther = hasOther || id != ids[0]
 	}
 	return hasOther
-}
-
-// numbering finds the kind of an HGVS name. A list may state the transcript only in its first name.
-var numbering = regexp.MustCompile(`(?:^|:)([cgmnp]\.)[-*(\w]`)
-
-// notationOf returns what the variants of one notation have in common, or "" for a word that is no variant.
-func notationOf(word string) string {
-	if knownID.MatchString(word) {
-		return strings.ToLower(strings.TrimRight(word, "0123456789"))
-	}
-	if m := numbering.FindStringSubmatch(word); m != nil {
-		return m[1]
-	}
-	if _, ok := readWithoutColumns(word, word); ok {
-		return "position"
-	}
-	return ""
 }
 
 var (

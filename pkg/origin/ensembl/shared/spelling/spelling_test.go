@@ -184,13 +184,14 @@ func TestRowNumberDoesNotJoinTheChromosome(t *testing.T) {
 
 func TestListOnOneLine(t *testing.T) {
 	for line, want := range map[string]bool{
-		"rs1 rs2": true, "rs1, rs2, rs3": true, "rs1;rs2;": true, "7-100-C-A,7-200-G-T": true,
-		"APP:c.1A>G;APP:c.9del": true, "APP:c.1A>G, c.9del": true,
+		"rs1 rs2": true, "rs1, rs2": true, "rs1, rs2, rs3": true, "rs1;rs2;rs3;": true,
 
-		"rs1": false, "rs1,rs1": false, "rs1,rs2,0.8": false, "rs1;COSM2": false, "rs1,7-100-C-A": false,
-		"7-100-C-A patient1": false, "APP:c.1A>G, p.Met1Val": false,
+		"rs1": false, "rs1, RS1": false, "rs1,rs2,0.8": false, "rs1; COSM2": false, "rs1,7-100-C-A": false,
+		"rs1,rs2": false, "rs1\trs2\trs3": false, "7-100-C-A patient1": false, "APP:c.1A>G, p.Met1Val": false,
+		"7:g.100C>A,NC_000007.14:g.100C>A": false, "7-100-C-A chr7_100_C_A": false, "7-100-C-A,7-350-C-A": false,
+		"ENST01.2:c.2177C>A,c.2177C>A": false, "APP:p.Ala726Glu,p.A726E": false,
 	} {
-		if e := Recognise(line, Unknown); e.IsList() != want {
+		if e := Recognise(line, Unknown); e.IsList != want {
 			t.Errorf("%q is %+v, want a list: %t", line, e, want)
 		}
 	}

@@ -76,11 +76,11 @@ func (an *Annotator) checkModels(ctx context.Context, v *variant.Variant, all []
 }
 
 // rejectWithoutCDS rejects a variant in an exon of a coding transcript that has no CDS, because it would be called
-// non-coding. If a transcript of the same gene has a CDS and contains the variant, that one tells the effect.
+// non-coding. If a transcript of any gene has a CDS and contains the variant, that one tells the effect.
 func rejectWithoutCDS(v *variant.Variant, t *annotation.Transcript, all []*result.Consequence) {
 	tellsEffect := func(c *result.Consequence) bool {
 		other := c.Transcript
-		return other != nil && other.GeneID == t.GeneID && other.CodingStart > 0 && c.OnTranscript.Distance == 0
+		return other != nil && other.CodingStart > 0 && c.OnTranscript.Distance == 0
 	}
 	if slices.ContainsFunc(all, tellsEffect) {
 		return

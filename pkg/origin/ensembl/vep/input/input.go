@@ -196,7 +196,7 @@ func (r *Reader) ReadEntry(ctx context.Context, e spelling.Entry, usual spelling
 	}
 
 	// One result for the line would pass for that of all its variants.
-	if e.IsList() {
+	if e.IsList {
 		whole := e.Text + " " + e.Ignored
 		r.refuse(&variant.Variant{Input: whole}, "the line has several variants. Write one variant a line")
 		return nil

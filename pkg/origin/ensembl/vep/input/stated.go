@@ -100,7 +100,7 @@ func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
 	case !matches:
 		return r.rejectRef(ctx, v)
 	case v.Stated.MayCountFromZero:
-		return r.rejectOtherStart(ctx, v)
+		return r.warnOfOtherStart(ctx, v)
 	}
 	return nil
 }
@@ -121,8 +121,9 @@ func (r *Reader) rejectOutside(v *variant.Variant) {
 	v.Reject(variant.OutsideSequence, cause, "Check the position and the assembly")
 }
 
-// rejectOtherStart rejects a row if the genome cannot tell whether it counts from 1 or from 0.
-func (r *Reader) rejectOtherStart(ctx context.Context, v *variant.Variant) error {
+// warnOfOtherStart warns if the genome cannot tell whether a row counts from 1 or from 0. An error would also hit real
+// VCF files with numeric IDs, because the reader of a line does not know its header.
+func (r *Reader) warnOfOtherStart(ctx context.Context, v *variant.Variant) error {
 	shifted := variant.RangeOf(v.Stated.Start+1, v.Stated.Start+len(v.Stated.Bases))
 	if int64(shifted.End) > v.On.Length {
 		return nil
@@ -130,9 +131,9 @@ func (r *Reader) rejectOtherStart(ctx context.Context, v *variant.Variant) error
 
 	found, err := r.Data.Reference(ctx, v.On, shifted, v.Strand)
 	if err == nil && found == v.Stated.Bases {
-		v.Reject(variant.AmbiguousInput,
-			fmt.Sprintf("The third column, %d, may be an ID or an end, and the bases fit both readings", shifted.End),
-			"If it is the end, and the start counts from 0, add 1 to the start. Otherwise write . as the ID")
+		v.Warn(variant.AmbiguousInput,
+			"The row was read as VCF with the ID %d. If that is its end, and the start counts from 0, "+
+				"add 1 to the start. Otherwise write . as the ID", shifted.End)
 	}
 	return err
 }
