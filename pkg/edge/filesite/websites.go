@@ -56,7 +56,7 @@ func (s *site) isPublic(u *url.URL, resp *http.Response, p *peer) bool {
 }
 
 // lookUpTimeout is short, because a firewall may drop the query, and the site's first response waits for it.
-const lookUpTimeout = 2 * time.Second
+const lookUpTimeout = time.Second
 
 // isPrivateName reports whether this machine resolves a host to a private address. A name that it cannot resolve counts
 // as public, because a machine behind a proxy often resolves only the names of its intranet.
@@ -65,7 +65,9 @@ func (t *Transport) isPrivateName(host string) bool {
 	defer cancel()
 
 	addresses, _ := t.resolver.LookupNetIP(ctx, "ip", (&url.URL{Host: host}).Hostname())
-	return slices.ContainsFunc(addresses, func(a netip.Addr) bool { return !isPublic(a) })
+
+	// A filtering name server answers 0.0.0.0 for a name outside the intranet.
+	return slices.ContainsFunc(addresses, func(a netip.Addr) bool { return !isPublic(a) && !a.Unmap().IsUnspecified() })
 }
 
 // sharedSpace is used behind a carrier's NAT, and by VPNs (RFC 6598).

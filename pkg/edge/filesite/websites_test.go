@@ -71,7 +71,7 @@ func TestSiteBehindAProxy(t *testing.T) {
 	base := &http.Transport{}
 	egress.Configure(base)
 
-	for address, want := range map[string]string{"10.1.2.3": "", "192.0.2.1": "*", "": "*"} {
+	for address, want := range map[string]string{"10.1.2.3": "", "192.0.2.1": "*", "0.0.0.0": "*", "": "*"} {
 		transport := &Transport{Base: egress.New(base, nil), Connections: 1, Places: 2,
 			Open:     http.Header{"Access-Control-Allow-Origin": {"*"}},
 			resolver: net.Resolver{PreferGo: true, Dial: resolvingTo(address)}}

@@ -230,7 +230,7 @@ var waitScenes = map[string]func(*testing.T, *rig.Network) waitScene{
 var otherWaits = map[string]string{
 	"a sibling's copy":   "edge/tests/files TestStalledSiblingHidesNoOtherCopy",
 	"a download site":    "edge/filesite TestWaitersGetPlacesInOrderAndInTime",
-	"memcached":          "cache/store TestStoppedDaemon",
+	"memcached":          "cache/store/memcached TestStoppedDaemon",
 	"a turn at an edge":  "util/limit/fairqueue TestGate",
 	"a turn at a mirror": "origin/upstream TestQueueKeepsTheLimits",
 	"memory":             "util/limit/budget TestWaitEndsWithRoomOrContext",
