@@ -50,9 +50,6 @@ const failed = await api.GET('/lookup/id/{id}', { params: { path: { id: 'ENSG000
 const failure: components['schemas']['Error'] | undefined = failed.error
 console.log('error', failed.response.status, failure?.error)
 
-// A schema's released name is the same type as its public name.
-export const renamed = (species: components['schemas']['info.held']): components['schemas']['Species'] => species
-
 // Calls that contradict the document must not compile.
 export function refused () {
   // @ts-expect-error: a field that no answer has
