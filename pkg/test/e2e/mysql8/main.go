@@ -51,6 +51,11 @@ func check(parser *sqlparser.Parser, text string) error {
 	names := map[string]bool{}
 	err = sqlparser.Walk(func(n sqlparser.SQLNode) (bool, error) {
 		switch n := n.(type) {
+		// MySQL's grammar has the function IF, although the word is reserved. This parser takes it for a name.
+		case *sqlparser.FuncExpr:
+			if n.Name.EqualString("if") {
+				n.Name = sqlparser.NewIdentifierCI("built_in")
+			}
 		case sqlparser.IdentifierCI:
 			names[n.Lowered()] = true
 		case sqlparser.IdentifierCS:

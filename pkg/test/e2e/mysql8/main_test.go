@@ -17,6 +17,8 @@ func TestCheck(t *testing.T) {
 		"SELECT c.rank FROM coord_system c ORDER BY c.rank":        "",
 		"SELECT name FROM coord_system ORDER BY rank":              "syntax error",
 		"SELECT 'rank' AS word FROM coord_system /* by rank */":    "",
+		"SELECT IF(1, name, '') FROM seq_region":                   "",
+		"SELECT IF(1, system, '') FROM seq_region":                 "system",
 		"SELECT system FROM seq_region":                            "system",
 		"SELECT name FROM coord_system WHERE name LIKE 'c%' LIMIT": "syntax error",
 	} {
