@@ -20,6 +20,7 @@ var notServing = []string{
 	"genome/reader/genestore/prepare.go",
 	"genome/genomedb/entries.go", "genome/genomedb/sqlite.go", "genome/genomedb/server.go",
 	"genome/genomedb/schema/loadlog",                   // lists of databases
+	"genome/genomedb/unfinished.go",                    // when a server's database is opened
 	"origin/ensembl/vep/scores_check.go",               // at the start
 	"genome/reader/annotation/database/populations.go", // once by origin annotate, with limits
 	"genome/reader/genetable/forecast.go",              // once for an incomplete or downloaded database
