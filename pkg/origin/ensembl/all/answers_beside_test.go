@@ -117,7 +117,7 @@ func replayBeside(t *testing.T, cfg origin.Config, pattern string) {
 	}
 
 	never, failed := beside(genome.Release(), 503, false), beside(genome.Release(), 503, true)
-	later := beside(genome.Release()+1, 200, true)
+	working, later := beside(genome.Release(), 200, true), beside(genome.Release()+1, 200, true)
 
 	ask := func(h http.Handler, x exchange) *httptest.ResponseRecorder {
 		r, _ := x.request(t)
@@ -134,11 +134,11 @@ func replayBeside(t *testing.T, cfg origin.Config, pattern string) {
 				continue
 			}
 			replayed++
-			want := ask(alone, x)
+			want, usual := ask(alone, x), ask(working, x)
 
-			checkInOutage(t, "a server that has never answered", x, ask(never, x), want)
+			checkInOutage(t, "a server that has never answered", x, ask(never, x), want, usual)
 			got := ask(failed, x)
-			checkInOutage(t, "a failed server", x, got, want)
+			checkInOutage(t, "a failed server", x, got, want, usual)
 			if got.Header().Get(header.Missing) != "" {
 				partial++
 			}
@@ -154,11 +154,17 @@ func replayBeside(t *testing.T, cfg origin.Config, pattern string) {
 	t.Logf("%d answers; %d are partial in an outage, and %d come from a later release", replayed, partial, forwarded)
 }
 
-func checkInOutage(t *testing.T, server string, x exchange, got, want *httptest.ResponseRecorder) {
+// checkInOutage compares a response with those without a server (want) and beside a working one (usual).
+func checkInOutage(t *testing.T, server string, x exchange, got, want, usual *httptest.ResponseRecorder) {
 	t.Helper()
 
 	missing, body := got.Header().Get(header.Missing), got.Body.String()
 	warns := missing != "" && (strings.Contains(x.line, " /vep/") || strings.Contains(x.line, " /variant_recoder/"))
+
+	// A request that is never forwarded, as with either_order, gets the same partial answer after the outage.
+	isUsual := usual.Header().Get(header.Source) == "local" && usual.Header().Get(header.Missing) == missing &&
+		pinnedBody(usual) == pinnedBody(got)
+	lacksForNow := missing != "" && missing != want.Header().Get(header.Missing) && !isUsual
 
 	wantStatus := http.StatusOK
 	switch {
@@ -171,7 +177,7 @@ func checkInOutage(t *testing.T, server string, x exchange, got, want *httptest.
 	switch {
 	case got.Code != wantStatus:
 		t.Errorf("beside %s: %s\ngot %d %.300s\nwant %d", server, x.line, got.Code, body, wantStatus)
-	case missing != want.Header().Get(header.Missing) && missing != "" && got.Header().Get("Cache-Control") != "no-store":
+	case lacksForNow && got.Header().Get("Cache-Control") != "no-store":
 		t.Errorf("beside %s: %s lacks %s, and may be stored: %v", server, x.line, missing, got.Header())
 	case warns && !strings.Contains(body, "data_missing"):
 		t.Errorf("beside %s: %s\ngot %.300s\nwant the warning data_missing", server, x.line, body)
