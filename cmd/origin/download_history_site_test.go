@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"database/sql"
+	"net/http"
 	"os"
 	"strings"
 	"testing"
@@ -11,14 +12,31 @@ import (
 )
 
 const (
-	mouseDump = "/pub/release-115/mysql/mus_musculus_core_115_39/"
-	flyDump   = "/pub/release-115/mysql/drosophila_melanogaster_core_115_11/"
+	mouseDump   = "/pub/release-115/mysql/mus_musculus_core_115_39/"
+	flyDump     = "/pub/release-115/mysql/drosophila_melanogaster_core_115_11/"
+	chickenDump = "/pub/release-115/mysql/gallus_gallus_core_115_7/"
 
 	// Ensembl's BRAF only cross-references these, and RefSeq's own model lies elsewhere.
 	linkedMRNA, linkedProtein = "NM_000777.1", "NP_000777.1"
 	// The sample's BRAF is the MANE partner of this. The site's otherfeatures has only an earlier version, elsewhere.
 	maneMRNA = "NM_004333.6"
 )
+
+// ensemblWithChicken serves the three species and chicken. Without chicken, it would refuse a batch with one of its
+// IDs, which Ensembl's own server answers.
+func ensemblWithChicken(t *testing.T) http.Handler {
+	root := writeThreeSpecies(t)
+
+	file, err := sql.Open("sqlite", sampleFile(t))
+	must(t, err)
+	defer file.Close()
+
+	exportDump(t, file, "mus_musculus_core_115_39", root+chickenDump, "mus_musculus", "gallus_gallus",
+		"ENSMUS", "ENSGAL", "species.alias", "comment", "10090", "9031", "Mouse", "Chicken", "mouse", "chicken",
+		"Mus musculus", "Gallus gallus", "Mus_musculus", "Gallus_gallus", "GRCm39", "GRCg7b")
+
+	return wholeOrigin(t, root, "homo_sapiens", "mus_musculus", "drosophila_melanogaster", "gallus_gallus")
+}
 
 // writeThreeSpecies adds to the usual site a fly with imported IDs, and RefSeq models that differ from Ensembl's.
 func writeThreeSpecies(t *testing.T) (root string) {

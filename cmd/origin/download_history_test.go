@@ -122,7 +122,7 @@ func TestAnswersDoNotDependOnHistory(t *testing.T) {
 		})
 	}
 
-	data := wholeOrigin(t, root, "homo_sapiens", "mus_musculus", "drosophila_melanogaster")
+	data := ensemblWithChicken(t)
 	for seed := range sequences * 2 / 3 {
 		t.Run(fmt.Sprint("upstream, seed ", seed), func(t *testing.T) {
 			t.Parallel() // it mostly waits, for the server's retries
