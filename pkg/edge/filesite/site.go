@@ -40,7 +40,7 @@ type site struct {
 	extra      *places
 	restsUntil atomic.Pointer[time.Time]
 
-	hasPrivateName func() bool // asks DNS at its first call
+	hasPrivateName func() *atomic.Bool // asks DNS at its first call
 }
 
 func newSite(t *Transport, host string) *site {
@@ -49,7 +49,7 @@ func newSite(t *Transport, host string) *site {
 
 	return &site{transport: t, host: host, connections: connections,
 		places: &places{limit: t.Places}, extra: &places{limit: extraPlaces},
-		hasPrivateName: sync.OnceValue(func() bool { return t.isPrivateName(host) })}
+		hasPrivateName: sync.OnceValue(func() *atomic.Bool { return t.lookUpName(host) })}
 }
 
 // placeFor returns the place from which a request is sent. Only a request for bytes that this node lacks competes with

@@ -48,26 +48,37 @@ func (s *site) isPublic(u *url.URL, resp *http.Response, p *peer) bool {
 
 	// The connection leads to the proxy, whose address says nothing about the site.
 	if resp.Request != nil && egress.IsChosen(resp.Request) {
-		return !s.hasPrivateName()
+		return !s.hasPrivateName().Load()
 	}
 
 	connected := p.address.Load()
 	return connected != nil && isPublic(*connected)
 }
 
-// lookUpTimeout is short, because a firewall may drop the query, and the site's first response waits for it.
-const lookUpTimeout = time.Second
+// lookUpWait is short, because a firewall may drop the query, and the site's first response waits for it.
+const lookUpWait = time.Second
 
-// isPrivateName reports whether this machine resolves a host to a private address. A name that it cannot resolve counts
-// as public, because a machine behind a proxy often resolves only the names of its intranet.
-func (t *Transport) isPrivateName(host string) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), lookUpTimeout)
-	defer cancel()
+// lookUpName returns a flag that is set once this machine has resolved a host to a private address. A name that it
+// cannot resolve counts as public, because a machine behind a proxy often resolves only the names of its intranet.
+func (t *Transport) lookUpName(host string) *atomic.Bool {
+	var isPrivate atomic.Bool
+	done := make(chan struct{})
 
-	addresses, _ := t.resolver.LookupNetIP(ctx, "ip", (&url.URL{Host: host}).Hostname())
+	// The query outlasts the wait, so that one slow answer does not open a private site until the next start.
+	go func() {
+		defer close(done)
+		addresses, _ := t.resolver.LookupNetIP(context.Background(), "ip", (&url.URL{Host: host}).Hostname())
 
-	// A filtering name server answers 0.0.0.0 for a name outside the intranet.
-	return slices.ContainsFunc(addresses, func(a netip.Addr) bool { return !isPublic(a) && !a.Unmap().IsUnspecified() })
+		// A filtering name server answers 0.0.0.0 for a name outside the intranet.
+		isInside := func(a netip.Addr) bool { return !isPublic(a) && !a.Unmap().IsUnspecified() }
+		isPrivate.Store(slices.ContainsFunc(addresses, isInside))
+	}()
+
+	select {
+	case <-done:
+	case <-time.After(lookUpWait):
+	}
+	return &isPrivate
 }
 
 // sharedSpace is used behind a carrier's NAT, and by VPNs (RFC 6598).

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"net/url"
 	"testing"
+	"time"
 
 	"github.com/miekg/dns"
 
@@ -56,12 +57,13 @@ func resolvingTo(address string) func(context.Context, string, string) (net.Conn
 	}
 }
 
-func TestSiteBehindAProxy(t *testing.T) {
+// behindAProxy returns a transport that reaches each site through a proxy, and asks the given name server.
+func behindAProxy(t *testing.T, nameServer func(context.Context, string, string) (net.Conn, error)) *Transport {
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Connection", "close")
 		w.Write([]byte("data"))
 	}))
-	defer proxy.Close()
+	t.Cleanup(proxy.Close)
 
 	for name, value := range map[string]string{"HTTP_PROXY": proxy.URL, "http_proxy": proxy.URL, "NO_PROXY": "",
 		"no_proxy": ""} {
@@ -71,20 +73,52 @@ func TestSiteBehindAProxy(t *testing.T) {
 	base := &http.Transport{}
 	egress.Configure(base)
 
+	return &Transport{Base: egress.New(base, nil), Connections: 1, Places: 2,
+		Open:     http.Header{"Access-Control-Allow-Origin": {"*"}},
+		resolver: net.Resolver{PreferGo: true, Dial: nameServer}}
+}
+
+// admitted fetches a file, and returns the websites that may read it.
+func admitted(t *testing.T, transport *Transport) string {
+	t.Helper()
+	r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://site.test:8000/a.gz", nil)
+	resp, err := transport.To(&url.URL{Scheme: "http", Host: r.URL.Host}, &KnownFiles{}).RoundTrip(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	resp.Body.Close()
+
+	if resp.StatusCode != http.StatusOK {
+		t.Fatalf("status %d, want 200", resp.StatusCode)
+	}
+	return resp.Header.Get("Access-Control-Allow-Origin")
+}
+
+func TestSiteBehindAProxy(t *testing.T) {
 	for address, want := range map[string]string{"10.1.2.3": "", "192.0.2.1": "*", "0.0.0.0": "*", "": "*"} {
-		transport := &Transport{Base: egress.New(base, nil), Connections: 1, Places: 2,
-			Open:     http.Header{"Access-Control-Allow-Origin": {"*"}},
-			resolver: net.Resolver{PreferGo: true, Dial: resolvingTo(address)}}
-
-		r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://site.test:8000/a.gz", nil)
-		resp, err := transport.To(&url.URL{Scheme: "http", Host: r.URL.Host}, &KnownFiles{}).RoundTrip(r)
-		if err != nil {
-			t.Fatal(err)
+		if got := admitted(t, behindAProxy(t, resolvingTo(address))); got != want {
+			t.Errorf("a name that leads to %q admits %q, want %q", address, got, want)
 		}
-		resp.Body.Close()
+	}
+}
 
-		if got := resp.Header.Get("Access-Control-Allow-Origin"); got != want || resp.StatusCode != http.StatusOK {
-			t.Errorf("a name that leads to %q: status %d admits %q, want %q", address, resp.StatusCode, got, want)
+// A silent name server does not hold back a file, and its late answer still closes a private site.
+func TestLateAnswerOfTheNameServer(t *testing.T) {
+	mayAnswer := make(chan struct{})
+	transport := behindAProxy(t, func(ctx context.Context, network, address string) (net.Conn, error) {
+		<-mayAnswer
+		return resolvingTo("10.1.2.3")(ctx, network, address)
+	})
+
+	if got := admitted(t, transport); got != "*" {
+		t.Errorf("without an answer, the site admits %q, want *", got)
+	}
+	close(mayAnswer)
+
+	deadline := time.Now().Add(time.Minute)
+	for admitted(t, transport) != "" {
+		if time.Now().After(deadline) {
+			t.Fatal("the site stays open to all websites")
 		}
 	}
 }
