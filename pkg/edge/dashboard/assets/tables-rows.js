@@ -50,9 +50,9 @@ export function isCommentedOut(row, column) {
   const label = row.cell(0);
   if (!isComment(label)) return false;
 
-  // Samples and clones have numbers, as in #3a. Only the visitor can tell #control,Braf from #withdrawn,Smith.
-  const isName = /\d/.test(label) && !prose.test(label);
-  return column === 0 || !isName || prose.test(row.untrimmed[column] ?? '');
+  // Rows are numbered as in #3a. Beside a word, only the visitor can tell #clone2,Braf from #rev2,Smith.
+  const isNumber = /\d/.test(label) && !/\p{L}{2}/u.test(label);
+  return column === 0 || !isNumber || prose.test(row.untrimmed[column] ?? '');
 }
 
 function isRemark(line) {

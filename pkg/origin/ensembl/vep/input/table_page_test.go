@@ -69,7 +69,8 @@ func TestPageSendsNoComment(t *testing.T) {
 
 	var texts []string
 	for _, comment := range []string{"# withdrawn, patient Smith", "# withdrawn,Smith", "#withdrawn, Smith_Ann",
-		"#see, patient Smith 7-100-A-C", "#withdrawn,Smith", "#TODO,SMITH", "#2 withdrawn,Smith"} {
+		"#see, patient Smith 7-100-A-C", "#withdrawn,Smith", "#TODO,SMITH", "#2 withdrawn,Smith",
+		"#rev2,Smith", "#TODO2,SMITH", "#2021-03-04_withdrawn,Smith"} {
 		texts = append(texts, "sample,variant\ns1,rs1\n"+comment+"\n#1,rs2\n")
 	}
 
