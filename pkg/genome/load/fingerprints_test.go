@@ -104,7 +104,7 @@ func TestFingerprintsOfHugeFile(t *testing.T) {
 	loadNotes(t, file, "homo_sapiens", "a")
 	padded := func() [3]string {
 		if err := os.Truncate(file, 100<<30); err != nil {
-			t.Skip("no sparse files:", err)
+			t.Skip("set TMPDIR to a file system with sparse files:", err)
 		}
 		defer os.Truncate(file, 1<<20)
 		return fingerprintsOf(t, file)
@@ -131,7 +131,7 @@ func TestEditsOfHugeFileDiffer(t *testing.T) {
 		editFile(t, file, `UPDATE "homo_sapiens_core_115_1.note" SET body = replace(body, 'a', '`+letter+`') WHERE id = 12`)
 
 		if err := os.Truncate(file, 100<<30); err != nil {
-			t.Skip("no sparse files:", err)
+			t.Skip("set TMPDIR to a file system with sparse files:", err)
 		}
 		return fingerprintsOf(t, file)
 	}

@@ -12,7 +12,7 @@ import (
 
 func TestConformance(t *testing.T) {
 	if testing.Short() && race.Enabled {
-		t.Skip("the run without the detector has these configurations")
+		t.Skip("costly with the race detector: omit -race or -short to run it")
 	}
 	for name, running := range map[string]bool{"memcached": true, "memcached without Run": false} {
 		t.Run(name, func(t *testing.T) {
