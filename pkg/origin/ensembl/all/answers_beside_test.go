@@ -161,8 +161,8 @@ func checkInOutage(t *testing.T, server string, x exchange, got, want, usual *ht
 	missing, body := got.Header().Get(header.Missing), got.Body.String()
 	warns := missing != "" && (strings.Contains(x.line, " /vep/") || strings.Contains(x.line, " /variant_recoder/"))
 
-	// A request that is never forwarded, as with either_order, gets the same partial answer after the outage.
-	isUsual := usual.Header().Get(header.Source) == "local" && usual.Header().Get(header.Missing) == missing &&
+	// A request with either_order is never forwarded, so it gets the same partial answer after the outage.
+	isUsual := strings.Contains(x.line, "either_order=1") && usual.Header().Get(header.Missing) == missing &&
 		pinnedBody(usual) == pinnedBody(got)
 	lacksForNow := missing != "" && missing != want.Header().Get(header.Missing) && !isUsual
 
