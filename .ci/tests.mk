@@ -3,9 +3,6 @@
 # Property tests draw the same cases in each run. "make properties" draws others.
 export RAPID_SEED ?= 1
 
-# Releases and container images are built with this series. go.mod names the oldest Go that builds the programs.
-RELEASE_GO = go1.27.5
-
 # Compilers and linkers use less CPU time with one thread each and without garbage collection. GOFLAGS passes that on
 # to the builds that tests start.
 THRIFTY_GO = env GOFLAGS="$$GOFLAGS '-toolexec=env GOMAXPROCS=1 GOGC=off GOMEMLIMIT=1GiB'" go
@@ -42,12 +39,9 @@ EDGE_TESTS = ./pkg/edge/tests/%
 WATCHED = $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine,--exclude '*_test.go') %/registrytest,$(PROGRAM_PACKAGES))
 WATCHED_AT_FULL_SIZE = $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine),$(PROGRAM_PACKAGES))
 
-# These rely on how net/http works inside, which can change with each series of Go.
-NET_HTTP_PACKAGES = ./pkg/transport/fastpath/... ./pkg/transport/sockets ./pkg/cache/respond
-
 ## Test
 
-.PHONY: test check deadcode test-race test-real test-release-go test-all long-tests long-race
+.PHONY: test check deadcode test-race test-real test-untested-go test-all long-tests long-race
 .PHONY: compiled tools real-tools long-tools formatted lint lint-scripts vet staticcheck
 
 # With -short, a property test draws a fifth of RAPID_CHECKS. No heap profile is written, so none is sampled.
@@ -66,10 +60,8 @@ test-race: go-version tools
 test-real: go-version real-tools
 	@GOGC=300 $(GO_TEST) $(SHORT) -count 1 $(REAL_PACKAGES)
 
-# Some files are compiled only for that Go, or only for an untested one, so "make check" does not see them.
-test-release-go: export GOTOOLCHAIN = $(RELEASE_GO)
-test-release-go: go-version
-	@GOGC=300 $(GO_TEST) $(SHORT) $(NET_HTTP_PACKAGES)
+# A later series of Go gets no fast path. Its files are compiled only then, so "make check" does not see them.
+test-untested-go: go-version
 	@GOGC=300 $(GO_TEST) $(SHORT) -tags untestedgo ./pkg/transport/fastpath/...
 	@$(THRIFTY_GO) vet -tags untestedgo ./pkg/transport/fastpath ./pkg/transport/sockets
 

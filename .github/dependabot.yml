@@ -8,8 +8,6 @@ updates:
       - dependency-type: direct
       # go.mod marks a tool as indirect, so Dependabot skips it unless it is named.
       - {dependency-name: honnef.co/go/tools, dependency-type: all}
-    ignore:
-      - {dependency-name: github.com/spf13/pflag, versions: ['1.1.0']} # go.mod tells why
     groups:
       libraries: {patterns: ['*']}
 
@@ -47,7 +45,7 @@ updates:
     groups:
       actions: {patterns: ['*']}
 
-  # Dependabot does not read an image from an ARG, such as GO_IMAGE. TestWorkflows ties that image to RELEASE_GO.
+  # Dependabot does not read an image from an ARG, such as GO_IMAGE. TestWorkflows ties that image to go.mod.
   - package-ecosystem: docker
     directories:
       - /deploy/compose

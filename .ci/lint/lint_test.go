@@ -11,7 +11,7 @@ import (
 
 // faultyModule has a fault in each kind of file that the driver treats differently.
 var faultyModule = map[string]string{
-	"go.mod": "module sample.example\n\ngo 1.26\n",
+	"go.mod": "module sample.example\n\ngo 1.27\n",
 
 	"library/library.go": `package library
 import "fmt"

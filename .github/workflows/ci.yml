@@ -15,31 +15,30 @@ concurrency:
 
 jobs:
   test:
-    name: ${{ matrix.command }} with Go ${{ matrix.go }}
+    name: ${{ matrix.command }}
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - {command: .ci/run, go: '1.26'} # the series of go.mod
-          - {command: make test-all, go: '1.26'}
-          - {command: make test, go: '1.27'} # the series of releases
+        command:
+          - .ci/run
+          - make test-all
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     # .ci/tools installs Debian's packages as root, and Ubuntu has Chromium only as a snap.
     container:
-      image: golang:${{ matrix.go }}-bookworm
+      image: golang:1.27-bookworm
       # Tests create namespaces, mounts and cgroups, listen on ::1, and leave killed processes for init to reap.
       options: --privileged --init --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
       volumes:
         - /tmp # a real file system for the tests of the disk cache
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # make compat builds the released commits
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - name: Let root use the runner's clone
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: ${{ matrix.command }}
@@ -48,10 +47,10 @@ jobs:
     runs-on: macos-15
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: stable
       - name: Build, install and run on arm64
@@ -66,11 +65,11 @@ jobs:
     runs-on: ubuntu-24.04-arm
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the package's version counts the commits
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: '1.27' # as in release.yml, so that an nfpm that needs a later Go fails here first
           check-latest: true

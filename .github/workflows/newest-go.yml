@@ -28,7 +28,7 @@ jobs:
       volumes:
         - /tmp
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false

@@ -178,7 +178,7 @@ func TestLines(t *testing.T) {
 			"UTF-16, big end first": {"\xfe\xff" + swapped(wide("a\nü b\n")), nil, 200, two},
 			"UTF-16 without a mark": {wide("a\nü b\n"), nil, 400, "in line 1, the text has a NUL byte, as UTF-16"},
 			"carriage returns":      {"##x\na\rü b\r", nil, 200, two},
-			"Windows-1252": {"a\nwrong \xe9", nil, 200, `{"input":"a"}` + "\n" + `{"input":"wrong \ufffd","error":` +
+			"Windows-1252": {"a\nwrong \xe9", nil, 200, `{"input":"a"}` + "\n" + `{"input":"wrong �","error":` +
 				`"It is wrong. The encoding of line 2 is not UTF-8, which may be the cause; save the file as UTF-8"}` + "\n"},
 			"gzip":      {zipped("a\nü b\n"), []string{"Content-Encoding", "gzip"}, 200, two},
 			"no coding": {"a\nü b\n", []string{"Content-Encoding", "Identity"}, 200, two},

@@ -40,7 +40,7 @@ func main() { fmt.Println(a.A, b.B, c.C, "mirrornet/pkg/b") }
 `
 
 var smallModule = map[string]string{
-	"go.mod":               "module mirrornet\n\ngo 1.26.0\n\ntool (\n\tmirrornet/cmd/a\n\tother.org/lint\n)\n",
+	"go.mod":               "module mirrornet\n\ngo 1.27.0\n\ntool (\n\tmirrornet/cmd/a\n\tother.org/lint\n)\n",
 	releasesFile:           "# versions\n0.4.0 353cd152\n0.5.0\n",
 	"cmd/a/main.go":        program,
 	"cmd/a/main_test.go":   program,
@@ -122,7 +122,7 @@ func TestCopyChangesOnlyTheModulePath(t *testing.T) {
 	for name, want := range map[string]string{
 		"cmd/a/main.go":      renamedProgram,
 		"cmd/a/main_test.go": renamedProgram,
-		"go.mod":             "module example.org/m\n\ngo 1.26.0\n\ntool (\n\texample.org/m/cmd/a\n\tother.org/lint\n)\n",
+		"go.mod":             "module example.org/m\n\ngo 1.27.0\n\ntool (\n\texample.org/m/cmd/a\n\tother.org/lint\n)\n",
 	} {
 		if got := mustGit(t, repository, "show", commit+":"+name) + "\n"; got != want {
 			t.Errorf("%s of the copy is\n%s\nwant\n%s", name, got, want)

@@ -3,12 +3,11 @@ package cachekey
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"io"
 	"slices"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // These limits keep the memory for a canonical form near the size of its body.

@@ -22,7 +22,7 @@ import (
 func TestRanks(t *testing.T) {
 	program, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
+		t.Skipf("install Node.js 26: %v", err)
 	}
 
 	const list = "import {terms, impactOf} from './assets/consequence-terms.js';" +
@@ -150,7 +150,7 @@ func TestNetworkPageSize(t *testing.T) {
 func TestProjectionOfScript(t *testing.T) {
 	program, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
+		t.Skipf("install Node.js 26: %v", err)
 	}
 	assets, err := filepath.Abs("assets")
 	if err != nil {

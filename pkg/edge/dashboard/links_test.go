@@ -27,7 +27,7 @@ console.log(JSON.stringify([null, {}].map((sampleBar) => {
 func TestLinksToOtherSites(t *testing.T) {
 	program, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
+		t.Skipf("install Node.js 26: %v", err)
 	}
 
 	const (

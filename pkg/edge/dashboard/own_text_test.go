@@ -28,7 +28,7 @@ for (const text of process.argv.slice(1)) {
 func TestWhatEnteredTextMayBeLogged(t *testing.T) {
 	program, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
+		t.Skipf("install Node.js 26: %v", err)
 	}
 
 	for want, texts := range map[string][]string{
@@ -67,7 +67,7 @@ func TestWhatEnteredTextMayBeLogged(t *testing.T) {
 func TestWhatTypedTextMayBeLogged(t *testing.T) {
 	program, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
+		t.Skipf("install Node.js 26: %v", err)
 	}
 
 	// What follows | is withheld.

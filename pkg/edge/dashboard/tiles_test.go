@@ -8,7 +8,7 @@ import (
 func TestTiles(t *testing.T) {
 	program, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
+		t.Skipf("install Node.js 26: %v", err)
 	}
 
 	script := exec.Command(program, "testdata/tiles.mjs")

@@ -97,7 +97,8 @@ func (l *listeners) configureTLS(n *node) (err error) {
 	if err != nil {
 		return err
 	}
-	return l.connections.TrackHTTP2(server, layer.Wrap)
+	l.connections.TrackHTTP2(server, layer.Wrap)
+	return nil
 }
 
 func (l *listeners) openPublic(n *node, address string) (*httpListener, error) {

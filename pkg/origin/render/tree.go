@@ -2,11 +2,10 @@ package render
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // tree is a parsed JSON value. Depending on kind, it uses text, list or fields. Fields are sorted by name.

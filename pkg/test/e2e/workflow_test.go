@@ -18,17 +18,11 @@ func TestWorkflows(t *testing.T) {
 		grep -F 'make test-all' .github/workflows/ci.yml
 		test "$(grep -l ': write' .github/workflows/*.yml)" = .github/workflows/release.yml`)
 
-	t.Run("CI tests the Go of go.mod", func(t *testing.T) {
+	t.Run("CI, releases and images use the Go of go.mod, which has the fast path", func(t *testing.T) {
 		packageScript(t, Root(t), "", `
-			series=$(go list -m -f '{{.GoVersion}}' | cut -d. -f1,2)
-			grep -F "{command: .ci/run, go: '$series'}" .github/workflows/ci.yml
-			test -z "$(grep ^toolchain go.mod)"`)
-	})
-
-	t.Run("releases and images use RELEASE_GO, which has the fast path", func(t *testing.T) {
-		packageScript(t, Root(t), "", `
-			minor=$(sed -n 's/^RELEASE_GO = go1\.//p' .ci/tests.mk | cut -d. -f1)
-			grep -F "{command: make test, go: '1.$minor'}" .github/workflows/ci.yml
+			minor=$(go list -m -f '{{.GoVersion}}' | cut -d. -f2)
+			test -z "$(grep ^toolchain go.mod)"
+			grep "image: golang:1.$minor-" .github/workflows/ci.yml
 			for file in .github/workflows/{ci,release,vulncheck}.yml; do grep "go-version: '1.$minor'" $file; done
 			for file in deploy/compose/{*.Dockerfile,compose.yaml,prove.sh}; do grep "golang:1.$minor-" $file; done
 			grep "^//go:build !go1.$((minor + 1)) " pkg/transport/fastpath/series_tested.go`)

@@ -4,12 +4,10 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
-	"go/version"
 	"io"
 	"math/rand/v2"
 	"net"
 	"net/http"
-	"runtime"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -59,25 +57,10 @@ func (s *scripted) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 
 	script, _ := hex.DecodeString(text)
-	hadLength := false
 	for i := 0; i+1 < len(script); i += 2 {
-		target := w
-		if hadLength && copiesPastLength {
-			target = withoutReadFrom{w}
-		}
-
-		fmt.Fprintln(&results, perform(target, script[i], int(script[i+1])))
-		hadLength = hadLength || len(w.Header()["Content-Length"]) > 0
+		fmt.Fprintln(&results, perform(w, script[i], int(script[i+1])))
 	}
 }
-
-// copiesPastLength is true if net/http's ReadFrom sends bytes beyond the Content-Length, which the fast path never
-// does.
-var copiesPastLength = version.Lang(strings.Fields(runtime.Version())[0]) == "go1.26"
-
-type withoutReadFrom struct{ http.ResponseWriter }
-
-func (w withoutReadFrom) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 func calledByFastPath(w http.ResponseWriter) bool {
 	_, hijacks := w.(http.Hijacker)

@@ -64,7 +64,7 @@ func (s *secureConn) ConnectionState() tls.ConnectionState {
 		}
 	})
 
-	// The server has got the *tls.Conn as another connection. If this one named HTTP/2 too, Go 1.27 would serve both.
+	// The server has got the *tls.Conn as another connection. If this one named HTTP/2 too, net/http would serve both.
 	if c.phase.is(handedOver) {
 		return tls.ConnectionState{}
 	}

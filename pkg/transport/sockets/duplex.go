@@ -11,7 +11,7 @@ import (
 // KeepFullDuplex lets the handlers of a server respond during an upload that began with "Expect: 100-continue", as
 // curl's do. It wraps the Handler and ConnContext of a server that is not serving yet. [Connections.Track] calls it.
 //
-// From Go 1.27 on, net/http does not write the header of such a response while a Read of the body waits for the client.
+// net/http does not write the header of such a response while a Read of the body waits for the client.
 // A client that waits for the first result before it sends more would hang. Such a response is therefore written
 // directly to the connection. The connection then ends, as it does when net/http responds before the end of that body.
 func KeepFullDuplex(s *http.Server) {

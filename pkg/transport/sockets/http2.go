@@ -19,11 +19,8 @@ var shutdownNotice = []byte{0, 0, 8, byte(http2.FrameGoAway), 0, 0, 0, 0, 0, 0x7
 
 // TrackHTTP2 lets Drain send GOAWAY on the connections of a tracked server. The server's TLSConfig must be set.
 // Each layer wraps the connections before the server sees them.
-func (cs *Connections) TrackHTTP2(s *http.Server, layers ...func(net.Conn) net.Conn) error {
-	server, err := newHTTP2Server(s)
-	if err != nil {
-		return err
-	}
+func (cs *Connections) TrackHTTP2(s *http.Server, layers ...func(net.Conn) net.Conn) {
+	server := newHTTP2Server(s)
 
 	takeOverHTTP2(s, func(_ *http.Server, c *tls.Conn, h http.Handler) {
 		limitUnsent(c)
@@ -39,7 +36,6 @@ func (cs *Connections) TrackHTTP2(s *http.Server, layers ...func(net.Conn) net.C
 		}
 		server.serve(contextOf(h), layeredConn{top, c}, h)
 	})
-	return nil
 }
 
 // takeOverHTTP2 makes s offer HTTP/2 to its clients, and pass those connections to serve.

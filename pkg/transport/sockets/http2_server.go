@@ -1,5 +1,3 @@
-//go:build go1.27
-
 package sockets
 
 import (
@@ -15,11 +13,11 @@ type http2Server struct {
 	shutdown context.Context // done once outer.Shutdown was called
 }
 
-func newHTTP2Server(outer *http.Server) (*http2Server, error) {
+func newHTTP2Server(outer *http.Server) *http2Server {
 	shutdown, begin := context.WithCancel(context.Background())
 	outer.RegisterOnShutdown(begin)
 
-	return &http2Server{outer: outer, shutdown: shutdown}, nil
+	return &http2Server{outer: outer, shutdown: shutdown}
 }
 
 // serve returns when c has ended. Its requests' contexts derive from ctx.

@@ -98,6 +98,7 @@ func NewRoot(name, summary, version string) *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	root.SetVersionTemplate("{{.Name}} {{.Version}}\n")
+	root.SetUsageFunc(withPlainSwitches(root.UsageFunc()))
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return usageError{suggestFlags(c, err)} })
 	root.AddCommand(&cobra.Command{
 		Use: "version", Short: "Print the version", Example: "  " + name + " version", Args: NoArgs,

@@ -3,8 +3,7 @@ package elements
 import (
 	"bytes"
 	"encoding/json"
-
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
 )
 
 // These functions run before the missing elements can be requested. They are several times faster than encoding/json.

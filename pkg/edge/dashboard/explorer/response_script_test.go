@@ -83,9 +83,6 @@ func TestNumbers(t *testing.T) {
 	numbers := []string{"1", "1.0", "12345678901234567890", "1e5", "0.1", `"x"`, "null"}
 	got := node(t, scriptInput{Numbers: numbers})
 	want := []string{"1", "1.0", "12345678901234567890", "1e5", "0.1", "x", "null"}
-	if !got.Exact {
-		t.Skip("needs Node.js 21 or later, where JSON.parse exposes the source text")
-	}
 	if !slices.Equal(got.Numbers, want) {
 		t.Errorf("%q, want %q", got.Numbers, want)
 	}

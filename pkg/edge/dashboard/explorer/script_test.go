@@ -56,7 +56,6 @@ type scriptOutput struct {
 	Lines     [][]string     `json:"lines"`
 	Absent    [][]string     `json:"absent"`
 	Variants  []absence      `json:"variants"`
-	Exact     bool           `json:"exact"`
 }
 
 // absence says how many entries a batch has, and which of them have no result.
@@ -82,7 +81,7 @@ func node(t *testing.T, q scriptInput) (r scriptOutput) {
 	t.Helper()
 	program, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
+		t.Skipf("install Node.js 26: %v", err)
 	}
 	// Encode empty lists as [], not null.
 	q.Requests, q.Headers, q.Numbers, q.Errors = append([]formInput{}, q.Requests...),

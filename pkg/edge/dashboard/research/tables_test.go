@@ -19,7 +19,7 @@ func runTablesScript[T any](t *testing.T, expression string, input []string) (re
 	t.Helper()
 	node, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
+		t.Skipf("install Node.js 26: %v", err)
 	}
 	encoded, err := json.Marshal(input)
 	if err != nil {

@@ -3,6 +3,7 @@ package folder
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -10,8 +11,6 @@ import (
 	"math"
 	"os"
 	"slices"
-
-	"github.com/go-json-experiment/json"
 
 	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/writefile"

@@ -1,6 +1,6 @@
 module mirrornet/pkg/test/e2e/collector
 
-go 1.26.0
+go 1.27.0
 
 require (
 	go.opentelemetry.io/collector/component/componenttest v0.167.0

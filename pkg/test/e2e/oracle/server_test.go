@@ -3,6 +3,7 @@ package oracle
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/json/v2"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -11,8 +12,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/load"

@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"cmp"
+	"encoding/json/v2"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -11,8 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 )
 
 // readViruses joins the viruses into one genome, whose files last until t ends.

@@ -37,8 +37,6 @@ type server struct {
 	fastPath *fastpath.Listener
 	wrap     func(net.Conn) net.Conn
 
-	serveHTTP2 func(net.Conn)
-
 	hits, handled atomic.Int64
 	logged        atomic.Value // the head of the last hit
 }
@@ -62,7 +60,6 @@ func newServer(t testing.TB) *server {
 			s.hits.Add(1)
 		}})
 	must(t, err)
-	s.serveHTTP2 = newServe(t, s)
 	layer, err := h2.New(s.http, s.fastPath)
 	must(t, err)
 	s.wrap = layer.Wrap
@@ -108,7 +105,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (s *server) serve(c net.Conn) { s.serveHTTP2(s.wrap(c)) }
+func (s *server) serve(c net.Conn) { s.http.Serve(&singleListener{conn: s.wrap(c)}) }
 
 func must(t testing.TB, err error) {
 	t.Helper()
@@ -126,7 +123,7 @@ func equal[T comparable](t testing.TB, name string, got, want T) {
 
 func TestThousandStreamsOverTLS(t *testing.T) {
 	s := newServer(t)
-	must(t, new(sockets.Connections).TrackHTTP2(s.http, s.wrap))
+	new(sockets.Connections).TrackHTTP2(s.http, s.wrap)
 	s.http.HTTP2 = &http.HTTP2Config{MaxConcurrentStreams: 1000}
 	site := httptest.NewUnstartedServer(nil)
 	site.Config, site.EnableHTTP2 = s.http, true

@@ -60,7 +60,7 @@ func startWholeServer(t *testing.T, setup func(*http.Server)) *wholeServer {
 
 	layer, err := h2.New(s.http, s.fastPath)
 	must(t, err)
-	must(t, s.connections.TrackHTTP2(s.http, layer.Wrap))
+	s.connections.TrackHTTP2(s.http, layer.Wrap)
 
 	go s.http.Serve(s.fastPath)
 	t.Cleanup(func() { s.http.Close() })

@@ -21,6 +21,7 @@ type Group struct{ Title, Flags string }
 // keep their single list.
 func Set(c *cobra.Command, groups []Group) {
 	c.SetHelpFunc(func(c *cobra.Command, _ []string) {
+		cli.ShowSwitchesPlainly(c)
 		out := c.OutOrStdout()
 
 		printIntroduction(out, c, c.Long)

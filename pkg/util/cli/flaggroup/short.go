@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"mirrornet/pkg/util/cli"
 )
 
 const helpAll = "help-all"
@@ -27,6 +29,7 @@ func Shorten(c *cobra.Command, usual Usual) {
 			return
 		}
 
+		cli.ShowSwitchesPlainly(c)
 		out := c.OutOrStdout()
 		paragraphs := strings.Split(c.Long, "\n\n")[:usual.Paragraphs]
 

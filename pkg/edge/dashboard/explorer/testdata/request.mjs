@@ -41,7 +41,6 @@ process.stdout.write(
     absent: answers.map(([items, text]) => absent(items, text).missing),
     variants: (variants ?? []).map(([list, text]) => absentVariants(entries(list), text)),
     messages: errors.map(([type, body]) => message(type, body)),
-    exact: 'rawJSON' in JSON,
     numbers: numbers.map((n) => {
       const v = parse(n);
       return v?.source ?? String(v);

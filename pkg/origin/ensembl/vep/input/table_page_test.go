@@ -26,7 +26,7 @@ func readByPage(t *testing.T, function string, texts []string) (readings []strin
 
 	node, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
+		t.Skipf("install Node.js 26: %v", err)
 	}
 	if _, err := os.ReadDir(dashboard + "/assets"); err != nil { // Go's cache of results then notices a changed script
 		t.Fatal(err)

@@ -1,16 +1,6 @@
-//go:build go1.27
-
 package h2_test
 
-import (
-	"net"
-	"testing"
-)
-
-// newServe returns a function that serves HTTP/2 on a connection without real TLS.
-func newServe(_ testing.TB, s *server) func(net.Conn) {
-	return func(c net.Conn) { s.http.Serve(&singleListener{conn: c}) }
-}
+import "net"
 
 // singleListener accepts one connection.
 type singleListener struct{ conn net.Conn }
