@@ -21,7 +21,7 @@ func TestOriginOptions(t *testing.T) {
 	e := newConfiguredEdge(t)
 	var seen lockedBuffer
 	var failing atomic.Bool
-	s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	s := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.TLS.ServerName != r.Host || !strings.HasPrefix(r.URL.Path, "/rest/") {
 			t.Errorf("%s arrived with Host %q and SNI %q", r.URL, r.Host, r.TLS.ServerName)
 		}
@@ -34,7 +34,6 @@ func TestOriginOptions(t *testing.T) {
 	}))
 	s.EnableHTTP2 = true
 	s.StartTLS()
-	t.Cleanup(s.Close)
 	edgefiles.WriteFile(t, filepath.Join(filepath.Dir(e.file), "ca.pem"),
 		pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw}))
 	e.serve(fmt.Sprintf(`advertise_ca_file: ca.pem

@@ -160,8 +160,8 @@ func TestPrefetchFindsNamesInEitherForm(t *testing.T) {
 			return
 		}
 
-		at := strings.LastIndex(r.URL.Path, "/")
-		result := find(r.URL.Path[:at], r.URL.Path[at+1:])
+		endpoint, id, _ := strings.CutLast(r.URL.Path, "/")
+		result := find(endpoint, id)
 		if result == nil {
 			w.WriteHeader(http.StatusBadRequest)
 			result = map[string]string{"error": "ID not found"}

@@ -236,8 +236,7 @@ func TestDownloadIsNotResumed(t *testing.T) {
 		res, _ := r.fetch(r.request(""), resp, rangeOf(tagged, 0, 9))
 		res.Close()
 
-		time.Sleep(time.Minute)
-		synctest.Wait()
+		synctest.Sleep(time.Minute)
 		r.expect("reports and requests without a client", []int{reports, len(r.asked)}, "[0 1]")
 	})
 }
@@ -330,8 +329,7 @@ func TestHowLongADownloadWaitsForItsSite(t *testing.T) {
 			}
 			res.Close()
 
-			time.Sleep(time.Hour)
-			synctest.Wait()
+			synctest.Sleep(time.Hour)
 			r.expect(name+": attempts", len(attempts), c.attempts)
 		})
 	}

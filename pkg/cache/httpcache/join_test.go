@@ -317,8 +317,7 @@ func TestResponseThatNoClientWaitsForIsNotDownloaded(t *testing.T) {
 		defer leave()
 		r.Join(ctx, f)
 
-		time.Sleep(time.Minute)
-		synctest.Wait()
+		synctest.Sleep(time.Minute)
 		r.expect("stored", r.stored(""), "none")
 	})
 }

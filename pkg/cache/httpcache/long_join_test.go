@@ -71,8 +71,7 @@ func TestOnlyAStalledDownloadGivesWayToALaterOne(t *testing.T) {
 			first, stop := s.startDownload(inFile+"|Name: first", 9)
 			defer stop()
 			io.WriteString(first, "abc")
-			time.Sleep(pause)
-			synctest.Wait()
+			synctest.Sleep(pause)
 
 			resp, second := arriving(inFile+"|Name: second", 9)
 			defer second.CloseWithError(io.ErrUnexpectedEOF)

@@ -92,8 +92,8 @@ func SourceTags(header http.Header) http.Header {
 		lines := header[name]
 		var added []string
 		for _, t := range parseTags(lines).tags {
-			if i := strings.LastIndexByte(t.opaque, '-'); i > 0 && isCoding(t.opaque[i+1:]) {
-				t.opaque = t.opaque[:i]
+			if stem, suffix, _ := strings.CutLast(t.opaque, "-"); stem != "" && isCoding(suffix) {
+				t.opaque = stem
 				added = append(added, t.String())
 			}
 		}

@@ -36,8 +36,7 @@ func TestAgainstServeContent(t *testing.T) {
 		}
 		http.ServeContent(w, r, "", modified, bytes.NewReader(body))
 	})
-	server := httptest.NewServer(mux)
-	defer server.Close()
+	server := httptest.NewTestServer(t, mux)
 
 	type result struct {
 		Status       int
@@ -47,7 +46,7 @@ func TestAgainstServeContent(t *testing.T) {
 		Modified, Ct string
 	}
 	ask := func(rt rapid.TB, path, method string, h http.Header) result {
-		req, err := http.NewRequest(method, server.URL+path, nil)
+		req, err := http.NewRequest(method, "http://example.com"+path, nil)
 		if err != nil {
 			rt.Fatal(err)
 		}

@@ -176,12 +176,6 @@ func watch(t *testing.T, h http.Handler, wait chan struct{}) *client {
 	return c
 }
 
-// pass advances the clock and waits until all goroutines block.
-func pass(d time.Duration) {
-	<-time.After(d)
-	synctest.Wait()
-}
-
 // running starts a Hub under synctest and waits for it to settle.
 func running(t *testing.T, n *network, change ...func(*Config)) (h *Hub, stop func()) {
 	c := n.config()
@@ -192,7 +186,7 @@ func running(t *testing.T, n *network, change ...func(*Config)) (h *Hub, stop fu
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- h.Run(ctx) }()
-	pass(settle + 1500*time.Millisecond) // ends between two polls
+	synctest.Sleep(settle + 1500*time.Millisecond) // ends between two polls
 	return h, func() {
 		cancel()
 		if err := <-done; err != nil {
@@ -221,7 +215,7 @@ func TestWatch(t *testing.T) {
 			t.Errorf("events before anything happened: %+v", c.last().Events)
 		}
 		// Without changes, only heartbeats are sent.
-		pass(time.Minute)
+		synctest.Sleep(time.Minute)
 		if c.count() != 1 || c.heartbeats() < 29 || c.heartbeats() > 30 {
 			t.Errorf("%d reports, %d beats in a minute without news", c.count(), c.heartbeats())
 		}
@@ -233,7 +227,7 @@ func TestWatch(t *testing.T) {
 			if told {
 				h.Notice()
 			}
-			pass(2 * time.Second)
+			synctest.Sleep(2 * time.Second)
 			if took := c.lastAt().Sub(begin); c.count() != i+2 || took > pollInterval || told && took > minPollInterval ||
 				took < 0 {
 				t.Errorf("%d reports, the last after %v", c.count(), took)
@@ -248,7 +242,7 @@ func TestWatch(t *testing.T) {
 		for i := range 1000 {
 			n.set(func(r *status.Report) { r.Regions[0].Why = fmt.Sprint(i) })
 			h.Notice()
-			pass(time.Millisecond)
+			synctest.Sleep(time.Millisecond)
 		}
 		if got := c.count() - before; got < 2 || got > 6 {
 			t.Errorf("%d reports in a second", got)
@@ -283,7 +277,7 @@ func TestFiguresAreThrottled(t *testing.T) {
 		c := watch(t, h.Events(), nil)
 		synctest.Wait()
 		before := c.count()
-		pass(time.Minute)
+		synctest.Sleep(time.Minute)
 		if got := c.count() - before; got < 14 || got > 16 {
 			t.Errorf("%d reports in a minute", got)
 		}
@@ -294,7 +288,7 @@ func TestFiguresAreThrottled(t *testing.T) {
 		before, shown := c.count(), own()
 		n.set(func(r *status.Report) { r.Nodes[0].State = "unreachable" })
 		h.Notice()
-		pass(minPollInterval)
+		synctest.Sleep(minPollInterval)
 		if c.count() != before+1 || own() <= shown {
 			t.Errorf("%d reports of a change, with the figures of %v after %v", c.count()-before, own(), shown)
 		}
@@ -314,7 +308,7 @@ func TestOperatorDataIsPrivate(t *testing.T) {
 		n.refused = []string{"secret/asia.yaml:1:2: a mistake"}
 		n.report.Regions[0].State, n.report.Regions[0].Drained = "draining", "until 14:05 UTC"
 		n.mu.Unlock()
-		pass(2 * time.Second)
+		synctest.Sleep(2 * time.Second)
 		all, err := json.Marshal(h.Complete(n.config().Report()))
 		if err != nil {
 			t.Fatal(err)
@@ -353,7 +347,7 @@ func TestEventsAreBounded(t *testing.T) {
 		var first []status.Event
 		for i := range maxEvents + 5 {
 			n.set(func(r *status.Report) { r.Nodes[0].Revision = fmt.Sprint("r", i+2) })
-			pass(time.Second)
+			synctest.Sleep(time.Second)
 			if i == 0 {
 				first = h.Complete(n.config().Report()).Events
 			}

@@ -28,7 +28,7 @@ func TestPeerFigures(t *testing.T) {
 			n.mu.Lock()
 			before := len(n.requested[name])
 			n.mu.Unlock()
-			pass(d)
+			synctest.Sleep(d)
 			n.mu.Lock()
 			defer n.mu.Unlock()
 			return len(n.requested[name]) - before
@@ -57,16 +57,16 @@ func TestPeerFigures(t *testing.T) {
 			n.silent[fmt.Sprint("africa-", i)] = true
 		}
 		n.mu.Unlock()
-		pass(forgetAfter - 3*time.Second)
+		synctest.Sleep(forgetAfter - 3*time.Second)
 		if figures("africa-3") == nil {
 			t.Error("the figures of africa-3 expired too early")
 		}
-		pass(8 * time.Second)
+		synctest.Sleep(8 * time.Second)
 		if figures("africa-3") != nil || figures("asia-1") == nil {
 			t.Error("want only the silent node's figures to expire")
 		}
 		n.set(func(r *status.Report) { r.Nodes = r.Nodes[:2] })
-		pass(5 * time.Second)
+		synctest.Sleep(5 * time.Second)
 		h.mu.Lock()
 		kept := len(h.peers)
 		h.mu.Unlock()
@@ -89,7 +89,7 @@ func TestManyNodes(t *testing.T) {
 		h, stop := running(t, n)
 		defer stop()
 		c := watch(t, h.Events(), nil)
-		pass(time.Minute)
+		synctest.Sleep(time.Minute)
 		fetches := 0
 		n.mu.Lock()
 		for _, at := range n.requested {
@@ -126,13 +126,13 @@ func TestFiguresOfAnIdleNetwork(t *testing.T) {
 			config.Idle = func() bool { return c.idle }
 			h := New(config)
 			go h.Run(t.Context())
-			pass(55 * time.Second)
+			synctest.Sleep(55 * time.Second)
 
 			n.set(func(*status.Report) { clear(n.requested) })
 			if c.watched {
 				defer watch(t, h.Events(), nil).stop()
 			}
-			pass(time.Minute)
+			synctest.Sleep(time.Minute)
 
 			r := h.Complete(config.Report())
 			n.mu.Lock()
@@ -151,7 +151,7 @@ func TestFetchAllAsksAnIdleNetworkAtOnce(t *testing.T) {
 		config.Idle = func() bool { return true }
 		h := New(config)
 		go h.Run(t.Context())
-		pass(5 * time.Second)
+		synctest.Sleep(5 * time.Second)
 
 		n.set(func(*status.Report) { clear(n.requested) })
 		h.FetchAll(t.Context())

@@ -36,11 +36,11 @@ func TestStalledNodeReportsItsOwnOutage(t *testing.T) {
 				n.set(func(r *status.Report) { r.Regions[0].State, r.Regions[0].Why = state, "x" })
 			}
 			freeze <- 15 * time.Second
-			pass(time.Second)
+			synctest.Sleep(time.Second)
 			setAsia("unreachable")
-			pass(16 * time.Second)
+			synctest.Sleep(16 * time.Second)
 			setAsia(afterwards)
-			pass(time.Minute)
+			synctest.Sleep(time.Minute)
 
 			var got []string
 			for _, e := range h.Complete(status.Report{}).Events {

@@ -26,14 +26,14 @@ func TestSlowWatcher(t *testing.T) {
 		slow, quick, stuck := watch(t, h.Events(), wait), watch(t, h.Events(), nil), watch(t, h.Events(), make(chan struct{}))
 		for i := range 3 {
 			n.set(func(r *status.Report) { r.Nodes[0].Revision = fmt.Sprint("r", i+2) })
-			pass(time.Second)
+			synctest.Sleep(time.Second)
 		}
 		close(wait)
 		synctest.Wait()
 		if quick.count() != 4 || slow.count() != 2 || slow.last().Nodes[0].Revision != "r4" {
 			t.Errorf("%d and %d reports, the last with %s", quick.count(), slow.count(), slow.last().Nodes[0].Revision)
 		}
-		pass(writeTimeout)
+		synctest.Sleep(writeTimeout)
 		<-stuck.done
 		if stuck.count() != 0 {
 			t.Error("the blocked watcher received a report")

@@ -128,8 +128,7 @@ func TestPolling(t *testing.T) {
 			n.events.Reset()
 			step.act()
 			synctest.Wait()
-			time.Sleep(step.wait)
-			synctest.Wait()
+			synctest.Sleep(step.wait)
 			if got := n.recorded(); got != step.want {
 				t.Errorf("%s: got %q, want %q", step.name, got, step.want)
 			}

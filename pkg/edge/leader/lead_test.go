@@ -140,8 +140,7 @@ func (s *story) play(word string) {
 		s.set(name, value)
 	case err == nil:
 		s.PollNow()
-		time.Sleep(duration)
-		synctest.Wait()
+		synctest.Sleep(duration)
 	case word == "start":
 		s.stop()
 		s.start()

@@ -200,8 +200,7 @@ func (s *stage) newFetcher(network *fetch.Client) *Fetcher {
 	})
 	if s.scene.origins[0].release != "" {
 		go keeper.Run(s.t.Context())
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 	}
 
 	purges := purge.New(purge.Config{})

@@ -116,8 +116,7 @@ func TestRejectedCertificateIsRetried(t *testing.T) {
 			t.Errorf("before the new certificate is valid: %+v", s)
 		}
 
-		time.Sleep(35 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(35 * time.Second)
 		if s := c.status(); s.Expiry.Sub(start) != 2*time.Hour || len(s.Warnings) != 0 {
 			t.Errorf("after that: %+v", s)
 		}

@@ -351,7 +351,7 @@ func TestSettingsAreDocumented(t *testing.T) {
 	reloaded, _, _ = strings.Cut(reloaded, "\n#")
 
 	for _, f := range new(document).all() {
-		if dot := strings.LastIndex(f.path, "."); dot >= 0 && !strings.Contains(string(page), "`"+f.path[:dot]+"`") {
+		if section, _, ok := strings.CutLast(f.path, "."); ok && !strings.Contains(string(page), "`"+section+"`") {
 			t.Errorf("docs/settings.md does not name the section of %s", f.path)
 		}
 		if strings.Contains(reloaded, "`"+f.path+"`") != Reloadable(f.path) {

@@ -212,11 +212,8 @@ func checkAssemblyOfDump(target string, species *genomedb.Species, dump string) 
 func assemblyVersion(core string) string {
 	_, numbers, _ := strings.Cut(core, "_core_")
 
-	last := strings.LastIndexByte(numbers, '_')
-	if last < 0 {
-		return ""
-	}
-	return numbers[last+1:]
+	_, last, _ := strings.CutLast(numbers, "_")
+	return last
 }
 
 // keptVariantBytes returns the size of the copies that a folder needs to keep the variants of some species.

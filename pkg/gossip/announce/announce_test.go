@@ -158,8 +158,7 @@ func TestAnnouncedRegionAppears(t *testing.T) {
 		}
 		// Nothing happens while nothing changes.
 		before := f.Map()
-		time.Sleep(time.Minute)
-		synctest.Wait()
+		synctest.Sleep(time.Minute)
 		if f.Map() != before || n.count() != 1 || changes.Load() != 1 {
 			t.Errorf("fetched from %v, %d changes", n.fetched, changes.Load())
 		}
@@ -185,8 +184,7 @@ func TestRetries(t *testing.T) {
 		n.joins("africa-1", r)
 		n.texts["africa-1"] = r.Text() + "# not what was announced\n"
 		f.Notice()
-		time.Sleep(10 * time.Minute)
-		synctest.Wait()
+		synctest.Sleep(10 * time.Minute)
 		if got := n.count(); got < 55 || got > 75 || has(f, "africa") {
 			t.Errorf("%d fetches in 10 minutes, want 8 in 13 s and then one every 10 s", got)
 		}
@@ -217,8 +215,7 @@ func TestKeepsPreviousText(t *testing.T) {
 			r := parse(t, "africa", africa+"title: "+title)
 			n.change("africa-1", func(n *Node) { n.Digest = r.Digest() })
 			f.Notice()
-			time.Sleep(20 * time.Second)
-			synctest.Wait()
+			synctest.Sleep(20 * time.Second)
 			if o := f.Outcomes(); f.Map() != old || len(o) != 3 || o[0].Use != region.InForce || o[1].Use != Unread {
 				t.Errorf("%s: %v %+v", title, f.Map().Regions(), o)
 			}
@@ -226,8 +223,7 @@ func TestKeepsPreviousText(t *testing.T) {
 		n.mu.Lock()
 		n.texts["africa-1"] = parse(t, "africa", africa+"title: Third").Text()
 		n.mu.Unlock()
-		time.Sleep(maxBackoff)
-		synctest.Wait()
+		synctest.Sleep(maxBackoff)
 		if r, _ := f.Map().Region("africa"); r.Title != "Third" || len(f.Outcomes()) != 2 || len(f.texts) != 1 {
 			t.Errorf("%+v %+v, %d texts", r, f.Outcomes(), len(f.texts))
 		}
@@ -244,16 +240,14 @@ func TestFetchLimits(t *testing.T) {
 			n.joins(fmt.Sprint("n-", i), parse(t, name, strings.Replace(africa, "africa", string(name), 1)))
 		}
 		f.Notice()
-		time.Sleep(10 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(10 * time.Second)
 		if n.most != maxFetches || n.count() < 30 {
 			t.Errorf("%d concurrent fetches, %d in all", n.most, n.count())
 		}
 		n.mu.Lock()
 		n.slow = 0
 		n.mu.Unlock()
-		time.Sleep(maxBackoff + fetchTimeout)
-		synctest.Wait()
+		synctest.Sleep(maxBackoff + fetchTimeout)
 		if got := len(f.Map().Regions()); got != 33 {
 			t.Errorf("%d regions", got)
 		}
@@ -284,13 +278,11 @@ func TestRegionOutlivesLastNode(t *testing.T) {
 		n.change("africa-3", func(n *Node) { n.Present = false })
 		f.Notice()
 		synctest.Wait()
-		time.Sleep(linger - time.Second)
-		synctest.Wait()
+		synctest.Sleep(linger - time.Second)
 		if !has(f, "africa") {
 			t.Error("the region was dropped early")
 		}
-		time.Sleep(2 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(2 * time.Second)
 		if has(f, "africa") || len(f.texts) != 0 {
 			t.Errorf("the region was not dropped; texts %v", f.texts)
 		}
@@ -315,8 +307,7 @@ func TestLogsOnce(t *testing.T) {
 		n.joins("asia-2",
 			parse(t, "asia", strings.Replace(africa, "africa", "asia", 1)+"serves: {networks: [0.0.0.0/0]}\nstate: retired"))
 		f.Notice()
-		time.Sleep(time.Minute)
-		synctest.Wait()
+		synctest.Sleep(time.Minute)
 		text := log.String()
 		for _, want := range []string{"node=evil-1 region=evil", "use=refused", "matches none of announced.urls",
 			"node=asia-2", "use=file", "state retired"} {

@@ -100,8 +100,7 @@ func inNetwork(t *testing.T, size int, test func(*testing.T, *network)) {
 
 // settle lets the nodes catch up.
 func (*network) settle() {
-	<-time.After(time.Minute)
-	synctest.Wait()
+	synctest.Sleep(time.Minute)
 }
 
 func (n *node) start() {

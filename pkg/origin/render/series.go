@@ -108,11 +108,11 @@ func (s *seriesWriter) within(before, after []byte, body func() error) error {
 func (s *seriesWriter) put(long *ensembl.LongText) error {
 	b := s.b
 	if long != nil {
-		at := bytes.LastIndex(b, []byte(long.Mark))
-		if at < 0 {
+		before, after, hasMark := bytes.CutLast(b, []byte(long.Mark))
+		if !hasMark {
 			return fmt.Errorf("endpoint %s: the value of a long text has no mark %q", s.req.Endpoint.ID, long.Mark)
 		}
-		return s.within(b[:at], b[at+len(long.Mark):], func() error { return long.Write(s.ctx, s.w) })
+		return s.within(before, after, func() error { return long.Write(s.ctx, s.w) })
 	}
 	_, err := s.w.Write(b)
 	return err

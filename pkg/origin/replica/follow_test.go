@@ -16,12 +16,6 @@ import (
 	"mirrornet/pkg/protocol/manifest"
 )
 
-// pass lets simulated time go by, and waits until the Follower rests.
-func pass(d time.Duration) {
-	time.Sleep(d)
-	synctest.Wait()
-}
-
 func TestFollower(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPublisher(t)
@@ -54,7 +48,7 @@ func TestFollower(t *testing.T) {
 		synctest.Wait()
 
 		asked := len(source.asked) - source.count(manifest.SignatureName)
-		pass(time.Minute)
+		synctest.Sleep(time.Minute)
 		if len(source.asked)-source.count(manifest.SignatureName) != asked {
 			t.Errorf("an idle Follower asks for more than the signature: %q", source.asked)
 		}
@@ -63,7 +57,7 @@ func TestFollower(t *testing.T) {
 		file := p.load("mus_musculus_core", content(3, 100))
 		p.publish()
 		forge(t, p.dir, file)
-		pass(10 * time.Minute)
+		synctest.Sleep(10 * time.Minute)
 		if n := source.count(file.CompressedPath()); n < 5 || n > 12 || !f.Status().Failing {
 			t.Errorf("%d attempts, and the status %+v", n, f.Status())
 		}
@@ -72,7 +66,7 @@ func TestFollower(t *testing.T) {
 		reader, err := folder.Open(c.Dir)
 		must(t, err)
 		p.release(4)
-		pass(time.Second + readerWait)
+		synctest.Sleep(time.Second + readerWait)
 		wantReplicaOf(t, c.Dir, p.dir)
 		if f.Status() != (Status{}) {
 			t.Errorf("the status is %+v", f.Status())
@@ -81,7 +75,7 @@ func TestFollower(t *testing.T) {
 		replaced := reader.Manifest.Databases[1].File
 		must(t, reader.Verify(t.Context(), replaced))
 		reader.Close()
-		pass(time.Minute)
+		synctest.Sleep(time.Minute)
 		if _, err := os.Stat(reader.Path(replaced)); err == nil {
 			t.Error("the replaced file is left")
 		}

@@ -83,8 +83,8 @@ func Decode(text []byte) (*Manifest, error) {
 		return nil, err
 	}
 
-	end := bytes.LastIndex(text, []byte(checksumKey))
-	if end < 0 || crc32.ChecksumIEEE(text[:end]) != document.Checksum {
+	summed, _, hasChecksum := bytes.CutLast(text, []byte(checksumKey))
+	if !hasChecksum || crc32.ChecksumIEEE(summed) != document.Checksum {
 		return nil, errors.New("its checksum is wrong, so it was edited or damaged")
 	}
 	return &document.Manifest, nil

@@ -220,9 +220,9 @@ func (d *doc) reject(n *yaml.Node, path string, err error) {
 	}
 
 	for text := range strings.SplitSeq(err.Error(), "\n") {
-		what, advice := text, "correct it"
-		if end := strings.LastIndex(text, "; "); end >= 0 {
-			what, advice = text[:end], text[end+len("; "):]
+		what, advice, hasAdvice := strings.CutLast(text, "; ")
+		if !hasAdvice {
+			advice = "correct it"
 		}
 		d.fail(n, advice, "%s: %s", path, what)
 	}

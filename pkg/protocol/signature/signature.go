@@ -37,12 +37,12 @@ func (k Keys) Sign(text []byte, extra ...string) string {
 
 // Split separates a header value into its text and its decoded signature.
 func Split(value string) (text string, sum []byte, signed bool, err error) {
-	i := strings.LastIndex(value, parameter)
-	if i < 0 {
+	text, encoded, signed := strings.CutLast(value, parameter)
+	if !signed {
 		return value, nil, false, nil
 	}
-	sum, err = base64.RawURLEncoding.Strict().DecodeString(value[i+len(parameter):])
-	return value[:i], sum, true, err
+	sum, err = base64.RawURLEncoding.Strict().DecodeString(encoded)
+	return text, sum, true, err
 }
 
 // Verify reports whether sum is any key's signature of text and the extra strings.

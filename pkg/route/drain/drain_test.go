@@ -93,8 +93,7 @@ func TestDrainEnds(t *testing.T) {
 		if len(again.List()) != 2 {
 			t.Error("the drain ended early")
 		}
-		time.Sleep(3 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(3 * time.Second)
 		if saved, err := os.ReadFile(filepath.Join(state, fileName)); len(again.List()) != 0 || err != nil ||
 			string(saved) != "[]\n" {
 			t.Errorf("after its end: %v %s %v", again.List(), saved, err)

@@ -56,8 +56,7 @@ func TestHotSwap(t *testing.T) {
 		})
 		expect := func(when, iso, failed string, logged int) {
 			t.Helper()
-			<-time.After(11 * time.Second) // simulated: two checks
-			synctest.Wait()
+			synctest.Sleep(11 * time.Second) // simulated: two checks
 			if got := l.Locate(client).Country; got != iso {
 				t.Errorf("%s: in %s, want %s", when, got, iso)
 			}
@@ -162,8 +161,7 @@ func TestSwapByLink(t *testing.T) {
 			{"asn", "JP", "City or Country database"}, {"missing", "JP", "no such file"}, {"2", "FR", ""},
 		} {
 			link(step.to)
-			<-time.After(11 * time.Second)
-			synctest.Wait()
+			synctest.Sleep(11 * time.Second)
 			got := l.Locate(netip.MustParseAddr("133.0.1.1")).Country
 			if info := l.Info(); got != step.country || step.err == "" && info.Err != "" ||
 				!strings.Contains(info.Err, step.err) {

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -39,11 +40,11 @@ func TestBusyOriginGetsFewExtraProbes(t *testing.T) {
 	targets := classesOfOrigin()
 
 	run(t, Config{}, func(f *fixture) {
-		f.pass(period)
+		synctest.Sleep(period)
 		calm := f.net.count("o")
 
 		f.net.set("o", uneven())
-		f.pass(period)
+		synctest.Sleep(period)
 		busy := f.net.count("o") - calm
 
 		if busy > calm*13/10 {
@@ -63,11 +64,11 @@ func TestBusyOriginHangs(t *testing.T) {
 
 	run(t, Config{}, func(f *fixture) {
 		f.net.set("o", uneven())
-		f.pass(time.Minute)
+		synctest.Sleep(time.Minute)
 
 		// The last class has its turn after an interval. It then needs three overlapping probes, and their timeout.
 		f.net.set("o", blackhole)
-		f.pass(classInterval*11/10 + 3500*time.Millisecond)
+		synctest.Sleep(classInterval*11/10 + 3500*time.Millisecond)
 
 		for id, status := range f.View().Status {
 			if status.State != Unreachable {
@@ -80,7 +81,7 @@ func TestBusyOriginHangs(t *testing.T) {
 // Timely responses for other classes do not delay the verdict on a class that hangs.
 func TestOneClassHangs(t *testing.T) {
 	run(t, Config{}, func(f *fixture) {
-		f.pass(time.Minute)
+		synctest.Sleep(time.Minute)
 
 		f.net.set("o", func(r *http.Request) (*http.Response, error) {
 			if r.URL.Path == "/class0" {

@@ -3,6 +3,7 @@ package health
 import (
 	"net/http"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -15,11 +16,11 @@ func TestHangIsFoundForAllClasses(t *testing.T) {
 	targets[0].Every = time.Second
 
 	run(t, Config{}, func(f *fixture) {
-		f.pass(time.Minute)
+		synctest.Sleep(time.Minute)
 
 		// The first class has its turn and its timeout. The others then need three overlapping probes, and their timeout.
 		f.net.set("o", blackhole)
-		f.pass(1100*time.Millisecond + time.Second + 1500*time.Millisecond)
+		synctest.Sleep(1100*time.Millisecond + time.Second + 1500*time.Millisecond)
 
 		for id, status := range f.View().Status {
 			if status.State != Unreachable {
@@ -34,7 +35,7 @@ func TestHungClassAddsNoProbes(t *testing.T) {
 	const period = time.Minute
 
 	run(t, Config{}, func(f *fixture) {
-		f.pass(period)
+		synctest.Sleep(period)
 		calm := f.net.count("o")
 
 		f.net.set("o", func(r *http.Request) (*http.Response, error) {
@@ -44,7 +45,7 @@ func TestHungClassAddsNoProbes(t *testing.T) {
 
 			return respond(200, "")(r)
 		})
-		f.pass(period)
+		synctest.Sleep(period)
 
 		hung := f.net.count("o") - calm
 		if hung > calm*11/10 {

@@ -150,17 +150,12 @@ func (f *fixture) until(id string, want State, limit time.Duration) time.Duratio
 	}
 }
 
-func (f *fixture) pass(d time.Duration) {
-	<-time.After(d)
-	synctest.Wait()
-}
-
 func TestDrainingAtOnce(t *testing.T) {
 	run(t, Config{}, func(f *fixture) {
 		f.until("a", Serving, time.Second)
 		f.net.set("a", respond(503, `{"state":"draining"}`))
 		f.until("a", Draining, 600*time.Millisecond)
-		f.pass(10 * time.Second)
+		synctest.Sleep(10 * time.Second)
 		f.until("a", Draining, 0)
 		f.net.set("a", nil)
 		f.until("a", Unreachable, 2*time.Second)
@@ -181,7 +176,7 @@ func TestAlternatingResultsChangeNothing(t *testing.T) {
 			return respond(200, `{"state":"serving"}`)(r)
 		})
 		generation := f.View().Generation
-		f.pass(5 * time.Minute)
+		synctest.Sleep(5 * time.Minute)
 		if v := f.View(); v.Generation != generation || v.Status["a"].State != Serving {
 			t.Errorf("%+v at generation %d, was %d", v.Status["a"], v.Generation, generation)
 		}
@@ -196,7 +191,7 @@ func TestLastRTTForgetsALateProbe(t *testing.T) {
 		f.until("a", Serving, 2*time.Second)
 
 		f.net.set("a", far(usual, respond(200, "")))
-		f.pass(1500 * time.Millisecond)
+		synctest.Sleep(1500 * time.Millisecond)
 
 		if s := f.View().Status["a"]; s.LastRTT != usual || s.RTT < 10*usual {
 			t.Errorf("the last time is %s and the smoothed one %s", s.LastRTT, s.RTT)
@@ -213,7 +208,7 @@ func TestIntervalCountsFromProbeStart(t *testing.T) {
 		})
 		f.until("a", Serving, 2*time.Second)
 		before := f.net.count("a")
-		f.pass(30 * time.Second)
+		synctest.Sleep(30 * time.Second)
 		if got := f.net.count("a") - before; got < 50 || got > 70 {
 			t.Errorf("%d probes in 30 s, want about 60", got)
 		}
@@ -234,7 +229,7 @@ func TestSlowTargetsDoNotDelayOthers(t *testing.T) {
 		}
 		f.until("a", Serving, time.Second)
 		before := f.net.count("a")
-		f.pass(30 * time.Second)
+		synctest.Sleep(30 * time.Second)
 		if got := f.net.count("a") - before; got < 50 || got > 70 {
 			t.Errorf("%d probes in 30 s, want about 60", got)
 		}
@@ -262,7 +257,7 @@ func TestProbesAreBounded(t *testing.T) {
 		for _, target := range targets {
 			f.net.set(target.ID, blackhole)
 		}
-		f.pass(30 * time.Second)
+		synctest.Sleep(30 * time.Second)
 		if f.net.most != maxProbes {
 			t.Errorf("%d probes at once, want %d", f.net.most, maxProbes)
 		}
@@ -300,12 +295,12 @@ func TestAddChangeAndRemoveTargets(t *testing.T) {
 		changes := f.changes
 		f.mu.Unlock()
 		generation = v.Generation
-		f.pass(10 * time.Second)
+		synctest.Sleep(10 * time.Second)
 		if f.View().Generation != generation || f.changes != changes {
 			t.Error("a change was announced where nothing changed")
 		}
 		f.net.set("b", respond(200, "", "Ensembl-Release", "115", "ETag", `"x2"`))
-		f.pass(1500 * time.Millisecond)
+		synctest.Sleep(1500 * time.Millisecond)
 		if v := f.View(); v.Generation != generation+1 || v.Status["b"].Release != "115" || f.changes != changes+1 {
 			t.Errorf("new release: %+v, generation %d after %d, %d changes after %d", v.Status["b"], v.Generation,
 				generation, f.changes, changes)
@@ -320,7 +315,7 @@ func TestAddChangeAndRemoveTargets(t *testing.T) {
 			t.Error("the removed target is still in the view")
 		}
 		requests := f.net.count("a")
-		f.pass(5 * time.Second)
+		synctest.Sleep(5 * time.Second)
 		if f.net.count("a") != requests {
 			t.Error("a is still probed")
 		}

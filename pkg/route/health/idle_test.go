@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -39,7 +40,7 @@ func TestIdleClassesWakeAtAnyTrouble(t *testing.T) {
 			run(t, Config{}, func(f *fixture) {
 				wantIdle := func() {
 					before := f.net.count("o")
-					f.pass(45 * time.Second)
+					synctest.Sleep(45 * time.Second)
 					if got, most := f.net.count("o")-before, 50+2*len(targets); got > most {
 						t.Errorf("%d probes in 45 s, want at most %d", got, most)
 					}
@@ -54,7 +55,7 @@ func TestIdleClassesWakeAtAnyTrouble(t *testing.T) {
 				f.until("class2", Unreachable, c.within)
 
 				f.net.set("o", respond(200, ""))
-				f.pass(3 * time.Minute)
+				synctest.Sleep(3 * time.Minute)
 				wantIdle()
 			}, targets...)
 		})
@@ -73,7 +74,7 @@ func TestUnchangedAnswerIsSentOnce(t *testing.T) {
 				sent.Add(1)
 				return respond(200, body)(r)
 			})
-			f.pass(10 * time.Second)
+			synctest.Sleep(10 * time.Second)
 
 			s := f.View().Status["a"]
 			if sent.Load() != 1 || s.State != Serving || !s.NoOrigin || s.Purges != purges || time.Since(s.Asked) > time.Second {
@@ -100,7 +101,7 @@ func TestEntranceNamesItsKnownAnswerInEverNewQueries(t *testing.T) {
 			}
 			return respond(204, "")(r)
 		})
-		f.pass(10 * time.Second)
+		synctest.Sleep(10 * time.Second)
 		f.until("a", Serving, time.Second)
 	}, entrance)
 }

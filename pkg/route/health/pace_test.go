@@ -217,7 +217,7 @@ func TestWakeUpKeepsFirstProbesApart(t *testing.T) {
 		for _, class := range targets {
 			f.ReportFailure(class.ID, ErrLate)
 		}
-		f.pass(firstProbeSpread)
+		synctest.Sleep(firstProbeSpread)
 	}, targets...)
 
 	moments := 0
@@ -234,7 +234,7 @@ func TestTargetWithItsOwnInterval(t *testing.T) {
 	rare.Every = time.Minute
 
 	run(t, Config{}, func(f *fixture) {
-		f.pass(10 * time.Second)
+		synctest.Sleep(10 * time.Second)
 		if got := f.net.count("a"); got != 1 {
 			t.Errorf("%d probes in 10 s, want 1", got)
 		}

@@ -2,6 +2,7 @@ package health
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -12,24 +13,24 @@ func TestRemovedTargetKeepsDamping(t *testing.T) {
 		f.net.set("a", blackhole)
 		f.until("a", Unreachable, 10*time.Second)
 		f.setTargets()
-		f.pass(20 * time.Second)
+		synctest.Sleep(20 * time.Second)
 		f.net.set("a", respond(200, `{"state":"serving"}`))
 		f.setTargets(edge("a"))
-		f.pass(10 * time.Second)
+		synctest.Sleep(10 * time.Second)
 		if s := f.View().Status["a"]; s.State != Unreachable || !s.Back {
 			t.Errorf("10 s after it came back: %s, back %t", s.State, s.Back)
 		}
 		f.until("a", Serving, time.Minute)
 
 		f.setTargets()
-		f.pass(20 * time.Second)
+		synctest.Sleep(20 * time.Second)
 		f.setTargets(edge("a"))
 		f.until("a", Serving, time.Second) // it was healthy when removed
 
 		f.net.set("a", blackhole)
 		f.until("a", Unreachable, 10*time.Second)
 		f.setTargets()
-		f.pass(goneTime + time.Minute)
+		synctest.Sleep(goneTime + time.Minute)
 		f.net.set("a", respond(200, `{"state":"serving"}`))
 		f.setTargets(edge("a"))
 		f.until("a", Serving, time.Second) // its history has expired

@@ -9,6 +9,7 @@ import (
 	"net/http/httptrace"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/test/sim/simnet"
@@ -50,7 +51,7 @@ func TestLateRequestStartsHeadProbes(t *testing.T) {
 				go func() { done <- h.Run(ctx) }()
 				f := &fixture{t: t, Health: h, net: network}
 				f.until("o", Serving, time.Second)
-				f.pass(20 * time.Second)
+				synctest.Sleep(20 * time.Second)
 				if n := network.count("o:8000"); n > 2 { // to measure its profile
 					t.Errorf("a healthy target got %d requests, want at most 2", n)
 				}
@@ -58,16 +59,16 @@ func TestLateRequestStartsHeadProbes(t *testing.T) {
 					h.ReportFailure("o", late)
 				}
 				f.until("o", Serving, 0)
-				f.pass(6 * time.Second)
+				synctest.Sleep(6 * time.Second)
 				if s := h.View().Status["o"]; s.State != tt.want || s.Silent != tt.silent {
 					t.Errorf("%+v, want %s, silent %v", s, tt.want, tt.silent)
 				}
-				f.pass(5 * time.Minute) // successful connects do not make it recover
+				synctest.Sleep(5 * time.Minute) // successful connects do not make it recover
 				if s := h.View().Status["o"]; s.State != tt.want || s.Answers() != (tt.want == Serving) {
 					t.Errorf("five minutes later: %+v", s)
 				}
 				network.set("o:8000", respond(200, ""))
-				f.pass(10 * time.Second)
+				synctest.Sleep(10 * time.Second)
 				if s := h.View().Status["o"]; !s.Answers() {
 					t.Errorf("after the target responds again: %+v", s)
 				}
@@ -83,7 +84,7 @@ func TestLateRequestStartsHeadProbes(t *testing.T) {
 func TestFailedRequestsSpeedUpDetection(t *testing.T) {
 	run(t, Config{Interval: time.Second}, func(f *fixture) {
 		f.until("a", Serving, time.Second)
-		f.pass(10*time.Second + 500*time.Millisecond)
+		synctest.Sleep(10*time.Second + 500*time.Millisecond)
 		f.net.set("a", nil)
 		start := f.net.count("a")
 		for range 100 {
@@ -99,7 +100,7 @@ func TestFailedRequestsSpeedUpDetection(t *testing.T) {
 		start = f.net.count("b")
 		for range 1000 {
 			f.ReportFailure("b", nil)
-			f.pass(10 * time.Millisecond)
+			synctest.Sleep(10 * time.Millisecond)
 		}
 		if got := f.net.count("b") - start; got > 60 {
 			t.Errorf("%d probes in 10 s, want at most one each 200 ms", got)
@@ -123,7 +124,7 @@ func TestClientRequestsToConnectOnlyTarget(t *testing.T) {
 		f.until("o", Serving, time.Second)
 		for range 100 { // the API drops the connection for one URL and serves all others
 			h.ReportFailure("o", errors.New("EOF"))
-			f.pass(100 * time.Millisecond)
+			synctest.Sleep(100 * time.Millisecond)
 			f.until("o", Serving, 0)
 		}
 		refused := &net.OpError{Op: "dial", Err: errors.New("connection refused")}
@@ -136,7 +137,7 @@ func TestClientRequestsToConnectOnlyTarget(t *testing.T) {
 		h.ReportSuccess("o")
 		h.ReportSuccess("o")
 		f.until("o", Unreachable, 0)
-		f.pass(2 * time.Second)
+		synctest.Sleep(2 * time.Second)
 		if s := h.View().Status["o"]; !s.Back || !s.Answers() || s.State != Unreachable {
 			t.Errorf("after 2 s of connects: %+v", s)
 		}
@@ -164,7 +165,7 @@ func TestProbesOnDemand(t *testing.T) {
 
 		wantProbes := func(when string, want int) {
 			before := int(connects.Load()) + f.net.count("o")
-			f.pass(10 * time.Minute)
+			synctest.Sleep(10 * time.Minute)
 			if got := int(connects.Load()) + f.net.count("o") - before; got != want {
 				f.t.Errorf("%s: got %d probes, want %d", when, got, want)
 			}
@@ -179,7 +180,7 @@ func TestProbesOnDemand(t *testing.T) {
 		wantProbes("after a response", 0)
 
 		site.FirstProbes = 2
-		f.pass(time.Millisecond) // between two readings of the targets
+		synctest.Sleep(time.Millisecond) // between two readings of the targets
 		f.setTargets(site)
 		wantProbes("for the round-trip time", 2)
 
@@ -190,7 +191,7 @@ func TestProbesOnDemand(t *testing.T) {
 
 			f.net.set("o", respond(404, ""))
 			f.until("o", Serving, 5*time.Minute)
-			f.pass(time.Second)
+			synctest.Sleep(time.Second)
 			wantProbes(fmt.Sprint("after the recovery from ", failure), 0)
 		}
 	})

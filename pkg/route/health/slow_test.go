@@ -3,6 +3,7 @@ package health
 import (
 	"net/http"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/test/sim/simnet"
@@ -31,14 +32,14 @@ func (f *fixture) origin() TargetStatus { return f.View().Status["o"] }
 // staysSlow checks that the origin remains slow for five minutes, while clients report their responses.
 func (f *fixture) staysSlow() {
 	f.t.Helper()
-	f.pass(time.Second)
+	synctest.Sleep(time.Second)
 
 	for range 300 {
 		if s := f.origin(); !s.Slow || !s.Answers() {
 			f.t.Fatalf("%+v, want it slow", s)
 		}
 		f.ReportSuccess("o")
-		f.pass(time.Second)
+		synctest.Sleep(time.Second)
 	}
 }
 
@@ -48,7 +49,7 @@ func TestSlowOriginAnswersUntilItIsFastAgain(t *testing.T) {
 		run(t, Config{}, func(f *fixture) {
 			f.until("o", Serving, time.Second)
 			f.net.set("o", delayed(delay))
-			f.pass(delay + 2*time.Second) // the interval has jitter
+			synctest.Sleep(delay + 2*time.Second) // the interval has jitter
 			if s := f.origin(); !s.Slow || !s.Answers() {
 				t.Fatalf("%v: %+v, want it slow", delay, s)
 			}
@@ -63,7 +64,7 @@ func TestSlowOriginAnswersUntilItIsFastAgain(t *testing.T) {
 			}
 
 			f.net.set("o", respond(200, ""))
-			f.pass(delay + 5*time.Second)
+			synctest.Sleep(delay + 5*time.Second)
 			if s := f.origin(); s.Slow || !s.Answers() {
 				t.Errorf("%v: fast again: %+v", delay, s)
 			}
@@ -83,12 +84,12 @@ func TestSlowOriginFails(t *testing.T) {
 			f.staysSlowAfter(10 * time.Second)
 
 			f.net.set("o", fault)
-			f.pass(9 * time.Second)
+			synctest.Sleep(9 * time.Second)
 			for range 100 {
 				if s := f.origin(); s.Answers() {
 					t.Fatalf("%s: %+v", name, s)
 				}
-				f.pass(time.Second)
+				synctest.Sleep(time.Second)
 			}
 		}, patientOrigin("/ping"))
 	}
@@ -96,7 +97,7 @@ func TestSlowOriginFails(t *testing.T) {
 
 func (f *fixture) staysSlowAfter(d time.Duration) {
 	f.t.Helper()
-	f.pass(d)
+	synctest.Sleep(d)
 	f.staysSlow()
 }
 
@@ -107,14 +108,14 @@ func TestOneProbeWaitsForHungOrigin(t *testing.T) {
 		f.net.set("o", blackhole)
 		f.until("o", Unreachable, 2600*time.Millisecond)
 
-		f.pass(2 * time.Second)
+		synctest.Sleep(2 * time.Second)
 		f.net.mu.Lock()
 		f.net.most = 0
 		f.net.mu.Unlock()
 
-		f.pass(100 * time.Second)
+		synctest.Sleep(100 * time.Second)
 		f.net.set("o", respond(200, ""))
-		f.pass(6 * time.Second)
+		synctest.Sleep(6 * time.Second)
 
 		f.net.mu.Lock()
 		defer f.net.mu.Unlock()
@@ -133,7 +134,7 @@ func TestOneSlowProbeChangesNothing(t *testing.T) {
 			f.net.set("o", respond(200, ""))
 			return delayed(10 * time.Second)(r)
 		})
-		f.pass(time.Minute)
+		synctest.Sleep(time.Minute)
 
 		if f.View().Generation != generation {
 			t.Errorf("%+v", f.origin())

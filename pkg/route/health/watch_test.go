@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/test/kit/race"
@@ -58,7 +59,7 @@ func TestDetectionTimes(t *testing.T) {
 				run(t, Config{}, func(f *fixture) {
 					f.net.set("a", far(tc.rtt, process(1)))
 					f.until("a", Serving, 2*time.Second)
-					f.pass(20*time.Second + time.Duration(round)*25*time.Millisecond)
+					synctest.Sleep(20*time.Second + time.Duration(round)*25*time.Millisecond)
 					f.net.set("a", far(tc.rtt, tc.fail))
 					worst = max(worst, f.until("a", Unreachable, tc.down))
 					s := f.View().Status["a"]
@@ -68,7 +69,7 @@ func TestDetectionTimes(t *testing.T) {
 					if f.net.count("b") != 0 {
 						t.Error("the probe followed a redirect")
 					}
-					f.pass(5 * time.Second)
+					synctest.Sleep(5 * time.Second)
 					f.net.set("a", far(tc.rtt, process(2)))
 					took := f.until("a", Serving, 5*time.Second)
 					if took < time.Second {
@@ -93,14 +94,14 @@ func TestHold(t *testing.T) {
 			8 * time.Minute} {
 			f.net.set("a", nil)
 			f.until("a", Unreachable, 1100*time.Millisecond)
-			f.pass(3 * time.Second)
+			synctest.Sleep(3 * time.Second)
 			f.net.set("a", process(1))
 			if took := f.until("a", Serving, want+2*time.Second); took < want {
 				t.Errorf("cut %d: back after %v, want %v", i+1, took, want)
 			}
-			f.pass(30 * time.Second)
+			synctest.Sleep(30 * time.Second)
 		}
-		f.pass(11 * time.Minute)
+		synctest.Sleep(11 * time.Minute)
 		f.net.set("a", nil)
 		f.until("a", Unreachable, 1100*time.Millisecond)
 		f.net.set("a", process(1))
@@ -114,11 +115,11 @@ func TestSlowIsServing(t *testing.T) {
 		run(t, Config{}, func(f *fixture) {
 			f.net.set("a", far(rtt, process(1)))
 			f.until("a", Serving, 2*time.Second)
-			f.pass(20 * time.Second)
+			synctest.Sleep(20 * time.Second)
 			generation := f.View().Generation
 			f.net.set("a", far(rtt+500*time.Millisecond, process(1)))
 			for range 600 {
-				f.pass(100 * time.Millisecond)
+				synctest.Sleep(100 * time.Millisecond)
 				s := f.View().Status["a"]
 				if s.Err != "" || time.Since(s.LastOK) > 1300*time.Millisecond {
 					t.Fatalf("%v: error %q, confirmed %v ago", rtt, s.Err, time.Since(s.LastOK))
@@ -146,7 +147,7 @@ func TestFlappingLink(t *testing.T) {
 					f.net.set("a", far(100*time.Millisecond, process(1)))
 				}
 				for range half / (100 * time.Millisecond) {
-					f.pass(100 * time.Millisecond)
+					synctest.Sleep(100 * time.Millisecond)
 					s := f.View().Status["a"]
 					if s.State != last {
 						last = s.State
@@ -172,17 +173,17 @@ func TestLostClasses(t *testing.T) {
 	run(t, Config{}, func(f *fixture) {
 		f.until("a", Serving, time.Second)
 		f.net.set("a", respond(200, `{"state":"serving","without":["sequence","lookup"],"no_origin":true}`))
-		f.pass(600 * time.Millisecond)
+		synctest.Sleep(600 * time.Millisecond)
 		if s := f.View().Status["a"]; s.State != Serving || fmt.Sprint(s.Without) != "[lookup sequence]" || !s.NoOrigin {
 			t.Errorf("%+v", s)
 		}
 		generation := f.View().Generation
 		f.net.set("a", respond(200, `{"state":"serving","without":["lookup"]}`))
-		f.pass(59 * time.Second)
+		synctest.Sleep(59 * time.Second)
 		if s := f.View().Status["a"]; fmt.Sprint(s.Without) != "[lookup sequence]" || s.NoOrigin {
 			t.Errorf("after 59 s: %+v", s)
 		}
-		f.pass(3 * time.Second)
+		synctest.Sleep(3 * time.Second)
 		if s := f.View().Status["a"]; fmt.Sprint(s.Without) != "[lookup]" {
 			t.Errorf("after 62 s: %+v", s)
 		}

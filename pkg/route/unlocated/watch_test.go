@@ -22,8 +22,7 @@ func TestBusyNodePausesForASecond(t *testing.T) {
 			t.Errorf("no pause after %d requests, want one", pauseAfter)
 		}
 
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		if w.Paused() {
 			t.Error("still paused after a second, want it to go on")
 		}

@@ -111,8 +111,7 @@ func TestCertificateIsSavedBeforeItIsServed(t *testing.T) {
 		nodes := []*testNode{s.start("a", offBeat), s.start("b", offBeat)} // one orders, and the other copies
 
 		for range 1000 {
-			time.Sleep(pollEvery / 10)
-			synctest.Wait()
+			synctest.Sleep(pollEvery / 10)
 
 			for _, n := range nodes {
 				_, err := os.Stat(filepath.Join(n.manager.disk.dir, "certificate-a.test.json"))

@@ -409,8 +409,7 @@ func TestSlowSiteIsNotBlamedOnTheProxy(t *testing.T) {
 		s.want(t, "http", "200 edge", silence+2*delay)
 		s.want(t, "http", "200 edge", delay)
 
-		time.Sleep(5 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(5 * time.Second)
 		if got := s.log.String(); strings.Count(got, "WARN") != 1 {
 			t.Errorf("want one warning, got %q", got)
 		}

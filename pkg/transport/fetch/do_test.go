@@ -102,8 +102,7 @@ func TestUnresponsiveOrigin(t *testing.T) {
 		if from, took, err := ask("GET", "/"); from != "b" || took != 0 {
 			t.Errorf("trial: %q after %s, %v", from, took, err)
 		}
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		if from, _, _ := ask("POST", "/"); from != "a" {
 			t.Errorf("after it recovered: %q", from)
 		}

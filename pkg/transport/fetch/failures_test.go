@@ -93,8 +93,7 @@ func TestOnlyAnotherAddressClosesAConnection(t *testing.T) {
 		}
 
 		for i, want := range []bool{false, false, false, true, true} {
-			time.Sleep(10 * time.Second)
-			synctest.Wait()
+			synctest.Sleep(10 * time.Second)
 			if conn.closed.Load() != want {
 				t.Errorf("after %d0 s: closed is %t", i+1, !want)
 			}

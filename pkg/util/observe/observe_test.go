@@ -58,8 +58,7 @@ func TestAccessLog(t *testing.T) {
 			t.Error("the line was written without buffering")
 		}
 		go func() { done <- b.Run(ctx) }()
-		<-time.After(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		var line map[string]any
 		if err := json.Unmarshal(out.Bytes(), &line); err != nil {
 			t.Fatal(err)

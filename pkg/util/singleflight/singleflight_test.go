@@ -72,8 +72,7 @@ func play(callers []caller, adjust func(*singleflight.Work[string])) string {
 		}()
 	}
 
-	time.Sleep(3 * never)
-	synctest.Wait()
+	synctest.Sleep(3 * never)
 	close(overtaken)
 
 	story := ""

@@ -218,11 +218,11 @@ func (c *checker) checkWarnings(context.Context) (results []Result) {
 func nodeWarning(text string) Result {
 	const separator = "; "
 
-	end := strings.LastIndex(text, separator)
-	if end < 0 {
+	cause, remedy, hasRemedy := strings.CutLast(text, separator)
+	if !hasRemedy {
 		return warning("%s", text).advise("The node's log tells more.")
 	}
-	return warning("%s", text[:end]).advise("%s", text[end+len(separator):])
+	return warning("%s", cause).advise("%s", remedy)
 }
 
 // checkOrigins reports the origins as the node's probes find them, because an origin may admit only the edges.

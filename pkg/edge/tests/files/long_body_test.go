@@ -115,8 +115,7 @@ func TestOneCopyInMemory(t *testing.T) {
 				wg.Go(func() { e.ServeHTTP(&clients[i], e.NewRequest("GET", edgetest.LongThing, nil)) })
 			}
 
-			time.Sleep(time.Second)
-			synctest.Wait()
+			synctest.Sleep(time.Second)
 			for _, c := range clients {
 				if c.Received < tc.size-len(piece)-64<<10 {
 					t.Errorf("a client has only %d bytes before the last piece", c.Received)

@@ -99,8 +99,7 @@ func TestNotFoundNeedsConfirmation(t *testing.T) {
 			for i, step := range steps {
 				a.Store(int64(step.a))
 				b.Store(int64(step.b))
-				time.Sleep(step.wait)
-				synctest.Wait()
+				synctest.Sleep(step.wait)
 				if got := edgetest.CacheStatus(e); got != step.want {
 					t.Errorf("step %d:\n got %s\nwant %s", i, got, step.want)
 				}

@@ -36,8 +36,7 @@ func openStream(n *rig.Network, field, value string) (pieces chan string, body i
 		received.CloseWithError(err)
 	}()
 
-	time.Sleep(30 * time.Millisecond) // the cache waits this long for the first chunk
-	synctest.Wait()
+	synctest.Sleep(30 * time.Millisecond) // the cache waits this long for the first chunk
 	return pieces, body, sending
 }
 

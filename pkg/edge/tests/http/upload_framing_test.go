@@ -108,8 +108,7 @@ func TestStreamedUploadIsNotBuffered(t *testing.T) {
 			r.Header.Set("Accept", accept)
 
 			go e.ServeHTTP(w, r)
-			time.Sleep(time.Second)
-			synctest.Wait()
+			synctest.Sleep(time.Second)
 
 			if w.Body.String() != "{}" {
 				t.Errorf("%s as %s: got %q during the upload, want the origin's answer", target, accept, w.Body)

@@ -239,8 +239,7 @@ func TestDatasetsFollowTheMap(t *testing.T) {
 
 		declare := func(datasets ...region.Dataset) {
 			maps.ChangeNetwork(func(network *region.Network) { network.Datasets = datasets })
-			time.Sleep(time.Second)
-			synctest.Wait()
+			synctest.Sleep(time.Second)
 		}
 		expect := func(step, target, want string) {
 			t.Helper()

@@ -14,8 +14,7 @@ import (
 
 // sampleLoad waits until the edges have sampled their load once more.
 func sampleLoad() {
-	time.Sleep(time.Second)
-	synctest.Wait()
+	synctest.Sleep(time.Second)
 }
 
 func limitEurope(n *rig.Network, soft, hard float64) {

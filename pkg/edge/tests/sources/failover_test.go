@@ -30,8 +30,7 @@ func routesTo(n *rig.Network, node, to string) bool {
 // watchFor lets some time pass, and calls look every 20 ms.
 func watchFor(d time.Duration, look func(passed time.Duration)) {
 	for began := time.Now(); time.Since(began) < d; look(time.Since(began)) {
-		time.Sleep(20 * time.Millisecond)
-		synctest.Wait()
+		synctest.Sleep(20 * time.Millisecond)
 	}
 }
 

@@ -23,7 +23,7 @@ func TestLongResponsesHaveConnectionsOfTheirOwn(t *testing.T) {
 	mart.ID, mart.Path = "mart", martquery.QueryPath
 	catalogue.Endpoints = append(catalogue.Endpoints, table, mart)
 
-	origin := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	origin := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == apispec.WellKnown {
 			json.NewEncoder(w).Encode(catalogue)
 			return
@@ -32,7 +32,6 @@ func TestLongResponsesHaveConnectionsOfTheirOwn(t *testing.T) {
 	}))
 	origin.EnableHTTP2 = true
 	origin.StartTLS()
-	t.Cleanup(origin.Close)
 
 	n := rig.New(t)
 	e := n.Edge("europe-1", func(c *rig.Config) {

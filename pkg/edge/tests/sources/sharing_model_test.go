@@ -153,10 +153,9 @@ func newFront(t *testing.T, change ...rig.Option) *front {
 		e.ServeHTTP(w, r)
 	})
 
-	tls := httptest.NewUnstartedServer(e.Handler())
+	tls := httptest.NewTestServer(t, e.Handler())
 	tls.EnableHTTP2 = true
 	tls.StartTLS()
-	t.Cleanup(tls.Close)
 	f.plain, f.tls, f.client = "http://"+e.FastPathAddress(), tls.URL, tls.Client()
 	return f
 }

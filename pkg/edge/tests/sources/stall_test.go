@@ -149,8 +149,7 @@ func (n *stallScene) ask(node string, span ...int) *stallClient {
 // expect lets some time pass, and checks the client's state.
 func (c *stallClient) expect(t *testing.T, who string, after time.Duration, want string) {
 	t.Helper()
-	time.Sleep(after)
-	synctest.Wait()
+	synctest.Sleep(after)
 
 	select {
 	case w := <-c.ended:

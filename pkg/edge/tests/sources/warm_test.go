@@ -104,8 +104,7 @@ func TestWarmStartWithinLimits(t *testing.T) {
 		})
 		took := make(chan time.Duration)
 		go func() { took <- edgetest.JoinLater(t, n, "asia-2") }()
-		time.Sleep(2 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(2 * time.Second)
 		if w := n.Node("asia-2").Get(edge.HealthPath); w.Status != 503 || !holds(n.Node("asia-2"), "/large1") {
 			t.Errorf("while copying: health %d, or no hit", w.Status)
 		}

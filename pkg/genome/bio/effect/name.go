@@ -193,12 +193,12 @@ func inside(r, in Range) bool {
 
 // versioned appends the version to id, if it needs one.
 func versioned(id string, version int) string {
-	dot := strings.LastIndexByte(id, '.')
+	_, suffix, hasDot := strings.CutLast(id, ".")
 
 	switch {
 	case version == 0: // it has none
 		return id
-	case dot >= 0 && digits(id[dot+1:]): // NM_1.90 includes it
+	case hasDot && digits(suffix): // NM_1.90 includes it
 		return id
 	case strings.Contains(id, "LRG"): // the sequence of LRG_1t1 never changes
 		return id

@@ -50,7 +50,7 @@ func (r Reader) Find(ctx context.Context, queries []Query) (out []*Record, faile
 	var all []Query
 	for _, q := range queries {
 		all = append(all, q)
-		if stem, _, ok := cutVersion(q.ID); ok {
+		if stem, _, ok := strings.CutLast(q.ID, "."); ok {
 			all = append(all, Query{stem, q.Type})
 		}
 	}
@@ -84,15 +84,6 @@ func (r Reader) Find(ctx context.Context, queries []Query) (out []*Record, faile
 	return out, failed, r.peptides(ctx, out)
 }
 
-// cutVersion splits an ID at its last dot.
-func cutVersion(id string) (stem, version string, ok bool) {
-	i := strings.LastIndexByte(id, '.')
-	if i < 0 {
-		return id, "", false
-	}
-	return id[:i], id[i+1:], true
-}
-
 // history holds the rows read for one call of Find.
 type history struct {
 	reader   Reader
@@ -108,7 +99,7 @@ func (h *history) past(queries []Query) (ids []Query) {
 			continue
 		}
 		ids = append(ids, q)
-		if stem, version, ok := cutVersion(q.ID); ok {
+		if stem, version, ok := strings.CutLast(q.ID, "."); ok {
 			if v, ok := h.current[key(stem, q.Type)]; !ok || itoa(v) != version {
 				ids = append(ids, Query{stem, q.Type})
 			}
@@ -126,7 +117,7 @@ func (h *history) find(q Query) (*Record, *genomedb.Refusal) {
 	if rec := h.latest(q.ID, q.Type); rec != nil {
 		return rec, nil
 	}
-	stem, version, ok := cutVersion(q.ID)
+	stem, version, ok := strings.CutLast(q.ID, ".")
 	if !ok {
 		return nil, unknown(q.ID)
 	}

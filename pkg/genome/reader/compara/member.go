@@ -51,11 +51,11 @@ func (db *DB) findMember(ctx context.Context, table, column string, g *Genome, s
 		query := "SELECT COALESCE(" + column + ", 0) FROM {" + table + "} WHERE genome_db_id = ? AND stable_id = ?"
 		read := func(scan func(...any) error) error { return scan(&id) }
 		err = db.Each(ctx, query, []any{g.ID, stableID}, read)
-		dot := strings.LastIndexByte(stableID, '.')
-		version, bad := strconv.Atoi(stableID[dot+1:])
-		hasVersion := dot > 0 && bad == nil
+		stem, suffix, _ := strings.CutLast(stableID, ".")
+		version, bad := strconv.Atoi(suffix)
+		hasVersion := stem != "" && bad == nil
 		if id == 0 && err == nil && hasVersion {
-			err = db.Each(ctx, query+" AND version = ?", []any{g.ID, stableID[:dot], version}, read)
+			err = db.Each(ctx, query+" AND version = ?", []any{g.ID, stem, version}, read)
 		}
 		return id, int64(len(stableID)), err
 	})

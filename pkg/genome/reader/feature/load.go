@@ -49,15 +49,15 @@ func (p places) resolve(ctx context.Context, a *assembly.Assembly) (err error) {
 
 // splitVersion splits "ENSG1.2" into "ENSG1" and 2. A version that overflows becomes MaxInt64, which matches no object.
 func splitVersion(id string) (stem string, version int64, ok bool) {
-	i := strings.LastIndexByte(id, '.')
-	if i <= 0 || i == len(id)-1 || strings.Trim(id[i+1:], "0123456789") != "" {
+	stem, suffix, _ := strings.CutLast(id, ".")
+	if stem == "" || suffix == "" || strings.Trim(suffix, "0123456789") != "" {
 		return id, 0, false
 	}
-	version, err := strconv.ParseInt(id[i+1:], 10, 64)
+	version, err := strconv.ParseInt(suffix, 10, 64)
 	if err != nil {
 		version = math.MaxInt64
 	}
-	return id[:i], version, true
+	return stem, version, true
 }
 
 // match picks a row for each ID: the oldest with the typed case, or else the oldest. It tries the whole ID first, and

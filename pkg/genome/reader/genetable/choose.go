@@ -141,9 +141,9 @@ func Choose(ctx context.Context, db *genomedb.Database, by By, source string, na
 		asked[name] = true
 
 		// The dot may also belong to the ID, as in AT1G01010.1.
-		dot := strings.LastIndexByte(name, '.')
-		if search.versioned && dot > 0 {
-			asked[name[:dot]] = true
+		stem, _, hasDot := strings.CutLast(name, ".")
+		if search.versioned && hasDot && stem != "" {
+			asked[stem] = true
 		}
 	}
 

@@ -185,17 +185,13 @@ func (s step) read(input string) (name string, version int64) {
 		return input, None
 	}
 
-	dot := strings.LastIndexByte(input, '.')
-	if dot <= 0 {
-		return "", None
-	}
-
-	number, err := strconv.ParseUint(input[dot+1:], 10, 31)
-	isDecimal := strings.Trim(input[:dot], "0123456789") == ""
+	stem, suffix, _ := strings.CutLast(input, ".")
+	number, err := strconv.ParseUint(suffix, 10, 31)
+	isDecimal := strings.Trim(stem, "0123456789") == ""
 	if err != nil || isDecimal {
 		return "", None
 	}
-	return input[:dot], int64(number)
+	return stem, int64(number)
 }
 
 // selectionsOf returns the distinct parts of genes that hits select at the export's level. Genes on the reference

@@ -65,9 +65,9 @@ func (r Reader) findByStableID(ctx context.Context, kind, id string) (o Object, 
 	}
 	id = trim(id)
 	stem, version := id, int64(-1)
-	if i := strings.LastIndexByte(id, '.'); i > 0 {
-		if v, err := strconv.ParseUint(id[i+1:], 10, 31); err == nil {
-			stem, version = id[:i], int64(v)
+	if before, suffix, _ := strings.CutLast(id, "."); before != "" {
+		if v, err := strconv.ParseUint(suffix, 10, 31); err == nil {
+			stem, version = before, int64(v)
 		}
 	}
 

@@ -134,8 +134,7 @@ func stream(ctx context.Context, c ensembl.Call, p piece) (*ensembl.Stream, erro
 		if err != nil {
 			return nil, err
 		}
-		at := strings.LastIndex(b, jsonMark) // seq is the last field
-		before, after = b[:at], b[at+len(jsonMark):]
+		before, after, _ = strings.CutLast(b, jsonMark) // seq is the last field
 	}
 
 	return &ensembl.Stream{Length: int64(len(before)) + length + int64(len(after)),

@@ -16,11 +16,6 @@ const (
 	fixedFile = "https://geo.test/city.mmdb"
 )
 
-func pass(d time.Duration) {
-	<-time.After(d)
-	synctest.Wait()
-}
-
 // A publisher serves files by URL and records the requests.
 type publisher struct {
 	mu    sync.Mutex
@@ -81,16 +76,16 @@ func TestMonthlyFiles(t *testing.T) {
 		p := newProcess(t, "dbip", newFile(t))
 		p.runAgainst(t, dbip.serve)
 
-		pass(0)
+		synctest.Sleep(0)
 		p.expect(t, "JP", 0)
 		dbip.expect(t, newYear, december)
 
-		pass(day + time.Minute) // a late file is no failure
+		synctest.Sleep(day + time.Minute) // a late file is no failure
 		p.expect(t, "JP", 0)
 		dbip.expect(t, newYear)
 
 		dbip.publish(newYear, zipped(database(t, "FR", february)))
-		pass(4 * day)
+		synctest.Sleep(4 * day)
 		p.expect(t, "FR", 0)
 		dbip.expect(t, newYear)
 
@@ -109,11 +104,11 @@ func TestDamagedMonthFallsBackOnlyWithoutADatabase(t *testing.T) {
 		p := newProcess(t, "https://geo.test/{year}{month}", newFile(t))
 		p.runAgainst(t, server.serve)
 
-		pass(0)
+		synctest.Sleep(0)
 		p.expect(t, "JP", 0)
 
 		p.Wake()
-		pass(0)
+		synctest.Sleep(0)
 		p.expect(t, "JP", 1)
 	})
 }
@@ -130,7 +125,7 @@ func TestBackoff(t *testing.T) {
 				var server publisher
 				p := newProcess(t, fixedFile, file)
 				p.runAgainst(t, server.serve)
-				pass(6 * longest)
+				synctest.Sleep(6 * longest)
 
 				_, times := server.take()
 				if len(times) < 10 {
@@ -144,7 +139,7 @@ func TestBackoff(t *testing.T) {
 				}
 
 				server.publish(fixedFile, database(t, "FR", february))
-				pass(longest + pollEvery)
+				synctest.Sleep(longest + pollEvery)
 				p.expect(t, "FR", 0)
 			})
 		})
@@ -162,7 +157,7 @@ func TestRetryAfter(t *testing.T) {
 				w.WriteHeader(http.StatusTooManyRequests)
 			})
 
-			pass(0)
+			synctest.Sleep(0)
 			if got := time.Until(p.Status().Next); got != want {
 				t.Errorf("%s: a delay of %v, want %v", header, got, want)
 			}
@@ -177,7 +172,7 @@ func TestScheduleSurvivesRestarts(t *testing.T) {
 		runBriefly := func(setting string) process {
 			p := newProcess(t, setting, file)
 			stop := p.runAgainst(t, server.serve)
-			pass(time.Second)
+			synctest.Sleep(time.Second)
 			stop()
 			return p
 		}
@@ -225,22 +220,22 @@ func TestTwoProcesses(t *testing.T) {
 					case <-r.Context().Done():
 					}
 				})
-				pass(time.Second)
+				synctest.Sleep(time.Second)
 
 				var server publisher
 				server.publish(fixedFile, data)
 				second := newProcess(t, fixedFile, file)
 				second.runAgainst(t, server.serve)
-				pass(10 * time.Second)
+				synctest.Sleep(10 * time.Second)
 				server.expect(t)
 
 				if outcome == "stops" {
 					stop()
-					pass(time.Second)
+					synctest.Sleep(time.Second)
 					server.expect(t, fixedFile)
 				}
 
-				pass(time.Minute)
+				synctest.Sleep(time.Minute)
 				server.expect(t)
 				second.expect(t, "JP", 0)
 			})

@@ -177,8 +177,7 @@ var clockSteps atomic.Int64
 
 func elapse(d time.Duration) {
 	clockSteps.Add(1)
-	time.Sleep(d)
-	synctest.Wait()
+	synctest.Sleep(d)
 }
 
 func TestHitsRestartIdleTimeout(t *testing.T) {

@@ -147,9 +147,9 @@ func homologueOf(h *Homology) Homologue {
 		found.Ancestor = h.Ancestor.Name
 	}
 
-	if colon := strings.LastIndexByte(h.Target.Location, ':'); colon > 0 {
-		found.Sequence = h.Target.Location[:colon]
-		found.Start, found.End, _ = strings.Cut(h.Target.Location[colon+1:], "-")
+	if sequence, interval, ok := strings.CutLast(h.Target.Location, ":"); ok && sequence != "" {
+		found.Sequence = sequence
+		found.Start, found.End, _ = strings.Cut(interval, "-")
 	}
 	return found
 }
