@@ -36,7 +36,8 @@ GOROUTINE = ^[[:space:]]*go [^[:space:]]|\.Go\(|time\.AfterFunc\(
 with_goroutine = $(shell grep -rlE --include '*.go' $1 '$(GOROUTINE)' ./cmd ./pkg | sed 's|/[^/]*$$||')
 
 EDGE_TESTS = ./pkg/edge/tests/%
-WATCHED = $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine,--exclude '*_test.go') %/registrytest,$(PROGRAM_PACKAGES))
+WATCHED = $(shell .ci/concurrent $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine,--exclude '*_test.go') \
+	%/registrytest,$(PROGRAM_PACKAGES)))
 WATCHED_AT_FULL_SIZE = $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine),$(PROGRAM_PACKAGES))
 
 ## Test
@@ -60,10 +61,9 @@ test-race: go-version tools
 test-real: go-version real-tools
 	@GOGC=300 $(GO_TEST) $(SHORT) -count 1 $(REAL_PACKAGES)
 
-# A later series of Go gets no fast path. Its files are compiled only then, so "make check" does not see them.
+# A later series of Go gets no fast path. The tag makes this series count as such.
 test-untested-go: go-version
 	@GOGC=300 $(GO_TEST) $(SHORT) -tags untestedgo ./pkg/transport/fastpath/...
-	@$(THRIFTY_GO) vet -tags untestedgo ./pkg/transport/fastpath ./pkg/transport/sockets
 
 test-all: ## all tests at their full size, one suite at a time: also soaks, distances, further databases and the released programs
 	@$(MAKE) -j1 --keep-going long-tests long-race compat

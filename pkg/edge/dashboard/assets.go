@@ -36,9 +36,9 @@ type assets struct {
 
 type asset struct {
 	mediaType string
-	plain     []byte
 
 	// These do their work at the first call, so that a node starts sooner.
+	plain   func() []byte
 	zipped  func() []byte
 	imports func() []string // modules that a script imports statically
 }
@@ -76,21 +76,26 @@ func newAssets() (*assets, error) {
 			text = []byte("export default " + lists)
 		}
 
-		switch path.Ext(name) {
-		case ".js":
-			text = forReaders.ReplaceAll(text, []byte("$1"))
-		case ".css":
-			text = styleComment.ReplaceAll(text, nil)
-		}
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(text), text)
 
-		zipped := sync.OnceValue(func() []byte { return zipAsset(text) })
-		imports := sync.OnceValue(func() []string { return importsOf(text) })
-		a.files[name] = asset{mediaType, text, zipped, imports}
+		plain := sync.OnceValue(func() []byte { return withoutComments(name, text) })
+		zipped := sync.OnceValue(func() []byte { return zipAsset(plain()) })
+		imports := sync.OnceValue(func() []string { return importsOf(plain()) })
+		a.files[name] = asset{mediaType, plain, zipped, imports}
 		return nil
 	})
 	a.base = AssetPath + hex.EncodeToString(sum.Sum(nil)[:8]) + "/"
 	return a, err
+}
+
+func withoutComments(name string, text []byte) []byte {
+	switch path.Ext(name) {
+	case ".js":
+		return forReaders.ReplaceAll(text, []byte("$1"))
+	case ".css":
+		return styleComment.ReplaceAll(text, nil)
+	}
+	return text
 }
 
 func zipAsset(text []byte) []byte {
@@ -155,7 +160,7 @@ func (a *assets) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	h.Set("Content-Type", f.mediaType)
 	h.Set("Vary", "Accept-Encoding")
-	body, tag := f.plain, strings.Trim(strings.TrimPrefix(a.base, AssetPath), "/")
+	body, tag := f.plain(), strings.Trim(strings.TrimPrefix(a.base, AssetPath), "/")
 	if respond.AcceptsGzip(r.Header) {
 		h.Set("Content-Encoding", "gzip")
 		body, tag = f.zipped(), tag+"-gzip"

@@ -64,7 +64,7 @@ func TestAssets(t *testing.T) {
 		}
 		w := get(url)
 		if w.Code != 200 || !strings.Contains(w.Header().Get("Cache-Control"), "immutable") ||
-			w.Header().Get("Content-Type") != f.mediaType || w.Body.String() != string(f.plain) {
+			w.Header().Get("Content-Type") != f.mediaType || w.Body.String() != string(f.plain()) {
 			t.Errorf("%s: %d %v", url, w.Code, w.Header())
 		}
 		z := get(url, "Accept-Encoding", "br;q=1, gzip;q=0.5")
@@ -102,7 +102,7 @@ func TestScriptsImportInNoCircle(t *testing.T) {
 		}
 		visited[name] = true
 
-		calls := onDemand.FindAllStringSubmatch(string(files[name].plain), -1)
+		calls := onDemand.FindAllStringSubmatch(string(files[name].plain()), -1)
 		for _, other := range names {
 			namesOther := func(call []string) bool { return strings.HasPrefix(other, call[1]) }
 			if slices.Contains(files[name].imports(), other) || slices.ContainsFunc(calls, namesOther) {

@@ -147,7 +147,8 @@ func TestKnownAnswerForAWebsiteNeedsNoSite(t *testing.T) {
 			}
 
 			for range 2 {
-				time.Sleep(time.Hour)
+				n.Skip(time.Hour)
+				time.Sleep(2 * time.Minute) // the answers expire again
 				read("a stale file")
 			}
 
