@@ -22,8 +22,8 @@ var errBurst = unavailable("The upstream server has just failed, and the local d
 	"Try again after the seconds in Retry-After; if that server still fails then, the local data is used.")
 
 // annotates reports whether the request goes to /vep or the recoder.
-func (a *attempt) annotates() bool {
-	return a.endpoint != nil && slices.Contains(a.endpoint.Spec.Tags, "vep")
+func (t *localTry) annotates() bool {
+	return t.endpoint != nil && slices.Contains(t.endpoint.Spec.Tags, "vep")
 }
 
 // restOfBurst returns for how long the upstream server's failures still count as a burst, or else 0.
@@ -36,9 +36,9 @@ func (h *Handler) restOfBurst(r *http.Request) time.Duration {
 }
 
 // refuseInBurst tells the client to come back when the burst is over, so that one repetition is enough.
-func (c *combined) refuseInBurst(w http.ResponseWriter, r *http.Request, a *attempt, rest time.Duration) {
+func (c *combined) refuseInBurst(w http.ResponseWriter, r *http.Request, try *localTry, rest time.Duration) {
 	w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(rest.Seconds()))))
-	writeError(w, r, c.state, a.call.ErrorFormat, errBurst)
+	writeError(w, r, c.state, try.call.ErrorFormat, errBurst)
 }
 
 // failureAs503 gives each failure of the upstream server the status after which scripts try again.

@@ -15,11 +15,11 @@ import (
 
 // forwardUnlessEmpty forwards a request that reads a lab's own files. The response names what it lacks of them. If it is
 // empty and the local one is not, the client gets the local one.
-func (c *combined) forwardUnlessEmpty(w http.ResponseWriter, r *http.Request, m match, a *attempt) {
-	far := holdEmpty(w, a.gap.Own.Read)
+func (c *combined) forwardUnlessEmpty(w http.ResponseWriter, r *http.Request, m match, try *localTry) {
+	far := holdEmpty(w, try.gap.Own.Read)
 	c.handler.forward(far, c.rewound(r), c.state, m, c.handler.cfg.Fallback)
 
-	if far.isEmpty() && a.mayStandIn() && r.Method != http.MethodHead {
+	if far.isEmpty() && try.mayStandIn() && r.Method != http.MethodHead {
 		c.preferred = true
 
 		near := holdEmpty(w, nil)

@@ -51,10 +51,10 @@ func (d *dispatcher) neverForwards(id string) bool {
 	return e != nil && e.NeverForward
 }
 
-// serve handles one API request. partial judges the response. It is nil if no upstream server will be asked.
+// serve handles one API request. try judges the response. It is nil if no upstream server will be asked.
 // loadable becomes [ensembl.Call.Loadable].
 func (d *dispatcher) serve(
-	w http.ResponseWriter, r *http.Request, s *state, m match, partial *attempt, loadable ensembl.Loadable,
+	w http.ResponseWriter, r *http.Request, s *state, m match, try *localTry, loadable ensembl.Loadable,
 ) {
 	if !m.ok {
 		d.serveUnmatched(w, r, s, m.methods)
@@ -62,19 +62,19 @@ func (d *dispatcher) serve(
 	}
 	req := m.Request
 
-	if partial == nil && s.genome != nil {
-		partial = &attempt{coverage: coverage.Alone(s.genome), endpoint: d.endpoints[req.Endpoint.ID], header: w.Header(),
+	if try == nil && s.genome != nil {
+		try = &localTry{coverage: coverage.Alone(s.genome), endpoint: d.endpoints[req.Endpoint.ID], header: w.Header(),
 			kept: true}
 	}
-	if partial != nil {
-		r = r.WithContext(partial.traced(r.Context()))
+	if try != nil {
+		r = r.WithContext(try.traced(r.Context()))
 	}
 
 	if req.Format == apispec.HTML {
 		req.Root = linkRoot(r)
 	}
 
-	res, err := d.execute(w, r, s, req, partial, loadable)
+	res, err := d.execute(w, r, s, req, try, loadable)
 	defer res.reserved.Release()
 	if res.after != nil {
 		defer res.after()
@@ -84,7 +84,7 @@ func (d *dispatcher) serve(
 		err = preferAbsence(r.Context(), err)
 	}
 	if err != nil && !res.begun && !errors.Is(err, errCallback) {
-		err = partial.after(r.Context(), err)
+		err = try.after(r.Context(), err)
 	}
 
 	switch {
@@ -121,19 +121,19 @@ type result struct {
 // A stream of known length is generated here only to hash it. With a strong ETag, an edge can resume an interrupted
 // download.
 func (d *dispatcher) execute(
-	w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, partial *attempt, loadable ensembl.Loadable,
+	w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, try *localTry, loadable ensembl.Loadable,
 ) (res result, err error) {
 	call, err := d.newCall(w.Header(), r, s, req)
 	call.Loadable = loadable
-	partial.read(call)
+	try.read(call)
 	if err != nil {
 		return res, err
 	}
 	if req.Streams() {
-		err = d.serveLines(w, r, s, call, partial, &res)
+		err = d.serveLines(w, r, s, call, try, &res)
 		return res, err
 	}
-	if err := partial.before(r.Context(), &call); err != nil {
+	if err := try.before(r.Context(), &call); err != nil {
 		return res, err
 	}
 	if err := coverage.CheckGroups(d.endpoints[req.Endpoint.ID], call); err != nil {
@@ -150,7 +150,7 @@ func (d *dispatcher) execute(
 	}
 	defer p.leave()
 
-	if err = d.serveElements(ctx, w, r, s, call, partial, &res, p); err != nil || res.begun {
+	if err = d.serveElements(ctx, w, r, s, call, try, &res, p); err != nil || res.begun {
 		return res, err
 	}
 	if res.Answer, err = d.endpoints[p.id].Handle(ctx, call); err != nil {
@@ -162,7 +162,7 @@ func (d *dispatcher) execute(
 	if err := genomedb.AbsenceIn(ctx); err != nil {
 		return res, err
 	}
-	if err := partial.after(ctx, nil); err != nil {
+	if err := try.after(ctx, nil); err != nil {
 		return res, err
 	}
 	res.Elements = nil // it would keep the data in memory while the body is sent

@@ -11,8 +11,8 @@
 //   - dispatch.go validates it (input.go), calls the module and renders the body (render).
 //   - response.go sends a buffered response, stream.go a long one, and lines.go a batch of lines.
 //
-// attempt.go judges each local answer, and decide.go has the rule: answer, forward or refuse. Beside an upstream server,
-// combined.go asks the two in turn. combined_burst.go tells a short failure of that server from an outage.
+// local_try.go judges each local answer, and decide.go has the rule: answer, forward or refuse. Beside an upstream
+// server, combined.go asks the two in turn. combined_burst.go tells a short failure of that server from an outage.
 //
 // release.go replaces the served data. documents.go serves the documentation that describe generates.
 //

@@ -50,14 +50,14 @@ func declareElements(spec *apispec.Endpoint, e *ensembl.Endpoint, cfg *Config) e
 // serveElements sends one result for each element of a batch, if an edge requested that. Unless it sets res.begun or
 // fails, the caller sends the ordinary response.
 func (d *dispatcher) serveElements(
-	ctx context.Context, w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, partial *attempt,
+	ctx context.Context, w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, try *localTry,
 	res *result, p *permit,
 ) error {
 	mode := r.Header.Get(header.Elements)
 	if call.Body == nil || (mode != elements.Whole && mode != elements.Part) {
 		return nil
 	}
-	out, err := d.encodeElements(ctx, s, call, partial, r.Header)
+	out, err := d.encodeElements(ctx, s, call, try, r.Header)
 	err = preferAbsence(ctx, err)
 
 	var refused *ensembl.Error
@@ -83,7 +83,7 @@ func (d *dispatcher) serveElements(
 
 // encodeElements calls the batch's handler. An [*ensembl.Error] means that the batch cannot be split.
 func (d *dispatcher) encodeElements(
-	ctx context.Context, s *state, call ensembl.Call, partial *attempt, request http.Header,
+	ctx context.Context, s *state, call ensembl.Call, try *localTry, request http.Header,
 ) (*elements.Encoder, error) {
 	batch, spec := elements.Split(s.index, call.Request, call.Body), call.Endpoint.Body
 	if batch == nil || checkParams(batch.Request) != nil {
@@ -106,7 +106,7 @@ func (d *dispatcher) encodeElements(
 	out := &elementEncoder{Encoder: elements.NewEncoder(request), state: s, batch: batch, added: map[string]bool{},
 		mayCut: request[header.MoreElements] != nil}
 
-	out.missing, err = partial.beforeElements(ctx)
+	out.missing, err = try.beforeElements(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func (d *dispatcher) encodeElements(
 	if err != nil && !out.Cut {
 		return nil, err
 	}
-	if err := partial.afterElements(ctx, out.missing); err != nil {
+	if err := try.afterElements(ctx, out.missing); err != nil {
 		return nil, err
 	}
 

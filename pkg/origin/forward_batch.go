@@ -67,7 +67,7 @@ func canSplit(call ensembl.Call) bool {
 
 // serveSplit serves a batch in two parts. The local data answers the IDs that isLocal selects, and the upstream server
 // the others.
-func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, whole *attempt, isLocal func(string) bool) {
+func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, whole *localTry, isLocal func(string) bool) {
 	call := whole.call
 	s, ids := c.state, coverage.Elements(call)
 

@@ -40,7 +40,7 @@ var headAfter = 5 * time.Second
 
 // serveLines responds to a batch of lines while its lines arrive. It sets res.begun when it sends the header.
 func (d *dispatcher) serveLines(
-	w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, partial *attempt, res *result,
+	w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, try *localTry, res *result,
 ) (err error) {
 	c := http.NewResponseController(w)
 	_ = c.EnableFullDuplex() // only HTTP/1 needs this
@@ -96,8 +96,8 @@ func (d *dispatcher) serveLines(
 	}
 	call.Body = lines.object
 
-	partial.read(call)
-	if err := partial.before(ctx, &call); err != nil {
+	try.read(call)
+	if err := try.before(ctx, &call); err != nil {
 		return err
 	}
 
@@ -120,11 +120,11 @@ func (d *dispatcher) serveLines(
 	if call.OnDemand() && !lines.startsVCF() {
 		genomedb.TraceOf(ctx).Want(datakind.RefSeqModels)
 	}
-	if err := partial.after(ctx, nil); err != nil {
+	if err := try.after(ctx, nil); err != nil {
 		return err
 	}
 
-	answers = partial.explainFailedLines(answers)
+	answers = try.explainFailedLines(answers)
 	genomedb.TraceOf(ctx).EndLookups()
 
 	if lines.object != nil {

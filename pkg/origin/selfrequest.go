@@ -15,9 +15,9 @@ func (d *dispatcher) canary(ctx context.Context, s *state, target string) int {
 	return d.selfRequest(ctx, s, http.MethodGet, target, http.NoBody, nil, nil).status
 }
 
-// selfRequest runs an internal request against state s. partial is as for [dispatcher.serve].
+// selfRequest runs an internal request against state s. try is as for [dispatcher.serve].
 func (d *dispatcher) selfRequest(
-	ctx context.Context, s *state, method, target string, body io.Reader, fields http.Header, partial *attempt,
+	ctx context.Context, s *state, method, target string, body io.Reader, fields http.Header, try *localTry,
 ) (a capture) {
 	ctx, cancel := context.WithTimeout(ctx, d.cfg.Timeout)
 	defer cancel()
@@ -43,7 +43,7 @@ func (d *dispatcher) selfRequest(
 				rec.status = http.StatusInternalServerError
 			}
 		}()
-		d.serve(rec, r, s, m, partial, nil)
+		d.serve(rec, r, s, m, try, nil)
 	}()
 
 	a.status = cmp.Or(rec.status, http.StatusServiceUnavailable) // without a status, it timed out

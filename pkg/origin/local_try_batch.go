@@ -12,45 +12,45 @@ import (
 )
 
 // beforeElements returns what each separate result of a batch lacks.
-func (a *attempt) beforeElements(ctx context.Context) ([]string, error) {
-	if a == nil || !a.gap.Final {
+func (t *localTry) beforeElements(ctx context.Context) ([]string, error) {
+	if t == nil || !t.gap.Final {
 		return nil, nil
 	}
 
-	gap, err := a.coverage.After(ctx, a.endpoint, a.call, nil, false)
+	gap, err := t.coverage.After(ctx, t.endpoint, t.call, nil, false)
 	return gap.Unloaded.Missing(), err
 }
 
 // afterElements is like after, for the separate results of a batch. told is what their headers say that they lack. If
 // there is more to say, the response must be that of the whole batch.
-func (a *attempt) afterElements(ctx context.Context, told []string) (err error) {
-	if a == nil {
+func (t *localTry) afterElements(ctx context.Context, told []string) (err error) {
+	if t == nil {
 		return nil
 	}
 
-	a.gap, err = a.coverage.After(ctx, a.endpoint, a.call, a.trace, false)
+	t.gap, err = t.coverage.After(ctx, t.endpoint, t.call, t.trace, false)
 	if err != nil {
 		return err
 	}
 
-	if a.gap.Final && a.lacksMoreThan(told) {
+	if t.gap.Final && t.lacksMoreThan(told) {
 		return errWhole
 	}
-	if a.gap.Whole() {
+	if t.gap.Whole() {
 		return nil
 	}
 
 	// Only the response to the whole batch can be marked as partial.
-	if a.isLast() {
+	if t.isLast() {
 		return errWhole
 	}
-	return a.decline()
+	return t.decline()
 }
 
 // lacksMoreThan reports whether a batch's lookups have shown a lack that the headers of its results do not name.
-func (a *attempt) lacksMoreThan(told []string) bool {
-	unloaded := a.gap.Unloaded
-	if unloaded.Refusal(a.call, nil) != nil {
+func (t *localTry) lacksMoreThan(told []string) bool {
+	unloaded := t.gap.Unloaded
+	if unloaded.Refusal(t.call, nil) != nil {
 		return true
 	}
 	if slices.Contains(unloaded.Missing(), coverage.OtherSpecies) {
@@ -62,30 +62,30 @@ func (a *attempt) lacksMoreThan(told []string) bool {
 }
 
 // explainFailedLines makes a failed line of a stream blame the local data, if the complete data might answer it.
-func (a *attempt) explainFailedLines(lines ensembl.Lines) ensembl.Lines {
-	if a == nil || a.gap.Final {
+func (t *localTry) explainFailedLines(lines ensembl.Lines) ensembl.Lines {
+	if t == nil || t.gap.Final {
 		return lines
 	}
 
-	prepare, told := lines.Prepare, a.gap.Lacking
+	prepare, told := lines.Prepare, t.gap.Lacking
 	lines.Prepare = func(ctx context.Context, group []ensembl.Line) (ensembl.AppendLine, error) {
 		ctx, groupTrace := genomedb.WithTrace(ctx)
 		appendLine, err := prepare(ctx, group)
 		if err != nil {
-			return nil, a.lineGapError(ctx, groupTrace, told, err)
+			return nil, t.lineGapError(ctx, groupTrace, told, err)
 		}
 
 		return func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
 			ctx, trace := genomedb.WithTrace(ctx)
 			out, err := appendLine(ctx, dst, i, deferLong)
-			return out, a.lineGapError(ctx, trace, told, err)
+			return out, t.lineGapError(ctx, trace, told, err)
 		}, nil
 	}
 	return lines
 }
 
 // lineGapError returns the error of a line with this trace, given the handler's.
-func (a *attempt) lineGapError(ctx context.Context, trace *genomedb.Trace, told []string, err error) error {
+func (t *localTry) lineGapError(ctx context.Context, trace *genomedb.Trace, told []string, err error) error {
 	// The line has a result, or the server itself has failed.
 	if !errors.As(err, new(*ensembl.Error)) {
 		return err
@@ -97,19 +97,19 @@ func (a *attempt) lineGapError(ctx context.Context, trace *genomedb.Trace, told 
 		return err
 	}
 
-	gap, failure := a.coverage.After(ctx, a.endpoint, a.call, trace, false)
+	gap, failure := t.coverage.After(ctx, t.endpoint, t.call, trace, false)
 	if failure != nil {
 		return failure
 	}
 
 	// The line needs data that the stream's header does not name.
 	if len(gap.Lacking) > len(told) {
-		return a.refusal(lacks(gap.Lacking))
+		return t.refusal(lacks(gap.Lacking))
 	}
 
-	reason := a.whyDoubtful(gap)
+	reason := t.whyDoubtful(gap)
 	if reason != "" {
-		return a.refusal(reason)
+		return t.refusal(reason)
 	}
 	return err
 }
