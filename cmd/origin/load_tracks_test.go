@@ -90,7 +90,7 @@ func originOf(t *testing.T, dir string, upstream *origin.Handler) *origin.Handle
 
 	config := origin.Config{Modules: all.Modules(), Genome: genome, DeferExamples: testing.Short()}
 	if upstream != nil {
-		config.Fallback = upstream
+		config.Upstream = upstream
 	}
 
 	h, err := origin.New(config)

@@ -203,7 +203,7 @@ func TestOfflineMirrorAnswersPingInEveryFormat(t *testing.T) {
 	}
 
 	stored := openOffline(t, dir).(*mirror.Mirror)
-	offline, err := origin.New(origin.Config{Modules: all.Modules(), Upstream: stored.Handler(),
+	offline, err := origin.New(origin.Config{Modules: all.Modules(), Upstream: stored,
 		UpstreamStatus: stored.Status, Release: "115"})
 	must(t, err)
 

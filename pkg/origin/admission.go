@@ -118,7 +118,7 @@ func newAdmission(cfg Config, endpoints []apispec.Endpoint) *admission {
 // fullStatus returns the status for a request that finds no slot. A mirror's slots are the places of its queue, and
 // scripts for Ensembl retry only after a 429.
 func (cfg *Config) fullStatus() int {
-	if _, mirrors := cfg.Upstream.(Mirror); mirrors {
+	if _, mirrors := cfg.mirror(); mirrors {
 		return http.StatusTooManyRequests
 	}
 

@@ -14,6 +14,7 @@ func TestMirrorWithoutFreeSlots(t *testing.T) {
 	var h *Handler
 	h = newHandler(t, func(c *Config) {
 		c.MaxConcurrent = 1
+		c.Genome = nil
 		c.Upstream = knownMirror{func(w http.ResponseWriter, _ *http.Request) {
 			second := request(h, "GET", "/thing/b", "")
 			if second.Code != 429 || second.Header().Get("Retry-After") == "" {
@@ -36,6 +37,7 @@ func TestMirrorKeepsSlotsForProbes(t *testing.T) {
 	waiting := 0
 
 	h = newHandler(t, func(c *Config) {
+		c.Genome = nil
 		c.Upstream = knownMirror{func(w http.ResponseWriter, r *http.Request) {
 			waiting++
 			switch {

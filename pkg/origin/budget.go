@@ -39,7 +39,7 @@ func NewBudget(bytes int64) *Budget {
 // bodyReceiver returns the receiver of request bodies.
 func (cfg *Config) bodyReceiver() budget.Intake {
 	in := budget.Intake{Budget: &cfg.Budget.memory, Disk: &cfg.Budget.disk, Max: MaxBody, Copies: bodyCopies}
-	if cfg.Upstream == nil { // a mirror parses only short lists
+	if !cfg.onlyMirrors() { // a mirror parses only short lists
 		in.PerValue = valueBytes
 	}
 	return in

@@ -42,7 +42,7 @@ func beforeBursts(t *testing.T, genome *genomedb.Registry) (*Handler, *burstingS
 	module.Endpoints[0].Spec.Tags = []string{"vep"}
 
 	none := func(context.Context, string) ([]string, error) { return nil, nil }
-	h := mustNew(t, Config{Modules: []ensembl.Module{module}, Genome: genome, Fallback: server, Loadable: none})
+	h := mustNew(t, Config{Modules: []ensembl.Module{module}, Genome: genome, Upstream: server, Loadable: none})
 	h.SetFallbackRelease("115", "", []string{"110"})
 	return h, server
 }

@@ -24,7 +24,7 @@ func testLoadsAfterAFailure(t *testing.T, genome *genomedb.Registry) {
 		listings++
 		return []string{"rara_avis"}, nil
 	}
-	h := mustNew(t, Config{Genome: genome, Fallback: server, Loadable: loadable})
+	h := mustNew(t, Config{Genome: genome, Upstream: server, Loadable: loadable})
 	h.SetFallbackRelease("115", "", []string{"110"})
 
 	wantAnswers(t, h, [][2]string{{"/gene/rara_avis/hstored" + offersLoads, far}})
@@ -41,7 +41,7 @@ func testLoadsAfterAFailure(t *testing.T, genome *genomedb.Registry) {
 	})
 
 	// A load would have to replace that genome, which has a sample.
-	h = mustNew(t, Config{Genome: genomedb.Empty(115, "GRCh38"), Fallback: server, Loadable: loadable})
+	h = mustNew(t, Config{Genome: genomedb.Empty(115, "GRCh38"), Upstream: server, Loadable: loadable})
 	h.SetFallbackRelease("115", "", nil)
 	wantAnswers(t, h, [][2]string{{"/gene/chicken/h1" + offersLoads, "424 …"}, {"/gene/chicken/h1", "503 …"}})
 	wantAnswers(t, h, [][2]string{{"/id ENSGALG00010000001" + offersLoads, "424 …"}})
@@ -81,7 +81,7 @@ func (s *lateServer) AwaitRelease(context.Context) {
 func testLateRelease(t *testing.T, genome *genomedb.Registry) {
 	_, complete := inFront(t, genome)
 	server := &lateServer{completeServer: complete}
-	h := mustNew(t, Config{Genome: genome, Fallback: server})
+	h := mustNew(t, Config{Genome: genome, Upstream: server})
 	server.tell = func() { h.SetFallbackRelease("115", "", []string{"110"}) }
 
 	began := time.Now()
@@ -111,7 +111,7 @@ func testReleaseChangesDuringARequest(t *testing.T, genome *genomedb.Registry) {
 	})
 
 	none := func(context.Context, string) ([]string, error) { return nil, nil }
-	h = mustNew(t, Config{Genome: genome, Fallback: moving, Loadable: none})
+	h = mustNew(t, Config{Genome: genome, Upstream: moving, Loadable: none})
 	h.SetFallbackRelease("115", "", []string{"110"})
 
 	wantAnswers(t, h, [][2]string{{"/gene/chicken/c1" + offersLoads, far}})

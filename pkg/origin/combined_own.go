@@ -17,7 +17,7 @@ import (
 // empty and the local one is not, the client gets the local one.
 func (c *combined) forwardUnlessEmpty(w http.ResponseWriter, r *http.Request, m match, try *localTry) {
 	far := holdEmpty(w, try.gap.Own.Read)
-	c.handler.forward(far, c.rewound(r), c.state, m, c.handler.cfg.Fallback)
+	c.handler.forward(far, c.rewound(r), c.state, m, c.handler.cfg.Upstream)
 
 	if far.isEmpty() && try.mayStandIn() && r.Method != http.MethodHead {
 		c.preferred = true

@@ -46,7 +46,7 @@ func testFailingServer(t *testing.T, genome *genomedb.Registry) {
 	_, complete := inFront(t, genome)
 	complete.bodies[vertebrates] = listing(human, mouse)
 	server := &failingServer{completeServer: *complete}
-	h := mustNew(t, Config{Genome: genome, Fallback: server})
+	h := mustNew(t, Config{Genome: genome, Upstream: server})
 	h.SetFallbackRelease("115", "", []string{"110"})
 
 	for _, server.status = range []int{400, 404, 429, 500, 502, 503, 504} {
@@ -106,7 +106,7 @@ func testSilentServer(t *testing.T, genome *genomedb.Registry) {
 		complete.ServeHTTP(w, r)
 	})
 
-	h := mustNew(t, Config{Genome: genome, Fallback: silent,
+	h := mustNew(t, Config{Genome: genome, Upstream: silent,
 		UpstreamStatus: func() apispec.UpstreamStatus { return apispec.UpstreamStatus{State: apispec.UpstreamDown} }})
 	h.SetFallbackRelease("115", "", []string{"110"})
 

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"testing"
 
+	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/util/limit/fairqueue"
@@ -32,9 +33,8 @@ func TestBatchStatesItsOwnLimitOfElements(t *testing.T) {
 }
 
 func TestStatusTellsOfLocalData(t *testing.T) {
-	h := &Handler{cfg: Config{Fallback: http.NotFoundHandler(), UpstreamStatus: func() apispec.UpstreamStatus {
-		return apispec.UpstreamStatus{State: apispec.UpstreamUp}
-	}}}
+	up := func() apispec.UpstreamStatus { return apispec.UpstreamStatus{State: apispec.UpstreamUp} }
+	h := &Handler{cfg: Config{Genome: new(genomedb.Registry), Upstream: http.NotFoundHandler(), UpstreamStatus: up}}
 	if status := h.upstreamStatus(); !status.LocalData {
 		t.Errorf("%+v", status)
 	}

@@ -32,10 +32,10 @@ func newDispatcher(cfg *Config, specs []apispec.Endpoint) (*dispatcher, error) {
 	d.spooled.Limit = spoolBytes
 	for _, m := range cfg.Modules {
 		for _, e := range m.Endpoints {
-			if e.Handle == nil && (cfg.Upstream == nil || e.NeverForward) {
+			if e.Handle == nil && (!cfg.onlyMirrors() || e.NeverForward) {
 				return nil, fmt.Errorf("origin: module %s: endpoint %q has no handler", m.Name, e.Spec.ID)
 			}
-			if e.Lines == nil && cfg.Upstream == nil && e.Spec.Streams(apispec.NDJSON) {
+			if e.Lines == nil && !cfg.onlyMirrors() && e.Spec.Streams(apispec.NDJSON) {
 				return nil, fmt.Errorf("origin: module %s: endpoint %q offers %s and has no Lines",
 					m.Name, e.Spec.ID, apispec.NDJSON)
 			}

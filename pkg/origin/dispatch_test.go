@@ -163,7 +163,6 @@ func TestContradictoryConfigurations(t *testing.T) {
 	server, genome := http.NotFoundHandler(), new(genomedb.Registry)
 
 	for want, cfg := range map[string]Config{
-		"exclude each other":   {Upstream: server, Fallback: server},
 		"write object or list": {Upstream: server, Modules: moduleOf(batch)},
 		"has no handler":       {Upstream: server, Modules: moduleOf(own)},
 		"has no Lines":         {Genome: genome, Modules: moduleOf(stream)},

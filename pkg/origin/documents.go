@@ -30,7 +30,7 @@ func (h *Handler) serveHome(w http.ResponseWriter, r *http.Request) {
 
 func (h *Handler) described(r *http.Request, s *state) describe.Server {
 	return describe.Server{Catalogue: s.catalogue, Site: h.cfg.Site, Root: linkRoot(r), Version: h.cfg.ProgramVersion,
-		Forwards: h.cfg.Upstream != nil}
+		Forwards: h.cfg.onlyMirrors()}
 }
 
 // serveEndpointPage serves an endpoint's documentation, by its ID or by its page name at rest.ensembl.org. If the

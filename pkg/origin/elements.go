@@ -41,7 +41,7 @@ func declareElements(spec *apispec.Endpoint, e *ensembl.Endpoint, cfg *Config) e
 	}
 
 	spec.Body, body.Elements = &body, &rule
-	if _, splits := cfg.Upstream.(Mirror); cfg.Upstream != nil && !splits {
+	if _, splits := cfg.mirror(); cfg.onlyMirrors() && !splits {
 		body.Elements = nil
 	}
 	return nil

@@ -55,7 +55,7 @@ func inFront(t *testing.T, genome *genomedb.Registry, noForward ...string) (*Han
 		"/info/assembly/yeti": "400 Can not find internal name for species",
 	}}
 
-	h := mustNew(t, Config{Genome: genome, Fallback: server, NoForward: noForward})
+	h := mustNew(t, Config{Genome: genome, Upstream: server, NoForward: noForward})
 	h.SetFallbackRelease("115", "", []string{"110"})
 	return h, server
 }
@@ -155,7 +155,7 @@ func testEndpointWithoutLocalData(t *testing.T, genome *genomedb.Registry) {
 	e.Spec.Examples = []apispec.Example{{Target: "/id/q", ContentType: apispec.JSON}}
 
 	for _, fallback := range []http.Handler{nil, &completeServer{}} {
-		h := mustNew(t, Config{Modules: moduleOf(e), Genome: genome, Fallback: fallback})
+		h := mustNew(t, Config{Modules: moduleOf(e), Genome: genome, Upstream: fallback})
 		if got := h.Catalogue().Endpoints[0].NoData; got != (fallback == nil) {
 			t.Errorf("with the fallback %v, NoData is %v", fallback, got)
 		}

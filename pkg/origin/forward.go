@@ -18,7 +18,7 @@ const fromLocal, fromUpstream = "local", "upstream"
 var errParentSegment = &ensembl.Error{Status: http.StatusBadRequest, Message: urlpath.Refusal}
 
 // forwards reports whether the origin has an upstream server.
-func (h *Handler) forwards() bool { return h.cfg.Upstream != nil || h.cfg.Fallback != nil }
+func (h *Handler) forwards() bool { return h.cfg.Upstream != nil }
 
 // upstreamTimeout returns how long work that needs the upstream server may take. It is at least least.
 func (s *state) upstreamTimeout(least time.Duration) time.Duration {

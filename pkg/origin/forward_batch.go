@@ -19,7 +19,7 @@ import (
 // forwardElements forwards an edge's request for the separate results of a batch, and labels each of them.
 // missing is what they lack of a lab's own data.
 func (h *Handler) forwardElements(w http.ResponseWriter, r *http.Request, s *state, missing []string) {
-	response := record(h.cfg.Fallback, r)
+	response := record(h.cfg.Upstream, r)
 	if response.header.Get("Content-Type") != elements.MediaType {
 		if response.status == http.StatusOK {
 			addMissing(response.header, missing)
@@ -80,7 +80,7 @@ func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, whole *loc
 		}
 	}
 
-	far := record(c.handler.cfg.Fallback, partOf(r, call, remote))
+	far := record(c.handler.cfg.Upstream, partOf(r, call, remote))
 	if s.ofOtherRelease(far.header) {
 		writeError(w, r, s, apispec.JSON, errNewRelease)
 		return

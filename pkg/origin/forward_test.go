@@ -12,8 +12,8 @@ func TestPathStaysBelowTheUpstreamsPrefix(t *testing.T) {
 	upstream := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Errorf("forwarded %s", r.URL) })
 
 	for name, change := range map[string]func(*Config){
-		"mirror":     func(c *Config) { c.Upstream = upstream },
-		"local data": func(c *Config) { c.Fallback = upstream },
+		"mirror":     func(c *Config) { c.Genome, c.Upstream = nil, upstream },
+		"local data": func(c *Config) { c.Upstream = upstream },
 	} {
 		h := newHandler(t, change)
 		for _, target := range []string{"/../a", "/%2e%2E/a", "/x/../../a", "/thing/..%2f..%2fa", "/%252e./a", "/..;/a"} {
@@ -28,8 +28,8 @@ func TestLiftIsNotLeftToAnUpstreamThatIgnoresIt(t *testing.T) {
 	upstream := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Errorf("forwarded %s", r.URL) })
 
 	for name, change := range map[string]func(*Config){
-		"mirror":     func(c *Config) { c.Upstream = upstream },
-		"local data": func(c *Config) { c.Fallback = upstream },
+		"mirror":     func(c *Config) { c.Genome, c.Upstream = nil, upstream },
+		"local data": func(c *Config) { c.Upstream = upstream },
 	} {
 		if w := request(newHandler(t, change), "GET", "/thing/a?input_assembly=GRCh37", ""); w.Code != 400 {
 			t.Errorf("%s: status %d, want 400", name, w.Code)
@@ -51,6 +51,7 @@ func (w *timedWriter) SetWriteDeadline(t time.Time) error {
 func TestWriteTimeoutBeginsWithAForwardedResponse(t *testing.T) {
 	var client *timedWriter
 	h := newHandler(t, func(c *Config) {
+		c.Genome = nil
 		c.Upstream = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			time.Sleep(5 * time.Minute)
 			if !client.deadline.IsZero() {

@@ -253,6 +253,7 @@ func TestOverload(t *testing.T) {
 	entered, leave := make(chan bool), make(chan bool)
 	h := newHandler(t, func(c *Config) {
 		c.MaxConcurrent = 1
+		c.Genome = nil
 		c.Upstream = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			entered <- true
 			<-leave

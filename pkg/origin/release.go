@@ -66,13 +66,23 @@ type Mirror interface {
 	ReleasePending() bool
 }
 
+// mirror returns the Mirror of an origin without local data.
+func (cfg *Config) mirror() (_ Mirror, ok bool) {
+	if !cfg.onlyMirrors() {
+		return nil, false
+	}
+
+	mirror, ok := cfg.Upstream.(Mirror)
+	return mirror, ok
+}
+
 // edgeAgent is the User-Agent with which edges poll the catalogue.
 const edgeAgent = "mirrornet"
 
 // withholdCatalogue answers an edge with 503 while the release is pending. The release is part of an edge's cache keys,
 // so a catalogue without it would hide all stored responses.
 func (h *Handler) withholdCatalogue(w http.ResponseWriter, r *http.Request) bool {
-	mirror, ok := h.cfg.Upstream.(Mirror)
+	mirror, ok := h.cfg.mirror()
 	if !ok || r.UserAgent() != edgeAgent || !mirror.ReleasePending() {
 		return false
 	}

@@ -71,7 +71,7 @@ func testReplica(t *testing.T, dir string) {
 	// Only the request for a species that the upstream server has can go there.
 	_, server := inFront(t, genome)
 	server.bodies[vertebrates] = listing(human, mouse)
-	h = mustNew(t, Config{Modules: []ensembl.Module{module}, Genome: genome, Fallback: server})
+	h = mustNew(t, Config{Modules: []ensembl.Module{module}, Genome: genome, Upstream: server})
 	h.SetFallbackRelease("115", "", []string{"110"})
 	wantAnswers(t, h, [][2]string{
 		{"/core/mus_musculus?species=mus_musculus", far},

@@ -191,7 +191,7 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 	}
 	defer leave()
 
-	if h.cfg.Upstream != nil && mayForward {
+	if h.cfg.onlyMirrors() && mayForward {
 		h.serveMirror(w, r, s, m)
 		return
 	}
@@ -206,7 +206,7 @@ func (h *Handler) enter(w http.ResponseWriter, r *http.Request, s *state, m matc
 	id := m.id()
 	canary := s.canaries[r.RequestURI]
 	client := fairqueue.ClientFrom(r.Context())
-	if h.cfg.Upstream != nil { // clients that wait for a slow server must not take the probes' slots
+	if h.cfg.onlyMirrors() { // clients that wait for a slow server must not take the probes' slots
 		canary = canary && r.UserAgent() == probeAgent
 	}
 

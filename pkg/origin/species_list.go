@@ -47,7 +47,7 @@ func (h *Handler) serveSpeciesList(
 		return ensembl.Answer{Value: list}, nil
 	}
 
-	sub := &substitution{handler: h, upstream: h.cfg.Fallback, request: r, state: s, match: m, header: http.Header{}}
+	sub := &substitution{handler: h, upstream: h.cfg.Upstream, request: r, state: s, match: m, header: http.Header{}}
 	sub.respond(&forwarded{ResponseWriter: w, request: r, state: s}, &ensembl.Endpoint{Substitute: merge}, nil)
 }
 

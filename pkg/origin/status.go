@@ -70,7 +70,7 @@ func (h *Handler) upstreamStatus() *apispec.UpstreamStatus {
 	}
 
 	status := h.cfg.UpstreamStatus()
-	status.Started, status.LocalData = h.counts.start, h.cfg.Fallback != nil
+	status.Started, status.LocalData = h.counts.start, h.cfg.Genome != nil
 	status.TimeoutSeconds = h.cfg.upstreamSeconds()
 
 	public, ok := status.Public()

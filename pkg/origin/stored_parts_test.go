@@ -57,7 +57,7 @@ func testAgeOfStoredParts(t *testing.T, genome *genomedb.Registry) {
 	server.bodies["/gene/human/h1?reads=funcgen"] = "400 not found"
 
 	ages := map[string]string{"/id": "70", "/gene/human/h1": "80"}
-	h := mustNew(t, Config{Genome: genome, Fallback: aged(server, ages)})
+	h := mustNew(t, Config{Genome: genome, Upstream: aged(server, ages)})
 	h.SetFallbackRelease("115", "", []string{"110"})
 
 	wantPurgeToReach(t, h, "/id q,y1", "70")

@@ -188,6 +188,7 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 	}
 	s.closers = append(s.closers, m.Close)
 	s.Upstream = cfg.Upstream.describe(m)
+	s.Config.Upstream = m
 	s.Config.UpstreamHost, s.Config.UpstreamStatus = m.Host(), m.Status
 	s.Config.UpstreamTimeout = m.Transport().Timeout()
 
@@ -200,7 +201,6 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 		return s.openFallback(ctx, m)
 	}
 
-	s.Config.Upstream = m.Handler()
 	s.Handler, err = origin.New(s.Config)
 	if err != nil {
 		return err

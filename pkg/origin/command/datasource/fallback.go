@@ -49,7 +49,6 @@ func (n noForwardFlag) check(hasUpstream bool) error {
 
 // openFallback puts the upstream server behind the local data, which is open.
 func (s *Source) openFallback(ctx context.Context, m *mirror.Mirror) error {
-	s.Config.Fallback = m
 	h, err := origin.New(s.Config)
 	if err != nil {
 		return err
@@ -71,7 +70,7 @@ func (s *Source) openFallback(ctx context.Context, m *mirror.Mirror) error {
 
 // switchTo serves a new state of the local data.
 func (s *Source) switchTo(ctx context.Context, next *genomedb.Registry) (<-chan struct{}, error) {
-	if m, hasUpstream := s.Config.Fallback.(*mirror.Mirror); hasUpstream {
+	if m, hasUpstream := s.Config.Upstream.(*mirror.Mirror); hasUpstream {
 		s.compareWithUpstream(ctx, m, next)
 	}
 	s.warnOfScores(ctx, next)

@@ -160,7 +160,7 @@ func fetchList(
 
 	m.StoreSpecies(ctx)
 
-	result, err := prefetch.Fetch(ctx, m.Handler(), list, func(counts prefetch.Counts) {
+	result, err := prefetch.Fetch(ctx, m, list, func(counts prefetch.Counts) {
 		report.show(counts)
 
 		stats := m.DiskStats()

@@ -158,7 +158,7 @@ func (s *session) allowDownloads(ctx context.Context, flags downloadFlags, outsi
 	}
 
 	for i, own := range s.data.Sources {
-		routes.OnlyMart = routes.OnlyMart || own.Config.Upstream != nil || own.Config.Fallback != nil
+		routes.OnlyMart = routes.OnlyMart || own.Config.Upstream != nil
 		if own.Cache != nil {
 			own.SetLoadable(loadable(s.downloads, own.Cache.Edition, nil, true))
 			routes.Supplies[localHost(i)] = supply(s.downloads, own.Cache)

@@ -72,7 +72,7 @@ func upstreamOf(own *datasource.Source) *hostroute.Upstream {
 	}
 
 	u := &hostroute.Upstream{Name: own.Upstream.Name, Timeout: own.Upstream.Timeout, IsAbsent: own.Upstream.IsAbsent,
-		IsFallback: own.Config.Fallback != nil, IsKept: own.Upstream.Answers != ""}
+		IsFallback: own.Config.Genome != nil, IsKept: own.Upstream.Answers != ""}
 	if own.Cache != nil {
 		u.Human = own.Cache.HumanAssembly()
 	}

@@ -71,7 +71,7 @@ func checkIDsOfFiles(t *testing.T, cfg origin.Config) {
 		{503, `"G1","other"`, "503 upstream () false"},
 		{503, `"other"`, "503 upstream () false"},
 	} {
-		cfg.Fallback = listingServer(cfg.Genome, 115, c.status)
+		cfg.Upstream = listingServer(cfg.Genome, 115, c.status)
 		h := newOrigin(t, cfg)
 		h.SetFallbackRelease("115", "", nil)
 
@@ -106,7 +106,7 @@ func replayBeside(t *testing.T, cfg origin.Config, pattern string) {
 	genome, alone := cfg.Genome, newOrigin(t, cfg)
 
 	beside := func(release, status int, known bool) *origin.Handler {
-		cfg.Fallback = listingServer(genome, release, status)
+		cfg.Upstream = listingServer(genome, release, status)
 		h := newOrigin(t, cfg)
 
 		if known {

@@ -33,7 +33,7 @@ func testPlugins(t *testing.T, file string, upstream http.Handler) {
 	}
 
 	s := &site{genome: openWithout(t, file, "0")}
-	s.Handler = newOrigin(t, origin.Config{Modules: modules, Genome: s.genome, Fallback: upstream})
+	s.Handler = newOrigin(t, origin.Config{Modules: modules, Genome: s.genome, Upstream: upstream})
 	s.SetFallbackRelease(s.genome.ReleaseName(), "", nil)
 
 	const mouse = "/vep/mouse/region/6:43812-43812:1/A"

@@ -46,7 +46,7 @@ func TestFallback(t *testing.T) {
 			}
 			s.upstream.ServeHTTP(w, r)
 		})
-		s.Handler = newOrigin(t, origin.Config{Modules: quickModules(), Genome: core, Fallback: fallback,
+		s.Handler = newOrigin(t, origin.Config{Modules: quickModules(), Genome: core, Upstream: fallback,
 			NoForward: noForward})
 		return s
 	}
@@ -242,7 +242,7 @@ func testElements(t *testing.T, s *site) {
 
 // A refusal by strict=1 is final, unless the local data lacks something.
 func testStrict(t *testing.T, genome *genomedb.Registry, upstream http.Handler) {
-	s := &site{Handler: newOrigin(t, origin.Config{Modules: quickModules(), Genome: genome, Fallback: upstream})}
+	s := &site{Handler: newOrigin(t, origin.Config{Modules: quickModules(), Genome: genome, Upstream: upstream})}
 	s.SetFallbackRelease(genome.ReleaseName(), "", nil)
 
 	const wrongReference = `"variants":["7 43810 . G A . . ."]`

@@ -45,12 +45,12 @@ func TestAnEmptyFieldNeverCostsTheAnswer(t *testing.T) {
 	for name, cfg := range map[string]origin.Config{
 		"Ensembl's genome": {Genome: ensembls},
 		"own genome":       {Genome: fromGTF(t, "Lab1", "", "")},
-		"outage":           {Genome: ensembls, Fallback: down},
+		"outage":           {Genome: ensembls, Upstream: down},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg.Modules = quickModules()
 			server := newOrigin(t, cfg)
-			if cfg.Fallback != nil {
+			if cfg.Upstream != nil {
 				server.SetFallbackRelease("115", "", nil)
 			}
 
@@ -88,7 +88,7 @@ func checkEmptyField(t *testing.T, server http.Handler, q question, lack string)
 
 func TestFieldsWithoutDataAreForwarded(t *testing.T) {
 	cfg := origin.Config{Modules: quickModules(), Genome: fromGTF(t, "GRCh38", "", "")}
-	cfg.Fallback = newOrigin(t, cfg)
+	cfg.Upstream = newOrigin(t, cfg)
 	beside := &site{Handler: newOrigin(t, cfg)}
 	beside.SetFallbackRelease("115", "", nil)
 

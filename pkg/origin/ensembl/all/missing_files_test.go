@@ -151,7 +151,7 @@ func TestMirrorHidesNoDataOfALab(t *testing.T) {
 	alone := newOrigin(t, cfg)
 
 	start := func(noForward ...string) *site {
-		cfg.Fallback, cfg.NoForward = upstream, noForward
+		cfg.Upstream, cfg.NoForward = upstream, noForward
 		s := &site{Handler: newOrigin(t, cfg)}
 		s.SetFallbackRelease("115", "", nil)
 		return s

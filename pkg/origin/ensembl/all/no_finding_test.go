@@ -49,7 +49,7 @@ func TestNoVariantLooksNovelForLackOfData(t *testing.T) {
 		"in the cohort, and down": {"homo_sapiens", cohort, down, "G", listed},
 	} {
 		h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: untagged(t, c.species, c.variants),
-			Fallback: c.upstream})
+			Upstream: c.upstream})
 
 		target, line := "/vep/"+c.species+"/region", "1 5 . A "+c.allele
 		questions := []question{getJSON(target + "/1:5/" + c.allele), postJSON(target, `{"variants":["`+line+`"]}`)}
@@ -76,7 +76,7 @@ func TestInputParamsStayLocal(t *testing.T) {
 
 	for _, variants := range []string{"", vcfHeader + "1\t6\tlab1\tA\tG\t.\t.\t.\n"} {
 		h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: untagged(t, "homo_sapiens", variants),
-			Fallback: upstream})
+			Upstream: upstream})
 		const target = "/vep/homo_sapiens/region"
 
 		for _, q := range []question{

@@ -127,7 +127,7 @@ func comparePartialOrigins(t *testing.T, file string, questions []question, inSh
 		var known *httptest.ResponseRecorder // saves computing a forwarded response again
 
 		cfg.Genome = openWithout(t, file, removals[name])
-		cfg.Fallback = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		cfg.Upstream = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if known == nil {
 				upstream.ServeHTTP(w, r)
 				return
@@ -186,7 +186,7 @@ func isAPI(target string) bool {
 func TestEveryBatchWithAnUnknownElementIsForwarded(t *testing.T) {
 	genome := goldentest.SampleGenome(t)
 	cfg := origin.Config{Modules: quickModules(), Genome: genome}
-	cfg.Fallback = newOrigin(t, cfg)
+	cfg.Upstream = newOrigin(t, cfg)
 	partial := newOrigin(t, cfg)
 	partial.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)
 	goldentest.Get(partial, "/info/ping")

@@ -120,7 +120,7 @@ func TestReplicaRefusesOrForwardsWhatItLacks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cfg := cfg
 			cfg.NoForward = c.noForward
-			cfg.Fallback = newOrigin(t, origin.Config{Modules: all.Modules(), Genome: fixture.Open(t, c.upstream)})
+			cfg.Upstream = newOrigin(t, origin.Config{Modules: all.Modules(), Genome: fixture.Open(t, c.upstream)})
 
 			replica := newOrigin(t, cfg)
 			replica.SetFallbackRelease("115", "", nil)

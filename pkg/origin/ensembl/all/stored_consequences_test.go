@@ -35,7 +35,7 @@ func TestWithoutStoredConsequences(t *testing.T) {
 	complete, config := newOrigin(t, open(false)), open(true)
 	alone := newOrigin(t, config)
 
-	config.Fallback = complete
+	config.Upstream = complete
 	forwarding := newOrigin(t, config)
 	forwarding.SetFallbackRelease(config.Genome.ReleaseName(), config.Genome.Data(), complete.Catalogue().OtherReleases)
 	goldentest.Get(forwarding, "/info/ping") // compares the species

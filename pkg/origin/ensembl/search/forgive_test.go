@@ -65,7 +65,7 @@ func TestGuessesOutliveAnUpstreamMiss(t *testing.T) {
 	genome := editedSample(t, fmt.Sprintf(`INSERT INTO {meta} (meta_id, species_id, meta_key, meta_value)
 		VALUES (9000, 1, '%s', '%d')`, genomedb.ReleaseKey, sample.Release))
 
-	partial := serve(t, origin.Config{Genome: genome, Fallback: upstream})
+	partial := serve(t, origin.Config{Genome: genome, Upstream: upstream})
 	partial.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)
 	goldentest.Get(partial, "/info/ping") // compares the species
 

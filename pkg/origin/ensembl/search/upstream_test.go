@@ -131,7 +131,7 @@ func TestClientKeepsItsPostLocal(t *testing.T) {
 	upstream := newUpstream(t, http.StatusNotFound)
 	genome := editedSample(t, `DELETE FROM "mirrornet.databases" WHERE owner = 'mus_musculus'`)
 
-	partial := serve(t, origin.Config{Genome: genome, Fallback: upstream})
+	partial := serve(t, origin.Config{Genome: genome, Upstream: upstream})
 	partial.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)
 
 	for _, c := range []struct {
@@ -153,7 +153,7 @@ func TestPartialOriginForwardsWhatItLacks(t *testing.T) {
 	upstream := newUpstream(t, http.StatusNotFound)
 	genome := editedSample(t, `DELETE FROM "mirrornet.databases" WHERE kind = 'variation' OR owner = 'mus_musculus'`)
 
-	partial := serve(t, origin.Config{Genome: genome, Fallback: upstream})
+	partial := serve(t, origin.Config{Genome: genome, Upstream: upstream})
 	partial.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)
 	goldentest.Get(partial, "/info/ping") // compares the species
 

@@ -132,7 +132,7 @@ func TestUpstreamWithoutTables(t *testing.T) {
 	modules := []ensembl.Module{info.Module(), Module()}
 
 	mirror := newOrigin(t, origin.Config{Modules: modules, Upstream: upstream})
-	partial := newOrigin(t, origin.Config{Modules: modules, Genome: genome, Fallback: upstream})
+	partial := newOrigin(t, origin.Config{Modules: modules, Genome: genome, Upstream: upstream})
 	private := newOrigin(t, origin.Config{Modules: append(modules, lookup.Module()), NoForward: []string{"lookup"},
 		Upstream: goldentest.Serve(t, Module(), genome)})
 	partial.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)

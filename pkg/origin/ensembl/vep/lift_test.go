@@ -245,7 +245,7 @@ func TestMirrorForwardsNoLift(t *testing.T) {
 
 func TestFallbackGetsNoLift(t *testing.T) {
 	h, err := origin.New(origin.Config{Modules: []ensembl.Module{vep.Module()}, Genome: smallChained.load(t),
-		Fallback: http.NotFoundHandler()})
+		Upstream: http.NotFoundHandler()})
 	if err != nil {
 		t.Fatal(err)
 	}

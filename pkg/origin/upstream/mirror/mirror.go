@@ -136,9 +136,9 @@ func (m *Mirror) DiskStats() disk.Stats {
 	return m.folder.disk.Stats()
 }
 
-// Handler serves the upstream server's API.
-func (m *Mirror) Handler() origin.Mirror { return m }
+var _ origin.Mirror = (*Mirror)(nil)
 
+// ServeHTTP serves the upstream server's API.
 func (m *Mirror) ServeHTTP(w http.ResponseWriter, r *http.Request) { m.handler.ServeHTTP(w, r) }
 
 // CountResponse is [upstream.Transport.CountResponse].

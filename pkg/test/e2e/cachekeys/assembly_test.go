@@ -354,7 +354,7 @@ func TestPinnedHostnameBesideASpeciesOfAnotherRelease(t *testing.T) {
 }
 
 func TestCatalogueTellsWhichSpeciesIsOnlyLocal(t *testing.T) {
-	h := newBatchOrigin(t, origin.Config{Genome: inUse.loadWithMouseOf(t, 1), Fallback: inUse.origin(t)}, "info")
+	h := newBatchOrigin(t, origin.Config{Genome: inUse.loadWithMouseOf(t, 1), Upstream: inUse.origin(t)}, "info")
 	h.SetFallbackRelease(fmt.Sprint(inUse.release), "", nil)
 
 	for name, want := range map[string]bool{"homo_sapiens": false, "mus_musculus": true} {

@@ -311,7 +311,7 @@ func TestMartRequestsAreNeverForwarded(t *testing.T) {
 	// The origin has local data.
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		genome := fixture.OpenSample(t)
-		h := martOrigin(t, origin.Config{Genome: genome, Fallback: upstream})
+		h := martOrigin(t, origin.Config{Genome: genome, Upstream: upstream})
 		h.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)
 		addMart(t, n, h)
 		e := n.Edge("europe-1")
