@@ -226,7 +226,7 @@ func compareExports(t *testing.T, genome *genomedb.Registry) {
 		}
 	}
 
-	// Both origins share the cached links, which were read in several ranges.
+	// Both origins share the cached object xrefs, which were read in several ranges.
 	ids := request(idle, "GET", martTarget("", "ensembl_gene_id", "entrezgene_id"), "").Body.String()
 	for i := 1; i <= manyGenes; i++ {
 		if !strings.Contains(ids, fmt.Sprintf("G%d\t%[1]d\n", i)) {

@@ -13,7 +13,7 @@ import (
 )
 
 // If its client stops reading, a batch holds no permit and buffers only as much as it has reserved.
-func TestLinesStalledMemory(t *testing.T) {
+func TestLinesMemoryOfABlockedWorker(t *testing.T) {
 	for extra, limit := range map[int64]int64{1: lineWorkerCost, 2: 4 * lineWorkerCost} { // workers besides the first
 		synctest.Test(t, func(t *testing.T) {
 			cfg := Config{Budget: NewBudget(limit), Timeout: time.Second}
@@ -34,7 +34,7 @@ func TestLinesStalledMemory(t *testing.T) {
 				t.Errorf("%d bytes are buffered, want one chunk for each of %d workers", got, extra+1)
 			}
 			if a.all.workers.Held() > 0 || a.memory.Used() != extra*lineWorkerCost {
-				t.Error("a stalled worker must release its permit and keep its reservation")
+				t.Error("a blocked worker must release its permit and keep its reservation")
 			}
 			cancel()
 			q.running.Wait()

@@ -90,13 +90,13 @@ func (d *Database) CheckGroups(ctx context.Context, groups ...string) error {
 	return err
 }
 
-// LinksOf returns what a query writes for the table object_xref, if it reads only the rows of one type of object.
-func (d *Database) LinksOf(objectType string) string {
+// ObjectXrefsOf returns what a query writes for the table object_xref, if it reads only the rows of one type of object.
+func (d *Database) ObjectXrefsOf(objectType string) string {
 	switch {
 	case objectType != "Gene" || !d.Defers("object_xref"):
 		return "{object_xref}"
-	case d.Defers(coregroup.GeneLinks):
-		return "{" + coregroup.GeneLinks + "}"
+	case d.Defers(coregroup.GeneObjectXrefs):
+		return "{" + coregroup.GeneObjectXrefs + "}"
 	}
-	return Physical(loadlog.Prefix, coregroup.GeneLinks)
+	return Physical(loadlog.Prefix, coregroup.GeneObjectXrefs)
 }

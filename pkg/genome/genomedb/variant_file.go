@@ -37,15 +37,15 @@ func (d *Database) AdviceForLostVariantFile() string {
 
 // readVariantFiles returns the VCF files of a database.
 func (d *Database) readVariantFiles(ctx context.Context) (files []manifest.VCF, err error) {
-	var links []*manifest.Linked
+	var withoutPaths []*manifest.Linked
 
 	err = d.scan(ctx, "vcf_file", "format", `SELECT format, name, in_place, bytes, digest FROM {vcf_file}`,
 		func(scan func(...any) error) error {
 			var format int
 			var inPlace bool
 			var file manifest.VCF
-			var link manifest.Linked
-			if err := scan(&format, &file.Name, &inPlace, &link.Size, &link.Digest); err != nil {
+			var linked manifest.Linked
+			if err := scan(&format, &file.Name, &inPlace, &linked.Size, &linked.Digest); err != nil {
 				return err
 			}
 
@@ -53,24 +53,24 @@ func (d *Database) readVariantFiles(ctx context.Context) (files []manifest.VCF, 
 				return fmt.Errorf("the variants of %s have layout %d, this program reads %d: load them again", d.Owner, format, variantFileFormat)
 			}
 			if inPlace {
-				file.Linked, links = &link, append(links, &link)
+				file.Linked, withoutPaths = &linked, append(withoutPaths, &linked)
 			}
 			files = append(files, file)
 			return nil
 		})
-	if err != nil || len(links) == 0 {
+	if err != nil || len(withoutPaths) == 0 {
 		return files, err
 	}
 
 	err = d.scan(ctx, "vcf_path", "relative_path", `SELECT relative_path, absolute_path FROM {vcf_path}`,
 		func(scan func(...any) error) error {
-			if len(links) == 0 {
+			if len(withoutPaths) == 0 {
 				return errors.New("there are more paths than files")
 			}
 
-			link := links[0]
-			links = links[1:]
-			return scan(&link.Relative, &link.Absolute)
+			linked := withoutPaths[0]
+			withoutPaths = withoutPaths[1:]
+			return scan(&linked.Relative, &linked.Absolute)
 		})
 	return files, err
 }
@@ -83,14 +83,14 @@ func (d *Database) openVariantFiles(ctx context.Context, genomeFile string) erro
 	}
 
 	for _, file := range files {
-		source, link := linkedfile.Source{Name: file.Name}, file.Linked
-		if link != nil {
-			want := linkedfile.Identity{Bytes: link.Size, Digest: link.Digest}
-			source.File, err = linkedfile.Open(ctx, want, linkedfile.Paths(genomeFile, link.Relative, link.Absolute))
+		source, linked := linkedfile.Source{Name: file.Name}, file.Linked
+		if linked != nil {
+			want := linkedfile.Identity{Bytes: linked.Size, Digest: linked.Digest}
+			source.File, err = linkedfile.Open(ctx, want, linkedfile.Paths(genomeFile, linked.Relative, linked.Absolute))
 		}
 		if err != nil {
 			return fmt.Errorf("the variants of %s are read from %s, and %w: put the loaded file there or beside the "+
-				"genome file, or load the species again with --variants", d.Owner, link.Absolute, err)
+				"genome file, or load the species again with --variants", d.Owner, linked.Absolute, err)
 		}
 		d.vcfs = append(d.vcfs, source)
 	}

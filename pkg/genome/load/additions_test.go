@@ -33,11 +33,11 @@ func TestVariantsAndChainsOfAGenome(t *testing.T) {
 		t.Errorf("the report has %s", got)
 	}
 
-	link := tidyManifest(t, dir).Databases[1].Linked
+	linked := tidyManifest(t, dir).Databases[1].Linked
 	checksum := report.Sources[len(report.Sources)-1].SHA256
 
-	if link.Absolute != c.Variants || filepath.Join(dir, link.Relative) != c.Variants || link.SHA256 != checksum {
-		t.Errorf("the VCF file is listed as %+v", link)
+	if linked.Absolute != c.Variants || filepath.Join(dir, linked.Relative) != c.Variants || linked.SHA256 != checksum {
+		t.Errorf("the VCF file is listed as %+v", linked)
 	}
 
 	for want, chains := range map[string][]load.ChainFile{

@@ -23,7 +23,7 @@ import (
 //
 //	load/DATABASE/   the partial of a database that a later run can resume
 //	fetch/DATABASE/  its downloaded dump files
-//	kept/DATABASE/   the download of object_xref, while only the links of genes are loaded
+//	kept/DATABASE/   the download of object_xref, while only the rows of genes are loaded
 //	scratch/RANDOM/  work that no later run needs
 //
 // A directory DATABASE has another name while a load uses it; see [ownWork].
@@ -206,7 +206,7 @@ func (c *change) put(ctx context.Context, added []manifest.Database) error {
 	return c.putDatabases(c.next, added, c.note)
 }
 
-// addFile gives the folder a link to a staged file. The staged name remains, in case the change must be resumed.
+// addFile gives the folder a hard link to a staged file. The staged name remains, in case the change must be resumed.
 func (c *change) addFile(ctx context.Context, s stagedFile) (manifest.Database, error) {
 	d, err := genomedb.Describe(ctx, s.path)
 	if err != nil {

@@ -174,7 +174,7 @@ func (l *loader) tableSize(database string, t plannedTable) tableSize {
 	}
 
 	rows := text / shape.text
-	if t.links != nil {
+	if t.geneFilter != nil {
 		const shareOfGenes = 0.1
 		rows *= shareOfGenes
 	}

@@ -61,7 +61,7 @@ func TestOtherTablesAreLoadedWhileTheDNAArrives(t *testing.T) {
 
 	for name, groups := range map[string][]string{
 		"all tables":         nil,
-		"the links of genes": {coregroup.DNA, coregroup.GeneXrefs},
+		"the xrefs of genes": {coregroup.DNA, coregroup.GeneXrefs},
 	} {
 		t.Run(name, func(t *testing.T) {
 			simnet.Run(t, func(t *testing.T, network *simnet.Network) {
@@ -142,7 +142,7 @@ func TestOnlyDownloadsOfACoreDoNotWaitForTheLoader(t *testing.T) {
 	}
 }
 
-// On a fast link, all files of a core database lie on disk beside its first table.
+// On a fast network, all files of a core database lie on disk beside its first table.
 func TestEstimateCountsAllDownloadsOfACore(t *testing.T) {
 	files := dumpWithDNA("core")
 	files["ape/core/dna.txt"] = "1\t" + strings.Repeat("ACGT", 1<<18) + "\n"

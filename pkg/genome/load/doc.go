@@ -6,9 +6,11 @@
 // interruption leaves the target unchanged, and the next Run resumes after the last finished table. [Convert] does the
 // same with the tables of a single file. A [Writer] takes generated rows. [Remove] removes databases from a folder.
 //
-// [Genome] loads a GFF3 or GTF file, and does not resume. Below internal, gff and fastatext read the files, organism
-// names the genome, geneset fits the genes to the sequences, and coredb makes the rows. [Add] gives a loaded species
-// variants, cross-references, chains or homologies. It needs none of the files from which the species was loaded.
+// [Genome] loads a GFF3 or GTF file, and does not resume. In genome/format, gff and fastatext read the files. Below
+// this folder, organism names the genome, geneset fits the genes to the sequences, and coredb makes the rows.
+//
+// [Add] gives a loaded species variants, cross-references, chains or homologies. It needs none of the files from which
+// the species was loaded.
 //
 // # Decisions
 //

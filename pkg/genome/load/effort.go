@@ -8,10 +8,10 @@ type effort struct {
 
 // These are the efforts for a byte of a table's file. The last two follow the load of all tables.
 const (
-	dnaEffort       = 0.1
-	geneLinksEffort = 0.25
-	hashEffort      = 0.2 // for the fingerprint, and again for the checksum
-	modelEffort     = 1
+	dnaEffort        = 0.1
+	geneFilterEffort = 0.25
+	hashEffort       = 0.2 // for the fingerprint, and again for the checksum
+	modelEffort      = 1
 )
 
 // readingShare is the share of a table's effort that precedes its indexes.
@@ -29,8 +29,8 @@ func (t plannedTable) effort() float64 {
 	switch {
 	case isDNA(t.Table):
 		return size * dnaEffort
-	case t.links != nil:
-		return size * geneLinksEffort
+	case t.geneFilter != nil:
+		return size * geneFilterEffort
 	}
 	return size
 }

@@ -217,8 +217,8 @@ func (p *plannedDump) loadDNALast() {
 	}
 }
 
-// bytesAtOnce returns the size of the first file, and of those that a fast link may deliver while it is loaded. If the
-// files are eager, that is all of them.
+// bytesAtOnce returns the size of the first file, and of those that a fast network may deliver while it is loaded. If
+// the files are eager, that is all of them.
 func bytesAtOnce(files []file) float64 {
 	bytes, room := float64(max(files[0].size, 0)), int64(roomAhead)
 
@@ -311,10 +311,10 @@ func (l *loader) awaitFile(ctx context.Context) (file, error) {
 
 	defer func() { l.progress.Doing = "" }()
 	ticks := time.Tick(time.Second / 10)
-	began := time.Now().Add(-l.progress.Stalled)
+	began := time.Now().Add(-l.progress.FileWait)
 
 	for {
-		l.progress.Stalled = time.Since(began)
+		l.progress.FileWait = time.Since(began)
 		l.progress.Doing = *t.doing.Load()
 		l.notify(l.progress)
 

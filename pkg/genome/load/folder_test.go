@@ -234,7 +234,7 @@ func TestFolderHasOneWriter(t *testing.T) {
 	}
 	mustLoad(t, c)
 
-	if !errors.Is(loadErr, folder.ErrBusy) || !errors.Is(removeErr, folder.ErrBusy) {
+	if !errors.Is(loadErr, folder.ErrLocked) || !errors.Is(removeErr, folder.ErrLocked) {
 		t.Errorf("a second load: %v; a removal: %v", loadErr, removeErr)
 	}
 	tidyManifest(t, c.DB)
@@ -272,9 +272,10 @@ func TestFolderOfGenomes(t *testing.T) {
 	mustLoadGenome(t, c)
 
 	first := tidyManifest(t, dir)
-	link := first.Databases[0].Linked
-	if link == nil || link.Absolute != c.Variants || filepath.Join(dir, link.Relative) != c.Variants || link.SHA256 == "" {
-		t.Fatalf("the VCF file is listed as %+v", link)
+	linked := first.Databases[0].Linked
+	if linked == nil || linked.Absolute != c.Variants || filepath.Join(dir, linked.Relative) != c.Variants ||
+		linked.SHA256 == "" {
+		t.Fatalf("the VCF file is listed as %+v", linked)
 	}
 
 	elsewhere := newFolder(t)

@@ -49,7 +49,7 @@ func (l *loader) planGroups(ctx context.Context, p *plannedDump, present *folder
 		isIncluded := group == coregroup.GeneXrefs && slices.Contains(l.groups, coregroup.Xrefs)
 		return len(l.groups) == 0 || isIncluded || slices.Contains(l.groups, group)
 	})
-	l.progress.BytesTotal += p.planGeneLinks(deferred)
+	l.progress.BytesTotal += p.planGeneObjectXrefs(deferred)
 
 	var tables, marks []plannedTable
 	for _, t := range p.tables {
@@ -103,8 +103,8 @@ func (l *loader) forgetEarlier(p *plannedDump, dir string) error {
 	l.note("%s is loaded anew: %v", p.entry.Name, errOtherDump)
 
 	p.earlier = nil
-	if p.indexOf("object_xref") >= 0 { // the whole table includes the links of genes
-		p.tables = slices.DeleteFunc(p.tables, func(t plannedTable) bool { return t.links != nil })
+	if p.indexOf("object_xref") >= 0 { // the whole table includes the object xrefs of genes
+		p.tables = slices.DeleteFunc(p.tables, func(t plannedTable) bool { return t.geneFilter != nil })
 	}
 
 	remove := func(in string) error { return removeWork(l.change.path(in, p.entry.Name)) }
@@ -180,7 +180,7 @@ func (p *partial) recordGroups(ctx context.Context, planned plannedDump) error {
 
 	var content []string
 	for _, t := range p.state.Tables {
-		isReplaced := t.Table == coregroup.GeneLinks && planned.indexOf("object_xref") >= 0
+		isReplaced := t.Table == coregroup.GeneObjectXrefs && planned.indexOf("object_xref") >= 0
 		if !isReplaced {
 			content = append(content, t.Objects[0].SQL+cmp.Or(t.Source, &genomedb.SourceFile{}).SHA256)
 		}

@@ -82,8 +82,8 @@ type Progress struct {
 	BytesResumed int64  // the part of BytesDone from an earlier run
 	Doing        string // the current step, unless it is reading rows: "indexing", "gene.txt.gz  fetching …"
 
-	Work    float64       // the estimated share of the CPU time that is spent; 0 unless dumps go into a folder
-	Stalled time.Duration // the wait for the files of tables so far
+	Work     float64       // the estimated share of the CPU time that is spent; 0 unless dumps go into a folder
+	FileWait time.Duration // the wait for the files of tables so far
 }
 
 // Report summarizes a finished load.

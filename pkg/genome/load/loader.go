@@ -73,7 +73,7 @@ type plannedTable struct {
 	published   bool // an official dump, in which every table should have a file that ends with a newline
 	fingerprint string
 	stored      *storedTable // set if the rows come from a single file
-	links       *linkFilter  // nil unless only the links of genes are loaded
+	geneFilter  *geneFilter  // nil unless only the object xrefs of genes are loaded
 }
 
 func newLoader(c Config) *loader {

@@ -79,14 +79,14 @@ func openPartial(target string) (*partial, error) {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		lock.Close()
 		if nodelock.IsHeld(err) {
-			return nil, busy(target)
+			return nil, lockedError(target)
 		}
 		return nil, fmt.Errorf("%s: %w", p.dir, err)
 	}
 
 	unlockNodes, ok := nodelock.Take(lock)
 	if !ok {
-		return nil, errors.Join(busy(target), lock.Close())
+		return nil, errors.Join(lockedError(target), lock.Close())
 	}
 	p.unlock = func() error {
 		unlockNodes()
@@ -96,12 +96,12 @@ func openPartial(target string) (*partial, error) {
 	// The previous holder of the lock may have removed the folder.
 	mine, err := lock.Stat()
 	if named, err2 := os.Stat(p.path("lock")); err != nil || err2 != nil || !os.SameFile(mine, named) {
-		return nil, errors.Join(busy(target), p.unlock())
+		return nil, errors.Join(lockedError(target), p.unlock())
 	}
 	return p, nil
 }
 
-func busy(target string) error {
+func lockedError(target string) error {
 	return fmt.Errorf("another loader is writing %s: wait for it or stop it", target)
 }
 

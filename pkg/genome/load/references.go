@@ -40,24 +40,24 @@ var references = []struct {
 		`{gene} WHERE display_xref_id > 0 AND display_xref_id NOT IN (SELECT xref_id FROM {xref})`},
 }
 
-// A geneLink is a reference between genes, transcripts and proteins.
-type geneLink struct {
+// A geneReference is a reference between genes, transcripts and proteins.
+type geneReference struct {
 	table, lacks string
 	unmet        string // the SQL after FROM
 }
 
-// geneLinks lists these references by the table that makes them. A whole dump may have a few that lead nowhere.
-var geneLinks = []struct {
-	from  string
-	links []geneLink
+// geneReferences lists these references by the table that makes them. A whole dump may have a few that lead nowhere.
+var geneReferences = []struct {
+	from       string
+	references []geneReference
 }{
-	{"gene", []geneLink{
+	{"gene", []geneReference{
 		{"transcript", "genes without transcripts",
 			`{gene} WHERE gene_id NOT IN (SELECT t.gene_id FROM {transcript} t WHERE t.gene_id > 0)`},
 		{"transcript", "genes without their canonical transcripts", `{gene} WHERE canonical_transcript_id > 0
 			AND canonical_transcript_id NOT IN (SELECT t.transcript_id FROM {transcript} t)`},
 	}},
-	{"transcript", []geneLink{
+	{"transcript", []geneReference{
 		{"gene", "transcripts without their genes",
 			`{transcript} WHERE gene_id > 0 AND gene_id NOT IN (SELECT g.gene_id FROM {gene} g)`},
 		{"translation", "transcripts without their proteins", `{transcript} WHERE canonical_translation_id > 0
@@ -65,7 +65,7 @@ var geneLinks = []struct {
 	}},
 }
 
-// A dump is damaged if the genes, or the transcripts, with an unmet [geneLink] exceed both limits.
+// A dump is damaged if the genes, or the transcripts, with an unmet [geneReference] exceed both limits.
 const (
 	mostStrayRows    = 5
 	mostStrayPercent = 1
@@ -87,8 +87,8 @@ func (s *sqlite) checkReferences(ctx context.Context, d plannedDump, note func(s
 	if !published.MatchString(d.entry.Name) {
 		return nil
 	}
-	for _, group := range geneLinks {
-		if err := s.checkGeneLinks(ctx, d, group.from, group.links, note); err != nil {
+	for _, group := range geneReferences {
+		if err := s.checkGeneReferences(ctx, d, group.from, group.references, note); err != nil {
 			return err
 		}
 	}
@@ -120,15 +120,15 @@ func (s *sqlite) checkCoreReferences(ctx context.Context, d plannedDump, note fu
 	return nil
 }
 
-// checkGeneLinks fails if too many rows of a table have an unmet link. A row with several counts once.
-func (s *sqlite) checkGeneLinks(ctx context.Context, d plannedDump, table string, links []geneLink,
+// checkGeneReferences fails if too many rows of a table have an unmet reference. A row with several counts once.
+func (s *sqlite) checkGeneReferences(ctx context.Context, d plannedDump, table string, references []geneReference,
 	note func(string, ...any)) error {
-	var worst geneLink
+	var worst geneReference
 	mostUnmet := 0
 	strays := map[string]bool{}
 
-	for _, link := range links {
-		from, isDue := d.expandCheck(link.unmet)
+	for _, reference := range references {
+		from, isDue := d.expandCheck(reference.unmet)
 		if !isDue {
 			continue
 		}
@@ -141,9 +141,9 @@ func (s *sqlite) checkGeneLinks(ctx context.Context, d plannedDump, table string
 			continue
 		}
 
-		note(mayBeDamaged, d.entry.Name, link.table, link.lacks, len(ids))
+		note(mayBeDamaged, d.entry.Name, reference.table, reference.lacks, len(ids))
 		if len(ids) > mostUnmet {
-			worst = link
+			worst = reference
 			mostUnmet = len(ids)
 		}
 		for _, id := range ids {

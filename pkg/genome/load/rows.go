@@ -48,7 +48,7 @@ func (r *rowReader) next() bool {
 		return false
 	}
 
-	r.isDropped = r.table.links.drops(r.rows)
+	r.isDropped = r.table.geneFilter.drops(r.rows)
 	if !r.isDropped {
 		r.err = r.decode()
 	}

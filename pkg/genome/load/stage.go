@@ -185,7 +185,7 @@ func (p *partial) resumeDatabase(owner string, planned int, keep func(tableState
 		return why, nil
 	}
 
-	// The folder may have a link to a sealed file, so it is taken whole or not at all.
+	// The folder may have a hard link to a sealed file, so it is taken whole or not at all.
 	if p.state.Sealed > 0 {
 		info, err := os.Stat(p.path(fileName))
 		if err != nil {

@@ -24,7 +24,7 @@ func (l *loader) summarize(planned plannedDump, want selection, owners productio
 
 	var meta map[string][]string
 	for _, t := range l.partial.state.Tables {
-		if t.Database != d.Name || isMark(t.Table) || t.Table == coregroup.GeneLinks {
+		if t.Database != d.Name || isMark(t.Table) || t.Table == coregroup.GeneObjectXrefs {
 			continue
 		}
 

@@ -37,7 +37,7 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 		state.Source = source
 	}
 
-	if t.links != nil {
+	if t.geneFilter != nil {
 		state.Database = loadlog.Prefix // for the names of its objects
 	}
 
@@ -67,9 +67,9 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 			err = l.deduplicate(ctx, &state, t)
 		}
 	}
-	if err == nil && t.links != nil {
+	if err == nil && t.geneFilter != nil {
 		state.Database = database
-		err = t.links.finish(l.partial.file, &state)
+		err = t.geneFilter.finish(l.partial.file, &state)
 	}
 	if err != nil {
 		return state, errors.Join(err, l.rewind(state))
@@ -80,7 +80,7 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 	}
 	l.noteStale(t.file)
 	state.Notes = slices.Clone(l.notes[notesBefore:])
-	if t.has && t.file.from != nil && t.links == nil {
+	if t.has && t.file.from != nil && t.geneFilter == nil {
 		l.partial.spent = append(l.partial.spent, t.file.path)
 	}
 	return state, nil

@@ -69,8 +69,8 @@ func TestProgressTakesFewLines(t *testing.T) {
 func TestTimeLeftCoversWorkAndFiles(t *testing.T) {
 	for want, s := range map[string]state{
 		"9 minutes": {Received: 1000, Done: 0.1},
-		"3 minutes": {Received: 250, Done: 0.9, Stalled: time.Minute},
-		"2 minutes": {Received: 250, Done: 0.5, Stalled: time.Minute / 2},
+		"3 minutes": {Received: 250, Done: 0.9, FileWait: time.Minute},
+		"2 minutes": {Received: 250, Done: 0.5, FileWait: time.Minute / 2},
 	} {
 		s.Disk.Download = 1000
 		if got := s.timeLeft(time.Minute); !strings.Contains(got, want) {

@@ -50,7 +50,7 @@ type state struct {
 	Disk     load.Disk
 	Received int64         // bytes of tables
 	Done     float64       // the share of the work
-	Stalled  time.Duration // the time in which the work has waited for files
+	FileWait time.Duration `json:"Stalled"` // the time in which the work has waited for files
 	Retrying string        // the error of an attempt, until data arrives again
 	Waited   time.Duration // the order's wait, and that of this load
 	Notes    string        // the warnings, one in each line
@@ -201,7 +201,7 @@ func (l *loader) loadInTurn(ctx context.Context) error {
 
 	for {
 		err := l.tryLoad(ctx, turn)
-		if !errors.Is(err, folder.ErrBusy) {
+		if !errors.Is(err, folder.ErrLocked) {
 			return err
 		}
 		l.update(func(s *state) { s.Stage = queued })
@@ -212,7 +212,7 @@ func (l *loader) loadInTurn(ctx context.Context) error {
 	}
 }
 
-// tryLoad loads what the folder still lacks. It returns [folder.ErrBusy] if another process is in the way.
+// tryLoad loads what the folder still lacks. It returns [folder.ErrLocked] if another process is in the way.
 func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
 	lockErr := syscall.Flock(int(turn.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	lacking, err := load.LackingGroups(ctx, l.Dir, l.Kind, l.Owners, l.Groups)
@@ -221,7 +221,7 @@ func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
 	case err != nil || len(lacking) == 0: // the lock's holder may have gone on to other data
 		return err
 	case errors.Is(lockErr, syscall.EWOULDBLOCK), errors.Is(lockErr, syscall.EACCES): // the latter on SMB
-		return folder.ErrBusy
+		return folder.ErrLocked
 	case lockErr != nil:
 		return &fs.PathError{Op: "lock", Path: turn.Name(), Err: lockErr}
 	}
@@ -262,7 +262,7 @@ func (l *loader) loadOrder(ctx context.Context) error {
 	}
 
 	// A job on another node has come first. The whole order waits for it, or a later request would need a second load.
-	if errors.Is(err, folder.ErrBusy) {
+	if errors.Is(err, folder.ErrLocked) {
 		return err
 	}
 
@@ -299,7 +299,7 @@ func (l *loader) checkOnlyAdds(ctx context.Context, planned []genomedb.Entry) er
 
 	lacking, err := load.LackingGroups(ctx, l.Dir, l.Kind, l.Owners, l.Groups)
 	if err == nil && len(lacking) < len(l.Owners) {
-		return folder.ErrBusy
+		return folder.ErrLocked
 	}
 	return err
 }
@@ -324,7 +324,7 @@ func (l *loader) progress(p load.Progress) {
 	if l.Kind != homologies {
 		done = p.Work
 	}
-	l.update(func(s *state) { s.Done, s.Stalled = done, p.Stalled })
+	l.update(func(s *state) { s.Done, s.FileWait = done, p.FileWait })
 }
 
 func (l *loader) retrying(_ string, err error, pause time.Duration) {

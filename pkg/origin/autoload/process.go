@@ -202,8 +202,8 @@ func (s state) timeLeft(took time.Duration) string {
 		return ", finishing"
 	}
 
-	working := float64(max(took-s.Stalled, 0)) * (1 - s.Done) / s.Done
-	waiting := float64(s.Stalled) * float64(max(s.Disk.Download-s.Received, 0)) / float64(max(s.Received, 1))
+	working := float64(max(took-s.FileWait, 0)) * (1 - s.Done) / s.Done
+	waiting := float64(s.FileWait) * float64(max(s.Disk.Download-s.Received, 0)) / float64(max(s.Received, 1))
 	left := time.Duration(working + waiting)
 	return ", about " + words.Duration(left.Truncate(time.Second)+time.Second) + " left"
 }

@@ -24,41 +24,41 @@ func responseSchemas(modules []ensembl.Module, defs *definitions) (responses map
 		}
 	}
 
-	l := linker{derived: types.named, written: defs.Schemas, named: obj{}}
-	l.add("Error")
+	r := resolver{derived: types.named, written: defs.Schemas, named: obj{}}
+	r.add("Error")
 	for id, schema := range responses {
-		responses[id] = l.link(schema)
+		responses[id] = r.resolve(schema)
 	}
-	return responses, l.named
+	return responses, r.named
 }
 
-// linker collects the named schemas that are in use.
-type linker struct {
+// resolver collects the named schemas that are in use.
+type resolver struct {
 	derived map[string]obj
 	written map[string]definition
 	named   obj
 }
 
-// link returns a copy of a schema whose references are JSON pointers instead of names. It adds their targets.
-func (l *linker) link(schema any) obj {
-	linked := mapSubschemas(schema.(obj), l.link)
+// resolve returns a copy of a schema whose references are JSON pointers instead of names. It adds their targets.
+func (r *resolver) resolve(schema any) obj {
+	resolved := mapSubschemas(schema.(obj), r.resolve)
 
-	if name, ok := linked["$ref"].(string); ok {
-		linked["$ref"] = schemaPrefix + name
-		l.add(name)
+	if name, ok := resolved["$ref"].(string); ok {
+		resolved["$ref"] = schemaPrefix + name
+		r.add(name)
 	}
-	return linked
+	return resolved
 }
 
 // add publishes a named schema.
-func (l *linker) add(name string) {
-	if _, added := l.named[name]; added {
+func (r *resolver) add(name string) {
+	if _, added := r.named[name]; added {
 		return
 	}
 
-	written := l.written[name]
-	l.named[name] = nil // ends the recursion for recursive types
-	l.named[name] = l.link(overlay(l.derived[name], written.Schema))
+	written := r.written[name]
+	r.named[name] = nil // ends the recursion for recursive types
+	r.named[name] = r.resolve(overlay(r.derived[name], written.Schema))
 }
 
 // responseHeaders describes the headers of a successful response.

@@ -78,7 +78,7 @@ func (f *Follower) Prepare(ctx context.Context) error {
 
 	for {
 		err := f.poll(ctx)
-		temporary := errors.As(err, new(unavailableError)) || errors.Is(err, folder.ErrBusy)
+		temporary := errors.As(err, new(unavailableError)) || errors.Is(err, folder.ErrLocked)
 		if err != nil && !temporary {
 			return err
 		}

@@ -25,7 +25,7 @@ func TestSilentHTTP2ConnectionIsReplaced(t *testing.T) {
 		})}
 		go server.Serve(n.Host("api.test").Listen(80))
 
-		// Each connection has a link of its own.
+		// Each connection has a pipe of its own.
 		var opened atomic.Int32
 		base := baseOn(n.Host("mirror"))
 		base.Protocols = &h2

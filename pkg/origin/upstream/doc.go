@@ -34,7 +34,7 @@
 // # Decisions
 //
 // Only a mirror stores batches by element, answers a full queue with 429, and combines GETs. These rely on how
-// Ensembl's server and its clients behave. The packages below internal/ explain the pacing, the batches and the API's
+// Ensembl's server and its clients behave. The packages below this one explain the pacing, the batches and the API's
 // state.
 //
 // If the API refuses requests (429 or 403), all requests pause, and no client sees the refusal.

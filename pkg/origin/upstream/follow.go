@@ -23,10 +23,10 @@ import (
 
 const (
 	releasePath = "/info/data"
-	// The release is checked every busyInterval while requests arrive or it is unsettled, and otherwise every
+	// The release is checked every activeInterval while requests arrive or it is unsettled, and otherwise every
 	// idleInterval. The first is 1.3 % of Ensembl's hourly quota.
-	busyInterval = 5 * time.Second
-	idleInterval = time.Minute
+	activeInterval = 5 * time.Second
+	idleInterval   = time.Minute
 	// unknownInterval applies while the server has never answered.
 	unknownInterval = time.Second
 	// checkPatience is how long a response waits for a check.
@@ -95,7 +95,7 @@ func (f *follower) run(ctx context.Context) {
 		switch {
 		case f.Offline, k.away() != "":
 		case s.monitor.State() != apispec.UpstreamUp:
-			s.startCheck(f.URL, busyInterval)
+			s.startCheck(f.URL, activeInterval)
 		case idle:
 			s.startCheck(f.URL, idleInterval)
 		}
@@ -116,7 +116,7 @@ func (f *follower) interval() time.Duration {
 	case k.Name == "":
 		return idleInterval
 	}
-	return busyInterval
+	return activeInterval
 }
 
 // check starts a check, unless one is running or has begun within maxAge. It returns a channel that is closed at the
@@ -136,8 +136,8 @@ func (f *follower) await(ctx context.Context, maxAge, patience time.Duration) {
 	}
 }
 
-// stalled reports whether the last check has failed, or the running one is overdue.
-func (f *follower) stalled() bool {
+// isFailingOrLate reports whether the last check has failed, or the running one is overdue.
+func (f *follower) isFailingOrLate() bool {
 	last := f.checks.last()
 	overdue := last.running != nil && f.transport.now().Sub(last.began) >= checkPatience
 
@@ -157,7 +157,7 @@ func (f *follower) state() httpcache.State {
 	switch state := f.transport.sender.monitor.State(); {
 	case state == apispec.UpstreamSlow:
 		return httpcache.Slow
-	case state != apispec.UpstreamUp, f.Offline, f.stalled():
+	case state != apispec.UpstreamUp, f.Offline, f.isFailingOrLate():
 		return httpcache.Down
 	}
 	return httpcache.MayBeSlow

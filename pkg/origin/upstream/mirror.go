@@ -39,9 +39,9 @@ const (
 
 var (
 	// errOtherRelease means that the release has changed during a request. Scripts retry only after a 429.
-	errOtherRelease = &failure{http.StatusTooManyRequests, changingRelease, busyInterval}
+	errOtherRelease = &failure{http.StatusTooManyRequests, changingRelease, activeInterval}
 	// errInDoubt means that the server's machines disagree about the release.
-	errInDoubt = &failure{http.StatusTooManyRequests, changingRelease, busyInterval}
+	errInDoubt = &failure{http.StatusTooManyRequests, changingRelease, activeInterval}
 
 	errAbsent = temporary(http.StatusServiceUnavailable,
 		"the upstream API fails or accepts no connection, and no earlier answer to this request is kept")
@@ -346,7 +346,7 @@ func (c *mirrorCall) beforeFetch(ctx context.Context) error {
 			return errInDoubt
 		}
 
-		m.check(busyInterval)
+		m.check(activeInterval)
 		if !wake.After(ctx, doubtPoll) {
 			return context.Cause(ctx)
 		}
@@ -402,7 +402,7 @@ func (c *mirrorCall) checkRelease(ctx context.Context, resp *http.Response, text
 		m.await(ctx, 0, checkPatience)
 	case foreign:
 		m.await(ctx, unknownInterval, checkPatience)
-	case m.knownRelease.Load().known && !m.stalled():
+	case m.knownRelease.Load().known && !m.isFailingOrLate():
 		m.await(ctx, m.interval(), checkPatience)
 	}
 

@@ -171,17 +171,17 @@ func (l *lab) wantAsked(ids string) {
 func TestMirrorSwitchesRelease(t *testing.T) {
 	for name, notice := range map[string]func(*lab){
 		"by a miss": func(l *lab) {
-			time.Sleep(busyInterval)
+			time.Sleep(activeInterval)
 			l.want(l.lookUp("B"), "116")
 		},
 		"by a hit": func(l *lab) {
-			time.Sleep(busyInterval)
+			time.Sleep(activeInterval)
 			l.lookUp("A")
 			time.Sleep(time.Second)
 		},
 		"by a client": func(l *lab) { l.request("GET", releasePath, "", "Cache-Control", "no-cache") },
 		"during a fetch": func(l *lab) {
-			l.delay.Store(int64(2 * busyInterval))
+			l.delay.Store(int64(2 * activeInterval))
 			l.want(l.post("B C"), "116")
 		},
 	} {
@@ -203,7 +203,7 @@ func TestMirrorWhileMachinesDisagree(t *testing.T) {
 		l.lagging.Store(true)
 
 		for range 5 {
-			time.Sleep(busyInterval)
+			time.Sleep(activeInterval)
 			l.transport.CheckRelease(l.Context())
 			l.transport.CheckRelease(l.Context())
 

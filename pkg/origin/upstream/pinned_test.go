@@ -14,7 +14,7 @@ func TestPinnedMirrorTreatsAnotherReleaseAsAway(t *testing.T) {
 	for _, delay := range []time.Duration{0, 25 * time.Second} {
 		withMirror(t, standin.Config{Delay: delay}, func(c *Config) { c.Mirror.Pinned = "115" }, func(m *mirrored) {
 			m.wantResults(m.get("/lookup/id/A"), 1)
-			time.Sleep(delay + busyInterval)
+			time.Sleep(delay + activeInterval)
 
 			m.SetRelease(116, nil)
 			for range 20 {

@@ -13,7 +13,7 @@ const TIME_LIMIT_MS = 60_000;
 const MAX_RETRIES = 3;
 const MAX_RETRY_WAIT_S = 10;
 
-// See ScriptData in internal/research.
+// See ScriptData in package research.
 const data = JSON.parse(globalThis.document?.getElementById('page-data')?.textContent ?? '{}');
 const origin = globalThis.location?.origin ?? '';
 

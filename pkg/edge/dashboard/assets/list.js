@@ -1,5 +1,5 @@
-// Parses typed and pasted lists of IDs, names and intervals. internal/explorer/list_field.go does the same on the
-// server; TestList checks that they agree.
+// Parses typed and pasted lists of IDs, names and intervals. ../explorer/list_field.go does the same on the server;
+// TestList checks that they agree.
 
 const digits = "[0-9]{1,3}(?:[ ,.'][0-9]{3})+|[0-9]+";
 

@@ -1,4 +1,4 @@
-// Builds requests, links and programs from form values, as internal/explorer and package snippet do on the server. This
+// Builds requests, links and programs from form values, as the packages explorer and snippet do on the server. This
 // module does not use the DOM.
 import {entries, lines} from './list.js';
 

@@ -88,7 +88,7 @@ type Row[T any] struct {
 	Data       T
 }
 
-// Build links rows into the tree below root, with children in the order of rows. It returns nil if root is missing.
+// Build joins rows into the tree below root, with children in the order of rows. It returns nil if root is missing.
 // It ignores rows that do not descend from root, so the result has no cycle.
 func Build[T any](rows []Row[T], root int64) *Node[T] {
 	nodes := make([]Node[T], len(rows))

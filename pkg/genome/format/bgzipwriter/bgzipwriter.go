@@ -50,7 +50,7 @@ func (w *Writer) Write(p []byte) (int, error) {
 
 // submit starts to compress the filled block. If enough blocks are in use, it writes the oldest and reuses it.
 func (w *Writer) submit() error {
-	w.filling.busy.Go(w.filling.pack)
+	w.filling.packing.Go(w.filling.pack)
 	w.packing = append(w.packing, w.filling)
 
 	if len(w.packing) <= 2*runtime.GOMAXPROCS(0) {
@@ -91,7 +91,7 @@ type block struct {
 	plain    []byte
 	packed   bytes.Buffer
 	deflater *flate.Writer
-	busy     sync.WaitGroup
+	packing  sync.WaitGroup
 }
 
 // pack compresses the block. Nothing here can fail: the level is valid, and the output is in memory.
@@ -114,7 +114,7 @@ func (b *block) pack() {
 
 // writeTo waits for the block, writes it and empties it.
 func (b *block) writeTo(out io.Writer) error {
-	b.busy.Wait()
+	b.packing.Wait()
 	b.plain = b.plain[:0]
 
 	_, err := out.Write(b.packed.Bytes())

@@ -15,7 +15,7 @@ func (r *reader) assemble(ctx context.Context) error {
 	r.dropEvidence()
 
 	for _, draft := range r.transcripts {
-		r.link(draft)
+		r.settleGene(draft)
 	}
 
 	for _, draft := range r.transcripts {
@@ -82,8 +82,8 @@ func (s *scope) close() {
 	*s = scope{Sequence: s.Sequence}
 }
 
-// link settles the gene of a transcript, now that all rows are known.
-func (r *reader) link(draft *transcriptDraft) {
+// settleGene chooses the gene of a transcript, now that all rows are known.
+func (r *reader) settleGene(draft *transcriptDraft) {
 	if draft.dropped {
 		return
 	}

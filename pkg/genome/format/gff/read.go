@@ -1,7 +1,7 @@
 // Package gff reads the gene models of a GFF3 or GTF file.
 //
 // Reading has two steps, because rows come in any order. The first files each row under the gene or transcript that it
-// names. The second links transcripts to genes, supplies what the file left out, and places each CDS in its transcript.
+// names. The second joins transcripts to genes, supplies what the file left out, and places each CDS in its transcript.
 //
 // # Which rows make a transcript
 //

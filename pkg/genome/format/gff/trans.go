@@ -12,8 +12,8 @@ import (
 // maxShuffled is the number of exons up to which every order is tried.
 const maxShuffled = 7
 
-// link is an exon with what its rows say about its place in the transcript.
-type link struct {
+// placedExon is an exon with what its rows say about its place in the transcript.
+type placedExon struct {
 	exon          part
 	piece         *part // its CDS row, or nil
 	opens, closes bool  // the CDS begins or ends in it
@@ -49,10 +49,10 @@ func (s *splicer) spliceInOrder() error {
 		closing[Segment{Start: codon.first() - uint32(codon.Strand), Strand: codon.Strand}] = codon.Len() == 3
 	}
 
-	links := make([]link, len(exons))
+	placed := make([]placedExon, len(exons))
 
 	for n, exon := range exons {
-		links[n].exon = exon
+		placed[n].exon = exon
 
 		i := sort.Search(len(rows), func(i int) bool { return rows[i].Start >= exon.Start })
 		if len(s.exons) == 0 {
@@ -62,9 +62,9 @@ func (s *splicer) spliceInOrder() error {
 		if i < len(rows) && exon.contains(rows[i].Segment) {
 			piece := &rows[i]
 
-			links[n].piece = piece
-			links[n].opens = piece.first() != exon.first() || opening[Segment{Start: piece.first(), Strand: piece.Strand}]
-			links[n].closes = piece.last() != exon.last() || closing[Segment{Start: piece.last(), Strand: piece.Strand}]
+			placed[n].piece = piece
+			placed[n].opens = piece.first() != exon.first() || opening[Segment{Start: piece.first(), Strand: piece.Strand}]
+			placed[n].closes = piece.last() != exon.last() || closing[Segment{Start: piece.last(), Strand: piece.Strand}]
 		}
 	}
 
@@ -72,16 +72,16 @@ func (s *splicer) spliceInOrder() error {
 	isCertain := isNumbered && !slices.ContainsFunc(exons, func(p part) bool { return !p.ranked })
 
 	if !isCertain {
-		links = bestOrder(links, isNumbered || s.draft.transSpliced)
+		placed = bestOrder(placed, isNumbered || s.draft.transSpliced)
 	}
 
 	s.blocks, s.pieces = s.blocks[:0], s.pieces[:0]
 
-	for _, link := range links {
-		s.blocks = append(s.blocks, link.exon)
+	for _, current := range placed {
+		s.blocks = append(s.blocks, current.exon)
 
-		if link.piece != nil {
-			s.pieces = append(s.pieces, *link.piece)
+		if current.piece != nil {
+			s.pieces = append(s.pieces, *current.piece)
 		}
 	}
 
@@ -116,13 +116,13 @@ func inFileOrder(parts []part) []part {
 
 // bestOrder returns the order that fits best. Among equals, it is the nearest to the file's. If the file means its
 // order, as it does with numbers or exception=trans-splicing, only a contradiction overrules it.
-func bestOrder(links []link, meant bool) []link {
-	best, least := slices.Clone(links), penaltyOf(links, true)
+func bestOrder(placed []placedExon, meant bool) []placedExon {
+	best, least := slices.Clone(placed), penaltyOf(placed, true)
 	if meant {
 		least.jumps = 0
 	}
 
-	try := func(order []link) {
+	try := func(order []placedExon) {
 		m := penaltyOf(order, false)
 		m.jumps = max(m.jumps, 1) // trans-splicing needs one
 
@@ -132,13 +132,13 @@ func bestOrder(links []link, meant bool) []link {
 		}
 	}
 
-	if (orderPenalty{jumps: 1}).less(least) && len(links) <= maxShuffled {
-		permute(links, 0, try)
+	if (orderPenalty{jumps: 1}).less(least) && len(placed) <= maxShuffled {
+		permute(placed, 0, try)
 	}
 
 	// Usually each strand has one run of exons.
-	for _, first := range []int8{links[0].exon.Strand, -links[0].exon.Strand} {
-		try(slices.SortedFunc(slices.Values(links), func(a, b link) int {
+	for _, first := range []int8{placed[0].exon.Strand, -placed[0].exon.Strand} {
+		try(slices.SortedFunc(slices.Values(placed), func(a, b placedExon) int {
 			byStrand := cmp.Compare(b.exon.Strand*first, a.exon.Strand*first)
 
 			return cmp.Or(byStrand, comparePositions(a.exon, b.exon)*int(a.exon.Strand))
@@ -148,45 +148,45 @@ func bestOrder(links []link, meant bool) []link {
 	return best
 }
 
-// permute visits every order of the links after the fixed ones.
-func permute(links []link, fixed int, visit func([]link)) {
-	if fixed == len(links) {
-		visit(links)
+// permute visits every order of the exons after the fixed ones.
+func permute(placed []placedExon, fixed int, visit func([]placedExon)) {
+	if fixed == len(placed) {
+		visit(placed)
 	}
 
-	for i := fixed; i < len(links); i++ {
-		links[fixed], links[i] = links[i], links[fixed]
-		permute(links, fixed+1, visit)
-		links[fixed], links[i] = links[i], links[fixed]
+	for i := fixed; i < len(placed); i++ {
+		placed[fixed], placed[i] = placed[i], placed[fixed]
+		permute(placed, fixed+1, visit)
+		placed[fixed], placed[i] = placed[i], placed[fixed]
 	}
 }
 
 // penaltyOf rates an order. In the file's own, a CDS of whole codons may have a wrong first phase.
-func penaltyOf(order []link, ofFile bool) (m orderPenalty) {
+func penaltyOf(order []placedExon, ofFile bool) (m orderPenalty) {
 	length := 0 // of the CDS so far
 
 	for i := range order {
-		link, previous := &order[i], &order[max(i-1, 0)]
+		current, previous := &order[i], &order[max(i-1, 0)]
 
-		isIntron := link.exon.Strand == previous.exon.Strand && previous.exon.offset(link.exon.first()) > 0
+		isIntron := current.exon.Strand == previous.exon.Strand && previous.exon.offset(current.exon.first()) > 0
 		if i > 0 && !isIntron {
 			m.jumps++
 		}
 
-		if link.piece == nil {
+		if current.piece == nil {
 			continue
 		}
 
-		if length > 0 && (link.opens || previous.piece == nil || previous.closes) {
+		if length > 0 && (current.opens || previous.piece == nil || previous.closes) {
 			m.breaks++
 		}
 
-		hasPhase := link.piece.phase != noPhase && (length > 0 || !ofFile)
-		if hasPhase && int(link.piece.phase) != (3-length%3)%3 {
+		hasPhase := current.piece.phase != noPhase && (length > 0 || !ofFile)
+		if hasPhase && int(current.piece.phase) != (3-length%3)%3 {
 			m.phases = 1
 		}
 
-		length += link.piece.Len()
+		length += current.piece.Len()
 	}
 
 	if ofFile && length%3 != 0 {

@@ -111,7 +111,7 @@ func (g *Gene) fallbackName() string {
 }
 
 // makeUnique leaves a name to the first feature of the best standing. The others get a suffix that makes no name of the
-// file. It walks the features once. taken is scratch space.
+// file. It reads the features once. taken is scratch space.
 func (r *reader) makeUnique(plural string, taken map[string]string, features iter.Seq[named]) {
 	clear(taken) // the first spelling of each name, by the name in upper case
 	otherCases := map[string]bool{}

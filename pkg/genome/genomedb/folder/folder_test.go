@@ -193,7 +193,7 @@ func TestWriterRefuses(t *testing.T) {
 	w := lock(t, dir)
 	put(t, w, "mouse", "m1")
 
-	if _, err := Lock(dir); !errors.Is(err, ErrBusy) {
+	if _, err := Lock(dir); !errors.Is(err, ErrLocked) {
 		t.Errorf("a second writer: %v", err)
 	}
 

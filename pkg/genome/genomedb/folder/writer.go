@@ -21,8 +21,8 @@ const (
 	retiredDir = ".retired"
 )
 
-// ErrBusy is wrapped by the error of [Lock] if the folder has a Writer.
-var ErrBusy = errors.New("wait for it or stop it")
+// ErrLocked is wrapped by the error of [Lock] if the folder has a Writer.
+var ErrLocked = errors.New("wait for it or stop it")
 
 // errLocked means that a lock has another holder.
 var errLocked = errors.New("the file is locked")
@@ -48,11 +48,11 @@ func lockAndRead(dir string, read func(*Writer) error) (*Writer, error) {
 		return nil, err
 	}
 
-	busy := fmt.Errorf("another loader is writing %s: %w", dir, ErrBusy)
+	locked := fmt.Errorf("another loader is writing %s: %w", dir, ErrLocked)
 
 	lock, err := lockExclusively(r.join(lockName), os.O_CREATE)
 	if errors.Is(err, errLocked) {
-		return nil, busy
+		return nil, locked
 	}
 	if err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func lockAndRead(dir string, read func(*Writer) error) (*Writer, error) {
 
 	unlockNodes, ok := nodelock.Take(lock)
 	if !ok {
-		return nil, errors.Join(busy, lock.Close())
+		return nil, errors.Join(locked, lock.Close())
 	}
 
 	w := &Writer{root: r, lock: lock, unlockNodes: unlockNodes}

@@ -24,7 +24,7 @@ type conn struct {
 	order      list.List                // of *statement, the most recently used first
 
 	// Pool.mu guards these fields.
-	busy    bool
+	inUse   bool
 	lastUse uint64 // by Pool.clock
 	wasLast bool   // its file had no other connection when it was removed
 }

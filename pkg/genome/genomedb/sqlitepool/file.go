@@ -111,7 +111,7 @@ func (f *File) acquire(ctx context.Context) (*conn, error) {
 			return nil, err
 		}
 
-		select { // all connections to the old file are busy
+		select { // all connections to the old file are in use
 		case <-ctx.Done():
 			return nil, errors.Join(err, ctx.Err())
 		case <-time.After(replacedRetryDelay):
@@ -135,16 +135,16 @@ func (f *File) takeIdle() (*conn, error) {
 	c := f.idle[last]
 	f.idle[last] = nil
 	f.idle = f.idle[:last]
-	c.busy = true
+	c.inUse = true
 	return c, nil
 }
 
-// register counts a new connection, which is busy.
+// register counts a new connection, which is in use.
 func (f *File) register(c *conn) {
 	f.pool.mu.Lock()
 	defer f.pool.mu.Unlock()
 
-	c.busy = true
+	c.inUse = true
 	f.open++
 	if f.pinned == nil {
 		f.pool.closable[c] = true

@@ -68,7 +68,7 @@ func (p *Pool) sweep() {
 		var unused []*conn
 		p.mu.Lock()
 		for c := range p.closable {
-			if !c.busy && c.lastUse <= previous {
+			if !c.inUse && c.lastUse <= previous {
 				p.remove(c)
 				unused = append(unused, c)
 			}
@@ -87,7 +87,7 @@ func (p *Pool) release(c *conn) {
 
 	p.mu.Lock()
 	p.clock++
-	c.busy, c.lastUse = false, p.clock
+	c.inUse, c.lastUse = false, p.clock
 	f.idle = append(f.idle, c)
 
 	overReserve := f.reserve > 0 && len(f.idle) > f.reserve
@@ -112,7 +112,7 @@ func (p *Pool) release(c *conn) {
 // oldestIdle returns the least recently used connection that may be closed, or nil. The caller holds p.mu.
 func (p *Pool) oldestIdle() (oldest *conn) {
 	for c := range p.closable {
-		if c.busy {
+		if c.inUse {
 			continue
 		}
 		if oldest == nil || c.lastUse < oldest.lastUse {

@@ -130,7 +130,7 @@ func TestIdleConnectionsAreClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newNumbered(t, 10, 3)
 		wantNumber(t, p.files[0], 0)
-		busy, err := p.files[2].QueryContext(t.Context(), `SELECT n FROM numbers`)
+		open, err := p.files[2].QueryContext(t.Context(), `SELECT n FROM numbers`)
 		must(t, err)
 
 		for range 5 {
@@ -139,7 +139,7 @@ func TestIdleConnectionsAreClosed(t *testing.T) {
 		}
 		p.want(t, 2, 0)
 
-		must(t, busy.Close())
+		must(t, open.Close())
 		wantNumber(t, p.files[0], 0)
 	})
 }
@@ -254,7 +254,7 @@ func TestTruncationIsAnError(t *testing.T) {
 	wantNumber(t, f, 1)
 }
 
-// The reserve has run no query when the file is replaced. If it is busy, a query waits.
+// The reserve has run no query when the file is replaced. If it is in use, a query waits.
 func TestPinnedFileOutlivesItsPath(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newNumbered(t, 1, 0)

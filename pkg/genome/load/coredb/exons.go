@@ -14,7 +14,7 @@ const placeColumns = "seq_region_id seq_region_start seq_region_end seq_region_s
 func (d *Database) exonTables() []content {
 	return []content{
 		{"exon", placeColumns + "phase end_phase is_constitutive stable_id version", d.fillExons},
-		{"exon_transcript", "exon_id transcript_id rank", d.fillExonLinks},
+		{"exon_transcript", "exon_id transcript_id rank", d.fillExonTranscripts},
 		{"translation", "transcript_id start_exon_id seq_start end_exon_id seq_end stable_id version", d.fillTranslations},
 	}
 }
@@ -107,7 +107,7 @@ func phases(cds *gff.CDS, first, last int) (phase, endPhase int8) {
 	return phase, endPhase
 }
 
-func (d *Database) fillExonLinks(rows *generate.Rows) error {
+func (d *Database) fillExonTranscripts(rows *generate.Rows) error {
 	for _, t := range d.transcripts {
 		for i := range t.Exons {
 			rows.Add(number(d.exonIDs[int(t.firstExon)+i]), number(t.id), number(i+1))

@@ -21,10 +21,10 @@ type dumpExtension struct {
 	reader *storedReader
 
 	featureIDs  map[object]int64 // the dump's ID of each feature
-	entries     []reference      // of the tables; the links of d.references have their numbers
+	entries     []reference      // of the tables; the object xrefs of d.references have their numbers
 	databaseIDs map[string]int64 // by the name in lower case
 	xrefs       map[entryKey][]dumpXref
-	links       map[dumpLink]int64
+	objectXrefs map[dumpObjectXref]int64
 	codes       map[dumpCode]bool
 
 	lastID map[string]int64               // by table
@@ -43,14 +43,14 @@ type dumpXref struct {
 	label string
 }
 
-type dumpLink struct {
+type dumpObjectXref struct {
 	kind          string
 	feature, xref int64
 }
 
 type dumpCode struct {
-	link int64
-	code string
+	objectXref int64
+	code       string
 }
 
 // addedColumns names the values of the new rows of each table. Their other columns are NULL.
@@ -67,7 +67,7 @@ var addedColumns = map[string]string{
 func (d *Database) ExtendDump(ctx context.Context, core *genomedb.Database,
 	stored []StoredTable) (tables []generate.Table) {
 	e := &dumpExtension{Database: d, reader: &storedReader{ctx: ctx, core: core}, featureIDs: map[object]int64{},
-		databaseIDs: map[string]int64{}, xrefs: map[entryKey][]dumpXref{}, links: map[dumpLink]int64{},
+		databaseIDs: map[string]int64{}, xrefs: map[entryKey][]dumpXref{}, objectXrefs: map[dumpObjectXref]int64{},
 		codes: map[dumpCode]bool{}, lastID: map[string]int64{}, added: map[string][][]mysqldump.Value{}}
 	findRows := sync.OnceValue(e.findRows) // d.XrefTables is set only while the tables are written
 
@@ -125,9 +125,9 @@ func (e *dumpExtension) findRows() error {
 		return err
 	}
 
-	e.readRepeatedLinks(e.readRepeatedXrefs())
-	for _, l := range e.references.links {
-		e.addLink(l)
+	e.readRepeatedObjectXrefs(e.readRepeatedXrefs())
+	for _, o := range e.references.objectXrefs {
+		e.addObjectXref(o)
 	}
 	return e.reader.err
 }
@@ -176,7 +176,7 @@ func (e *dumpExtension) readFeatures() {
 	})
 }
 
-// readEntries reads the tables into e.entries and the links of e.references.
+// readEntries reads the tables into e.entries and the object xrefs of e.references.
 func (e *dumpExtension) readEntries() error {
 	r := &e.references
 	r.start(func(x reference) int32 {
@@ -187,7 +187,7 @@ func (e *dumpExtension) readEntries() error {
 	if err := e.readXrefTables(); err != nil {
 		return err
 	}
-	r.linkUnlabelled()
+	r.attachUnlabelled()
 	return nil
 }
 
@@ -237,8 +237,8 @@ var referringColumns = []struct{ table, column, target string }{
 	{"ontology_xref", "object_xref_id", "object_xref"},
 }
 
-// readRepeatedLinks reads the dump's links to some entries, with their evidence codes.
-func (e *dumpExtension) readRepeatedLinks(xrefs map[int64]bool) {
+// readRepeatedObjectXrefs reads the dump's object xrefs to some entries, with their evidence codes.
+func (e *dumpExtension) readRepeatedObjectXrefs(xrefs map[int64]bool) {
 	var id int64
 	for _, c := range referringColumns {
 		e.reader.each(c.table, "COALESCE(MAX("+c.column+"), 0)", []any{&id}, func() bool {
@@ -249,49 +249,50 @@ func (e *dumpExtension) readRepeatedLinks(xrefs map[int64]bool) {
 
 	const columns = "object_xref_id, ensembl_object_type, ensembl_id, xref_id"
 
-	var l dumpLink
+	var o dumpObjectXref
 	repeated := map[int64]bool{}
-	e.reader.each("object_xref", columns, []any{&id, &l.kind, &l.feature, &l.xref}, func() bool {
-		if xrefs[l.xref] {
-			e.links[l], repeated[id] = id, true
+	e.reader.each("object_xref", columns, []any{&id, &o.kind, &o.feature, &o.xref}, func() bool {
+		if xrefs[o.xref] {
+			e.objectXrefs[o], repeated[id] = id, true
 		}
 		return true
 	})
 
 	var c dumpCode
-	e.reader.each("ontology_xref", "object_xref_id, COALESCE(linkage_type, '')", []any{&c.link, &c.code}, func() bool {
-		if repeated[c.link] {
+	const evidenceColumns = "object_xref_id, COALESCE(linkage_type, '')"
+	e.reader.each("ontology_xref", evidenceColumns, []any{&c.objectXref, &c.code}, func() bool {
+		if repeated[c.objectXref] {
 			e.codes[c] = true
 		}
 		return true
 	})
 }
 
-func (e *dumpExtension) addLink(l link) {
-	to := dumpLink{kind: l.kind.String(), feature: e.featureIDs[l.object]}
-	to.xref = e.xrefFor(e.entries[l.xref-1], to)
+func (e *dumpExtension) addObjectXref(o objectXref) {
+	to := dumpObjectXref{kind: o.kind.String(), feature: e.featureIDs[o.object]}
+	to.xref = e.xrefFor(e.entries[o.xref-1], to)
 
-	if e.links[to] == 0 {
-		e.links[to] = e.addNumbered("object_xref", text(to.kind), generate.Int(to.feature), generate.Int(to.xref))
+	if e.objectXrefs[to] == 0 {
+		e.objectXrefs[to] = e.addNumbered("object_xref", text(to.kind), generate.Int(to.feature), generate.Int(to.xref))
 
-		if l.ensemblIdentity != 0 || l.xrefIdentity != 0 {
-			e.add("identity_xref", e.links[to], number(l.ensemblIdentity), number(l.xrefIdentity))
+		if o.ensemblIdentity != 0 || o.xrefIdentity != 0 {
+			e.add("identity_xref", e.objectXrefs[to], number(o.ensemblIdentity), number(o.xrefIdentity))
 		}
 	}
-	if l.evidence == 0 {
+	if o.evidence == 0 {
 		return
 	}
 
-	c := dumpCode{e.links[to], e.references.codes.names[l.evidence-1]}
+	c := dumpCode{e.objectXrefs[to], e.references.codes.names[o.evidence-1]}
 	if !e.codes[c] {
 		e.codes[c] = true
-		e.add("ontology_xref", c.link, text(c.code))
+		e.add("ontology_xref", c.objectXref, text(c.code))
 	}
 }
 
 // xrefFor returns the row of an entry that a feature has, else any row of it, else a new one. An entry without a label
 // of its own matches every label.
-func (e *dumpExtension) xrefFor(x reference, to dumpLink) (id int64) {
+func (e *dumpExtension) xrefFor(x reference, to dumpObjectXref) (id int64) {
 	key := keyOf(x.database, x.accession)
 
 	for _, candidate := range e.xrefs[key] {
@@ -300,7 +301,7 @@ func (e *dumpExtension) xrefFor(x reference, to dumpLink) (id int64) {
 		}
 
 		to.xref = candidate.id
-		if e.links[to] != 0 {
+		if e.objectXrefs[to] != 0 {
 			return candidate.id
 		}
 		id = cmp.Or(id, candidate.id)

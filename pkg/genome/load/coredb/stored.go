@@ -12,20 +12,20 @@ import (
 
 // storedXrefs are the cross-references of a loaded core database. Its row numbers count from 1 without gaps.
 type storedXrefs struct {
-	databases map[int64]string
-	entries   []reference
-	numbers   map[[3]string]int32 // in entries, by database, accession and label
-	links     []link              // xref is a number in entries
-	evidence  []storedEvidence
-	aliases   []alias
+	databases   map[int64]string
+	entries     []reference
+	numbers     map[[3]string]int32 // in entries, by database, accession and label
+	objectXrefs []objectXref        // xref is a number in entries
+	evidence    []storedEvidence
+	aliases     []alias
 
 	geneDisplays, transcriptDisplays []int32 // numbers in entries, or 0
 }
 
 // storedEvidence is a row of ontology_xref.
 type storedEvidence struct {
-	link int32
-	code string
+	objectXref int32
+	code       string
 }
 
 // storedReader reads the tables of a loaded core database. After an error it reads nothing.
@@ -62,7 +62,7 @@ func (d *Database) readStored(ctx context.Context, core *genomedb.Database) erro
 	d.stored = &storedXrefs{databases: map[int64]string{}, numbers: map[[3]string]int32{}}
 
 	d.stored.readEntries(r)
-	d.stored.readLinks(r)
+	d.stored.readObjectXrefs(r)
 	d.stored.readAliases(r)
 	d.readStoredGenes(r)
 	d.readStoredTranscripts(r)
@@ -104,32 +104,32 @@ func (s *storedXrefs) readAliases(r *storedReader) {
 	})
 }
 
-func (s *storedXrefs) readLinks(r *storedReader) {
+func (s *storedXrefs) readObjectXrefs(r *storedReader) {
 	var id int32
 	var kind string
-	var l link
-	r.each("object_xref", "object_xref_id, ensembl_object_type, ensembl_id, xref_id", []any{&id, &kind, &l.id, &l.xref},
+	var o objectXref
+	r.each("object_xref", "object_xref_id, ensembl_object_type, ensembl_id, xref_id", []any{&id, &kind, &o.id, &o.xref},
 		func() bool {
-			l.kind = kindNamed(kind)
-			s.links = append(s.links, l)
-			return int(id) == len(s.links) && l.kind >= 0 && isRow(l.xref, s.entries)
+			o.kind = kindNamed(kind)
+			s.objectXrefs = append(s.objectXrefs, o)
+			return int(id) == len(s.objectXrefs) && o.kind >= 0 && isRow(o.xref, s.entries)
 		})
 
 	r.each("identity_xref", "object_xref_id, ensembl_identity, xref_identity",
-		[]any{&id, &l.ensemblIdentity, &l.xrefIdentity}, func() bool {
-			if !isRow(id, s.links) {
+		[]any{&id, &o.ensemblIdentity, &o.xrefIdentity}, func() bool {
+			if !isRow(id, s.objectXrefs) {
 				return false
 			}
 
-			s.links[id-1].ensemblIdentity = l.ensemblIdentity
-			s.links[id-1].xrefIdentity = l.xrefIdentity
+			s.objectXrefs[id-1].ensemblIdentity = o.ensemblIdentity
+			s.objectXrefs[id-1].xrefIdentity = o.xrefIdentity
 			return true
 		})
 
 	var e storedEvidence
-	r.each("ontology_xref", "object_xref_id, linkage_type", []any{&e.link, &e.code}, func() bool {
+	r.each("ontology_xref", "object_xref_id, linkage_type", []any{&e.objectXref, &e.code}, func() bool {
 		s.evidence = append(s.evidence, e)
-		return isRow(e.link, s.links)
+		return isRow(e.objectXref, s.objectXrefs)
 	})
 }
 
@@ -213,30 +213,30 @@ func (s *storedXrefs) complete(x reference) reference {
 	return x
 }
 
-// writeStoredXrefs writes the stored entries and links after those of the new tables.
+// writeStoredXrefs writes the stored entries and object xrefs after those of the new tables.
 func (d *Database) writeStoredXrefs() {
 	s, r := d.stored, &d.references
 	rows := d.writeStoredEntries()
 
-	keep := func(l link) {
-		switch row := rows[l.xref]; row {
+	keep := func(o objectXref) {
+		switch row := rows[o.xref]; row {
 		case droppedEntry:
 			return
 		case relabelledEntry:
-			r.postpone(s.entries[l.xref-1], l)
+			r.postpone(s.entries[o.xref-1], o)
 		default:
-			l.xref = row
-			r.links = append(r.links, l)
+			o.xref = row
+			r.objectXrefs = append(r.objectXrefs, o)
 		}
 	}
 
-	for _, l := range s.links {
-		keep(l)
+	for _, o := range s.objectXrefs {
+		keep(o)
 	}
 	for _, e := range s.evidence {
-		l := s.links[e.link-1]
-		l.evidence = int8(r.codes.id(e.code))
-		keep(l)
+		o := s.objectXrefs[e.objectXref-1]
+		o.evidence = int8(r.codes.id(e.code))
+		keep(o)
 	}
 
 	for i, display := range s.geneDisplays {

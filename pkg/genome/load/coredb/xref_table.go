@@ -52,7 +52,7 @@ func (d *Database) indexFeatures() featureIndex {
 	return index
 }
 
-// readXrefTables links each row of the tables to a feature.
+// readXrefTables attaches each row of the tables to a feature.
 func (d *Database) readXrefTables() error {
 	if len(d.XrefTables) == 0 {
 		return nil
@@ -126,7 +126,7 @@ func ownerOf(row xreftable.Row, usual objectKind) (objectKind, string) {
 func (d *Database) addTableRow(row xreftable.Row, database string, target object, evidence int8) {
 	r := &d.references
 	entry := reference{database, row.Accession, row.Label, row.Description, row.InfoType}
-	linked := link{object: target, ensemblIdentity: row.EnsemblIdentity, xrefIdentity: row.XrefIdentity,
+	attached := objectXref{object: target, ensemblIdentity: row.EnsemblIdentity, xrefIdentity: row.XrefIdentity,
 		evidence: evidence}
 
 	// As in the annotation's entries, only the label has a version.
@@ -138,13 +138,13 @@ func (d *Database) addTableRow(row xreftable.Row, database string, target object
 
 	if entry.label == "" {
 		if !d.namesAnotherTranscript(entry, target) {
-			r.postpone(entry, linked)
+			r.postpone(entry, attached)
 		}
 		return
 	}
 
-	linked.xref = r.write(d.stored.complete(entry))
-	r.links = append(r.links, linked)
+	attached.xref = r.write(d.stored.complete(entry))
+	r.objectXrefs = append(r.objectXrefs, attached)
 
 	namesGene := target.kind == geneKind && entry.label == d.genes[target.id-1].Symbol
 	if !namesGene {
@@ -154,7 +154,7 @@ func (d *Database) addTableRow(row xreftable.Row, database string, target object
 	g := &d.genes[target.id-1]
 	g.describeBy(entry)
 	if slices.Contains(namingAuthorities, database) {
-		g.display = linked.xref
+		g.display = attached.xref
 	}
 }
 
@@ -171,12 +171,12 @@ func (d *Database) namesAnotherTranscript(entry reference, target object) bool {
 // unlabelled holds the rows without a label. They wait until all others are written, because another table or the
 // annotation may have the same entry with its label.
 type unlabelled struct {
-	entries []reference
-	numbers map[referenceKey]int32 // in entries, from 1; the keys have no label
-	links   []link                 // xref is a number in entries
+	entries     []reference
+	numbers     map[referenceKey]int32 // in entries, from 1; the keys have no label
+	objectXrefs []objectXref           // xref is a number in entries
 }
 
-func (r *references) postpone(x reference, l link) {
+func (r *references) postpone(x reference, o objectXref) {
 	u := &r.unlabelled
 	key := referenceKey{database: r.databases.id(x.database), accession: x.accession}
 
@@ -187,15 +187,15 @@ func (r *references) postpone(x reference, l link) {
 		u.numbers[key] = int32(len(u.entries))
 	}
 
-	l.xref = u.numbers[key]
-	u.links = append(u.links, l)
+	o.xref = u.numbers[key]
+	u.objectXrefs = append(u.objectXrefs, o)
 }
 
-// linkUnlabelled gives each postponed row the entry with its accession that the feature has, else the first one, else
+// attachUnlabelled gives each postponed row the entry with its accession that the feature has, else the first one, else
 // a new one.
-func (r *references) linkUnlabelled() {
+func (r *references) attachUnlabelled() {
 	u := r.unlabelled
-	if len(u.links) == 0 {
+	if len(u.objectXrefs) == 0 {
 		return
 	}
 
@@ -215,19 +215,19 @@ func (r *references) linkUnlabelled() {
 		number int32
 	}
 	owned := map[ownedEntry]int32{}
-	for _, l := range r.links {
-		if numberOf[l.xref] != 0 {
-			owned[ownedEntry{l.object, numberOf[l.xref]}] = l.xref
+	for _, o := range r.objectXrefs {
+		if numberOf[o.xref] != 0 {
+			owned[ownedEntry{o.object, numberOf[o.xref]}] = o.xref
 		}
 	}
 
-	for _, l := range u.links {
-		number := l.xref
+	for _, o := range u.objectXrefs {
+		number := o.xref
 		if first[number] == 0 {
 			first[number] = r.writeNew(u.entries[number-1])
 		}
 
-		l.xref = cmp.Or(owned[ownedEntry{l.object, number}], first[number])
-		r.links = append(r.links, l)
+		o.xref = cmp.Or(owned[ownedEntry{o.object, number}], first[number])
+		r.objectXrefs = append(r.objectXrefs, o)
 	}
 }

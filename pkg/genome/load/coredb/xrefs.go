@@ -31,29 +31,29 @@ type reference struct {
 	database, accession, label, description, infoType string
 }
 
-// link is a row of object_xref, with the percentages of identity_xref or zeros.
-type link struct {
+// objectXref is a row of object_xref, with the percentages of identity_xref or zeros.
+type objectXref struct {
 	object
 	xref                          int32
 	ensemblIdentity, xrefIdentity int8
-	evidence                      int8 // a number in references.codes, or 0; each code has a link of its own
+	evidence                      int8 // a number in references.codes, or 0; each code has a row of its own
 }
 
 // evidence is a row of ontology_xref.
 type evidence struct {
-	link int32
-	code int8
+	objectXref int32
+	code       int8
 }
 
-// references collects what the xref table's rows are linked to while it is written.
+// references collects what the xref table's rows are attached to while it is written.
 type references struct {
-	writeNew   func(reference) int32 // adds a row, and returns its number
-	databases  numbering
-	written    map[referenceKey]int32
-	links      []link
-	unlabelled unlabelled
-	codes      numbering
-	evidence   []evidence
+	writeNew    func(reference) int32 // adds a row, and returns its number
+	databases   numbering
+	written     map[referenceKey]int32
+	objectXrefs []objectXref
+	unlabelled  unlabelled
+	codes       numbering
+	evidence    []evidence
 }
 
 type referenceKey struct {
@@ -78,14 +78,14 @@ func (r *references) start(writeNew func(reference) int32) {
 	r.unlabelled.numbers = map[referenceKey]int32{}
 }
 
-func (r *references) link(to object, xref int32) {
-	r.links = append(r.links, link{object: to, xref: xref})
+func (r *references) attach(to object, xref int32) {
+	r.objectXrefs = append(r.objectXrefs, objectXref{object: to, xref: xref})
 }
 
 func (d *Database) xrefTables() []content {
 	return []content{
 		{"xref", "external_db_id dbprimary_acc display_label description info_type", d.fillXrefs},
-		{"object_xref", "ensembl_object_type ensembl_id xref_id", d.fillLinks},
+		{"object_xref", "ensembl_object_type ensembl_id xref_id", d.fillObjectXrefs},
 		{"identity_xref", "object_xref_id ensembl_identity xref_identity", d.fillIdentities},
 		{"ontology_xref", "object_xref_id linkage_type", d.fillEvidence},
 		{"external_synonym", "xref_id synonym", d.fillSynonyms},
@@ -110,7 +110,7 @@ func (d *Database) fillXrefs(rows *generate.Rows) error {
 		d.writeAnnotationXrefs()
 	}
 
-	r.linkUnlabelled()
+	r.attachUnlabelled()
 	return nil
 }
 
@@ -125,13 +125,13 @@ func (d *Database) writeAnnotationXrefs() {
 		t := &d.transcripts[i]
 		if t.Name != "" {
 			t.display = r.writeNew(reference{database: transcriptNames, accession: t.Name, label: t.Name})
-			r.link(object{transcriptKind, t.id}, t.display)
+			r.attach(object{transcriptKind, t.id}, t.display)
 		}
 
-		r.linkAll(object{transcriptKind, t.id}, withOwnAccession(t.Xrefs, cmp.Or(t.Short, t.ID)), t.gene.Symbol)
+		r.attachAll(object{transcriptKind, t.id}, withOwnAccession(t.Xrefs, cmp.Or(t.Short, t.ID)), t.gene.Symbol)
 		if t.CDS != nil {
 			xrefs := withOwnAccession(t.CDS.Xrefs, cmp.Or(t.CDS.Short, t.CDS.ID))
-			r.linkAll(object{translationKind, t.translation}, xrefs, t.gene.Symbol)
+			r.attachAll(object{translationKind, t.translation}, xrefs, t.gene.Symbol)
 		}
 	}
 }
@@ -142,49 +142,51 @@ func (d *Database) writeGeneXrefs(g *gene) {
 	named := g.Symbol != "" || len(g.Synonyms) > 0
 	if named && g.display == 0 {
 		g.display = r.write(symbolOf(g.Gene))
-		r.link(object{geneKind, g.id}, g.display)
+		r.attach(object{geneKind, g.id}, g.display)
 	}
 
-	r.linkAll(object{geneKind, g.id}, g.Xrefs, g.Symbol)
+	r.attachAll(object{geneKind, g.id}, g.Xrefs, g.Symbol)
 }
 
-func (r *references) linkAll(to object, xrefs []gff.Xref, symbol string) {
+func (r *references) attachAll(to object, xrefs []gff.Xref, symbol string) {
 	for _, x := range xrefs {
-		r.link(to, r.write(asEnsemblNamesIt(x, symbol)))
+		r.attach(to, r.write(asEnsemblNamesIt(x, symbol)))
 	}
 }
 
-func (d *Database) fillLinks(rows *generate.Rows) error {
+func (d *Database) fillObjectXrefs(rows *generate.Rows) error {
 	r := &d.references
-	order := func(a, b link) int {
+	order := func(a, b objectXref) int {
 		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.id, b.id), cmp.Compare(a.xref, b.xref))
 	}
 
-	slices.SortFunc(r.links, func(a, b link) int { return cmp.Or(order(a, b), cmp.Compare(b.xrefIdentity, a.xrefIdentity)) })
+	slices.SortFunc(r.objectXrefs, func(a, b objectXref) int {
+		return cmp.Or(order(a, b), cmp.Compare(b.xrefIdentity, a.xrefIdentity))
+	})
 
-	distinct := r.links[:0]
-	for _, l := range r.links {
-		if len(distinct) == 0 || order(distinct[len(distinct)-1], l) != 0 {
-			distinct = append(distinct, l)
-			rows.Add(text(l.kind.String()), number(l.id), number(l.xref))
+	distinct := r.objectXrefs[:0]
+	for _, o := range r.objectXrefs {
+		if len(distinct) == 0 || order(distinct[len(distinct)-1], o) != 0 {
+			distinct = append(distinct, o)
+			rows.Add(text(o.kind.String()), number(o.id), number(o.xref))
 		}
-		if l.evidence != 0 {
-			r.evidence = append(r.evidence, evidence{int32(len(distinct)), l.evidence})
+		if o.evidence != 0 {
+			r.evidence = append(r.evidence, evidence{int32(len(distinct)), o.evidence})
 		}
 	}
 
-	r.links = distinct
+	r.objectXrefs = distinct
 	return nil
 }
 
 func (d *Database) fillEvidence(rows *generate.Rows) error {
 	r := &d.references
 	slices.SortFunc(r.evidence, func(a, b evidence) int {
-		return cmp.Or(cmp.Compare(a.link, b.link), cmp.Compare(a.code, b.code))
+		return cmp.Or(cmp.Compare(a.objectXref, b.objectXref), cmp.Compare(a.code, b.code))
 	})
 
 	for _, e := range slices.Compact(r.evidence) {
-		rows.Add(number(e.link), text(r.codes.names[e.code-1]))
+		rows.Add(number(e.objectXref), text(r.codes.names[e.code-1]))
 	}
 
 	r.evidence = nil
@@ -192,13 +194,13 @@ func (d *Database) fillEvidence(rows *generate.Rows) error {
 }
 
 func (d *Database) fillIdentities(rows *generate.Rows) error {
-	for i, l := range d.references.links {
-		if l.ensemblIdentity != 0 || l.xrefIdentity != 0 {
-			rows.Add(number(i+1), number(l.ensemblIdentity), number(l.xrefIdentity))
+	for i, o := range d.references.objectXrefs {
+		if o.ensemblIdentity != 0 || o.xrefIdentity != 0 {
+			rows.Add(number(i+1), number(o.ensemblIdentity), number(o.xrefIdentity))
 		}
 	}
 
-	d.references.links = nil
+	d.references.objectXrefs = nil
 	return nil
 }
 

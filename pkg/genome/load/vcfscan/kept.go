@@ -108,8 +108,8 @@ func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) 
 		return nil, err
 	}
 
-	links := l.DB.VariantFiles()
-	if len(files) != len(links) || len(files) != len(l.Sources) {
+	loaded := l.DB.VariantFiles()
+	if len(files) != len(loaded) || len(files) != len(l.Sources) {
 		return nil, fmt.Errorf("the list of VCF files in %s is damaged: load the genome again", l.DB.Name)
 	}
 
@@ -121,7 +121,7 @@ func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) 
 	for i, f := range files {
 		f.Traits = traits[i]
 		f.Kept = &l.Sources[i]
-		f.inPlace = links[i].File
+		f.inPlace = loaded[i].File
 		f.HasAF = l.DB.MetaFirst(vcffreq.CohortKey) != ""
 	}
 	return files, l.readPlaces(ctx, files)

@@ -16,7 +16,7 @@ type Segment struct {
 	To         Slice
 }
 
-// exception is a row of assembly_exception, which links intervals of two sequences. A PAR borrows the interval from the
+// exception is a row of assembly_exception, which pairs intervals of two sequences. A PAR borrows the interval from the
 // other sequence. A haplotype or patch borrows everything outside the interval.
 type exception struct {
 	start, end           int64

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mirrornet/pkg/genome/genomedb/sqltext"
-	"mirrornet/pkg/genome/reader/exonlink"
+	"mirrornet/pkg/genome/reader/exonlist"
 )
 
 const transcriptColumns = `SELECT t.transcript_id, t.stable_id, t.version, t.seq_region_id, t.seq_region_start,
@@ -233,7 +233,7 @@ func (r *Reader) exons(ctx context.Context, byID map[int64]*Transcript, ids []in
 		return x.ID, x, err
 	}
 
-	return exonlink.Each(ctx, r.DB, ids, columns, read, func(transcript int64, rows []*row) {
+	return exonlist.Each(ctx, r.DB, ids, columns, read, func(transcript int64, rows []*row) {
 		t, copies := byID[transcript], make([]Exon, len(rows))
 		t.Exons = make([]*Exon, len(rows))
 

@@ -93,7 +93,7 @@ func (f *Forecast) readDatabases(ctx context.Context, db *genomedb.Database) err
 	}
 
 	for _, d := range all {
-		// These records describe the table interpro, and need not be linked to any feature.
+		// These records describe the table interpro, and need not belong to any feature.
 		if strings.EqualFold(d.Name, "Interpro") {
 			continue
 		}

@@ -59,16 +59,17 @@ func (s *Summary) lacksSomeGC(ctx context.Context, db *genomedb.Database) (bool,
 // mayHaveDomains is the condition for an analysis a, while the table protein_feature is deferred.
 const mayHaveDomains = "NOT EXISTS (SELECT 1 FROM {gene} g WHERE g.analysis_id = a.analysis_id)"
 
-// firstLinked tells whether other objects than genes have any of a database's first linked records. These include the
-// records of firstLinks. It gives NULL if no record is linked.
-var firstLinked = `SELECT MAX(of_others) FROM (SELECT COALESCE((b.bits >> (x.xref_id & 63)) & 1, 0) AS of_others
-	FROM {xref} x LEFT JOIN ` + genomedb.Physical(loadlog.Prefix, coregroup.OtherLinks) + ` b ON b.block = x.xref_id >> 6
+// firstUsed tells whether other objects than genes have any of a database's first used records. These include the
+// records of firstOwners. It gives NULL if no record is used.
+var firstUsed = `SELECT MAX(of_others) FROM (SELECT COALESCE((b.bits >> (x.xref_id & 63)) & 1, 0) AS of_others
+	FROM {xref} x LEFT JOIN ` + genomedb.Physical(loadlog.Prefix, coregroup.OtherObjectXrefs) + ` b
+	ON b.block = x.xref_id >> 6
 	WHERE x.external_db_id = ? AND (of_others OR EXISTS (SELECT 1 FROM %s o WHERE o.xref_id = x.xref_id)) LIMIT 100)`
 
 // guessOwners is owners while the table object_xref is deferred. It sets d.awaits unless the result is certain.
 func (d *ExternalDatabase) guessOwners(ctx context.Context, db *genomedb.Database) (owners Details, err error) {
-	query, group := fmt.Sprintf(firstLinked, db.LinksOf("Gene")), coregroup.Xrefs
-	if db.Defers(coregroup.GeneLinks) {
+	query, group := fmt.Sprintf(firstUsed, db.ObjectXrefsOf("Gene")), coregroup.Xrefs
+	if db.Defers(coregroup.GeneObjectXrefs) {
 		query, group = "SELECT (SELECT 1 FROM {xref} WHERE external_db_id = ? LIMIT 1)", coregroup.OfExternal(d.Name)
 	}
 

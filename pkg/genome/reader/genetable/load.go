@@ -26,7 +26,7 @@ type loader struct {
 
 	listedGenes          int          // the genes of the genome or of Intervals; 0 for a list or a choice
 	seenGenes, keptGenes atomic.Int64 // the genes so far, before and after the filters
-	built                sync.Map     // by linksKey, a channel that is closed when a page has built the links
+	built                sync.Map     // by objectXrefsKey, a channel that is closed when a page has built them
 
 	keepMu sync.Mutex // held during calls of keep, which may have state
 }

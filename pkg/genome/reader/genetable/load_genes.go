@@ -19,7 +19,7 @@ func (p *page) readSynonyms(ctx context.Context) error {
 	sources := []string{"{gene} g CROSS JOIN {external_synonym} y ON y.xref_id = g.display_xref_id"}
 	if p.wants(GeneXrefSynonyms) && hasXrefs(p.DB) {
 		sources = append(sources, `{gene} g
-			CROSS JOIN `+p.DB.LinksOf("Gene")+` o ON o.ensembl_object_type = 'Gene' AND o.ensembl_id = g.gene_id
+			CROSS JOIN `+p.DB.ObjectXrefsOf("Gene")+` o ON o.ensembl_object_type = 'Gene' AND o.ensembl_id = g.gene_id
 			CROSS JOIN {external_synonym} y ON y.xref_id = o.xref_id`)
 	}
 

@@ -70,8 +70,8 @@ func (p *page) readXrefs(ctx context.Context) error {
 	return nil
 }
 
-// addXref adds the fields of the record x, and the mark of the link o within an SQL format. A mark is the evidence
-// code, or a tab for a negated link.
+// addXref adds the fields of the record x, and the mark of the object xref o within an SQL format. A mark is the
+// evidence code, or a tab for a negated object xref.
 func (l *loader) addXref(s *statement, x *Xref, format string, mark *string) {
 	s.addText("x.dbprimary_acc", &x.Accession)
 	s.addText("x.display_label", &x.Label)
@@ -93,7 +93,7 @@ func (l *loader) addXref(s *statement, x *Xref, format string, mark *string) {
 	s.addText(fmt.Sprintf(format, value), mark)
 }
 
-// marked returns a record with the evidence of one link.
+// marked returns a record with the evidence of one object xref.
 func marked(x Xref, mark string) Xref {
 	x.Negated = mark == "\t"
 	if mark != "" && !x.Negated {
@@ -105,7 +105,7 @@ func marked(x Xref, mark string) Xref {
 func (l *loader) readXrefsOf(ctx context.Context, owner xrefOwner, targets map[int64]*[]Xref) error {
 	rest := maps.Clone(l.databaseNames)
 	for database := range rest {
-		all, err := l.linksOf(ctx, database, owner)
+		all, err := l.objectXrefsOf(ctx, database, owner)
 		if err != nil {
 			return err
 		}
@@ -121,7 +121,7 @@ func (l *loader) readXrefsOf(ctx context.Context, owner xrefOwner, targets map[i
 	var key, database int64
 	var mark string
 	x := Xref{ObjectType: strings.ToLower(owner.objectType)}
-	s := statement{from: l.DB.LinksOf(owner.objectType) + " o CROSS JOIN {xref} x ON x.xref_id = o.xref_id"}
+	s := statement{from: l.DB.ObjectXrefsOf(owner.objectType) + " o CROSS JOIN {xref} x ON x.xref_id = o.xref_id"}
 	s.add("o.ensembl_id", &key)
 	s.add("x.external_db_id", &database)
 	l.addXref(&s, &x, "%s", &mark)

@@ -108,7 +108,7 @@ func xrefQueries(db *genomedb.Database, from, column, detail, filter string) (qu
 		const query = `SELECT %s, %s, %s FROM %s
 			CROSS JOIN %s o ON o.xref_id = x.xref_id AND o.ensembl_object_type = '%s'
 			CROSS JOIN %s WHERE %s%s IN (%%s)`
-		queries = append(queries, fmt.Sprintf(query, column, detail, owner.hit, from, db.LinksOf(owner.objectType),
+		queries = append(queries, fmt.Sprintf(query, column, detail, owner.hit, from, db.ObjectXrefsOf(owner.objectType),
 			owner.objectType, owner.join, filter, column))
 	}
 	return queries

@@ -179,8 +179,8 @@ type Xref struct {
 	Database, Accession, Label, Description string
 	Evidence                                []string // the codes of an ontology's term, such as IEA; sorted
 
-	// Negated is set if all links say that the feature does NOT have the term. It is read with Evidence, which has
-	// only the codes of the other links.
+	// Negated is set if all object xrefs say that the feature does NOT have the term. It is read with Evidence, which has
+	// only the codes of the other object xrefs.
 	Negated bool
 }
 

@@ -185,7 +185,7 @@ func (s *Summary) readDatabases(ctx context.Context, db *genomedb.Database) erro
 	}
 
 	for _, d := range all {
-		owners, err := d.owners(ctx, db, firstLinks)
+		owners, err := d.owners(ctx, db, firstOwners)
 		if err != nil {
 			return err
 		}
@@ -240,7 +240,7 @@ func ownersOf(ctx context.Context, db *genomedb.Database, name string) (Details,
 
 	type ownersKey string
 	return genomedb.Cached(ctx, db, ownersKey(d.Name), func(ctx context.Context) (Details, int64, error) {
-		owners, err := d.owners(ctx, db, allLinks)
+		owners, err := d.owners(ctx, db, allOwners)
 		return owners, 0, err
 	})
 }
@@ -274,10 +274,10 @@ func (d *ExternalDatabase) hasRecord(ctx context.Context, db *genomedb.Database,
 
 // These queries return the types of the objects that the records of one external database are attached to.
 const (
-	firstLinks = `SELECT o.ensembl_object_type FROM {xref} x CROSS JOIN {object_xref} o ON o.xref_id = x.xref_id
+	firstOwners = `SELECT o.ensembl_object_type FROM {xref} x CROSS JOIN {object_xref} o ON o.xref_id = x.xref_id
 		WHERE x.external_db_id = ? LIMIT 100`
 
-	allLinks = `SELECT k.kind FROM (SELECT 'Gene' AS kind UNION ALL SELECT 'Transcript' UNION ALL SELECT 'Translation') k
+	allOwners = `SELECT k.kind FROM (SELECT 'Gene' AS kind UNION ALL SELECT 'Transcript' UNION ALL SELECT 'Translation') k
 		WHERE EXISTS (SELECT 1 FROM {xref} x
 			CROSS JOIN {object_xref} o ON o.xref_id = x.xref_id AND o.ensembl_object_type = k.kind
 			WHERE x.external_db_id = ?)`

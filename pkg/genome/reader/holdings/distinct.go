@@ -20,7 +20,7 @@ func Sources(ctx context.Context, db *genomedb.Database, object string) ([]strin
 	return valuesOf(ctx, db, column{table: object, name: "source"})
 }
 
-// EvidenceCodes returns the codes, such as IEA, with which features are linked to the terms of ontologies.
+// EvidenceCodes returns the codes, such as IEA, with which features are given the terms of ontologies.
 // onDemand means that the database is loaded when a request needs it.
 func EvidenceCodes(ctx context.Context, db *genomedb.Database, onDemand bool) ([]string, error) {
 	// Any code of the Gene Ontology may occur in a deferred table. A download must not change the list.

@@ -142,14 +142,14 @@ func (t *Term) in(subset string) bool {
 	})
 }
 
-// Link is a term in a chart and its parents, keyed by relation type.
-type Link struct {
+// ChartEntry is a term in a chart and its parents, keyed by relation type.
+type ChartEntry struct {
 	*Term
 	Relations map[string][]*Term
 }
 
 // Chart returns all paths from a term to the roots, keyed by accession.
-func (r *Reader) Chart(ctx context.Context, t *Term, ontology *string) (map[string]Link, error) {
+func (r *Reader) Chart(ctx context.Context, t *Term, ontology *string) (map[string]ChartEntry, error) {
 	type step struct {
 		from, to int64
 		relation string
@@ -193,9 +193,9 @@ func (r *Reader) Chart(ctx context.Context, t *Term, ontology *string) (map[stri
 		return nil, err
 	}
 
-	chart := map[string]Link{}
+	chart := map[string]ChartEntry{}
 	for _, found := range terms {
-		chart[found.Accession] = Link{found, map[string][]*Term{}}
+		chart[found.Accession] = ChartEntry{found, map[string][]*Term{}}
 	}
 	for _, s := range steps {
 		if from, to := known[s.from], known[s.to]; from != nil && to != nil { // neither is obsolete

@@ -154,7 +154,7 @@ func (t *Track) xrefs(ctx context.Context, table string, c condition, names []st
 
 	objectType := strings.ToUpper(table[:1]) + table[1:]
 	return t.DB.Each(ctx, `SELECT o.ensembl_id, r.external_db_id, r.display_label, r.version FROM {`+table+`} x
-		JOIN `+t.DB.LinksOf(objectType)+` o ON o.ensembl_id = x.`+table+
+		JOIN `+t.DB.ObjectXrefsOf(objectType)+` o ON o.ensembl_id = x.`+table+
 		`_id AND o.ensembl_object_type = ? JOIN {xref} r ON r.xref_id = o.xref_id
 		WHERE`+c.text+"AND r.external_db_id IN ("+placeholders(len(dbs))+") ORDER BY o.object_xref_id",
 		append(append([]any{objectType}, c.args...), dbs...),

@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/sqltext"
 	"mirrornet/pkg/genome/reader/assembly"
-	"mirrornet/pkg/genome/reader/exonlink"
+	"mirrornet/pkg/genome/reader/exonlist"
 )
 
 // Structure holds a transcript's exons in reading order, and its canonical translation.
@@ -88,7 +88,7 @@ func (t *Track) loadStructures(ctx context.Context, c condition) ([]*Structure, 
 	}
 
 	ids := slices.Sorted(maps.Keys(byID))
-	err = exonlink.Each(ctx, t.DB, ids, exonColumns, readExon, func(transcript int64, exons []*Exon) {
+	err = exonlist.Each(ctx, t.DB, ids, exonColumns, readExon, func(transcript int64, exons []*Exon) {
 		byID[transcript].Exons = exons
 	})
 	if err != nil {

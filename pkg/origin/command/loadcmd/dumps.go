@@ -163,7 +163,7 @@ func explainFailedLoad(db string, err error) error {
 	resumable := statErr == nil && info.IsDir()
 	if folder.Is(db) {
 		work = filepath.Join(db, ".partial")
-		resumable = len(load.Unfinished(db)) > 0 && !errors.Is(err, folder.ErrBusy)
+		resumable = len(load.Unfinished(db)) > 0 && !errors.Is(err, folder.ErrLocked)
 	}
 
 	var malformed *mysqldump.Error

@@ -243,11 +243,11 @@ func TestVCFOfAFolder(t *testing.T) {
 	defer snapshot.Close()
 
 	databases := snapshot.Manifest.Databases
-	link := databases[slices.IndexFunc(databases, func(d manifest.Database) bool { return d.Linked != nil })].Linked
-	g.must(snapshot.VerifyLinked(t.Context(), link))
+	linked := databases[slices.IndexFunc(databases, func(d manifest.Database) bool { return d.Linked != nil })].Linked
+	g.must(snapshot.VerifyLinked(t.Context(), linked))
 
-	g.must(os.Truncate(inFolder, link.Size-1))
-	if snapshot.VerifyLinked(t.Context(), link) == nil {
+	g.must(os.Truncate(inFolder, linked.Size-1))
+	if snapshot.VerifyLinked(t.Context(), linked) == nil {
 		t.Error("a truncated VCF file is verified")
 	}
 }

@@ -95,7 +95,7 @@ func (d *dataset) summaryForLists(ctx context.Context) (*genetable.Summary, erro
 		listed.Analyses = expected.Analyses
 		listed.InterPro = expected.InterPro
 	}
-	if core.Defers(coregroup.GeneLinks) {
+	if core.Defers(coregroup.GeneObjectXrefs) {
 		listed.Databases = expected.Databases
 	}
 	if !d.loadsOnDemand() {

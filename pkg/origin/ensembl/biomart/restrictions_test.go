@@ -104,7 +104,7 @@ func TestTermsBelongToTheirTypeOfObjectUnlessNegated(t *testing.T) {
 			tables := slices.DeleteFunc(strings.Split(databases["homo_sapiens_core_115_1"], "\n\n"),
 				func(table string) bool { return strings.HasPrefix(table, "object_xref") })
 
-			// GO:0000002 has only a negated link, and GO:0000003 has one beside two others.
+			// GO:0000002 has only a negated object xref, and GO:0000003 has one beside two others.
 			databases["homo_sapiens_core_115_1"] = withRows(strings.Join(tables, "\n\n"), strings.ReplaceAll(
 				`object_xref (object_xref_id int, ensembl_id int, ensembl_object_type varchar(20), xref_id int, `+
 					`linkage_annotation varchar(255))

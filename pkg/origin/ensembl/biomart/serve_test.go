@@ -219,8 +219,8 @@ func wideGenome(t *testing.T, genes, records int) string {
 				rows = append(rows, fmt.Sprintf(`%d|%d|X%[1]d|X%[1]d|0|\N`, x+1, []int{1, 2, 5, 8}[x%4]))
 			}
 		case "object_xref":
-			for link := range genes * 4 * records {
-				rows = append(rows, fmt.Sprintf("%d|%d|Gene|%d", link+1, link%genes+1, link/genes+1))
+			for row := range genes * 4 * records {
+				rows = append(rows, fmt.Sprintf("%d|%d|Gene|%d", row+1, row%genes+1, row/genes+1))
 			}
 		default:
 			rows = []string{table}

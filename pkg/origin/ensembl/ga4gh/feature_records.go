@@ -101,10 +101,10 @@ func completeFeatures(ctx context.Context, genome *genomedb.Registry, core *feat
 			f.Type, f.SetID = term, releaseID(core.DB)
 		}
 	}
-	if err := linkGenes(ctx, core, byTable["gene"]); err != nil {
+	if err := relateGenes(ctx, core, byTable["gene"]); err != nil {
 		return err
 	}
-	return linkTranscripts(ctx, core, byTable["transcript"])
+	return relateTranscripts(ctx, core, byTable["transcript"])
 }
 
 // findTerm looks up a Sequence Ontology term. Without an ontology database, the result has only the name.
@@ -145,7 +145,7 @@ func addMetadata(ctx context.Context, core *feature.Reader, table string, list [
 	return nil
 }
 
-func linkGenes(ctx context.Context, core *feature.Reader, list []*gaFeature) error {
+func relateGenes(ctx context.Context, core *feature.Reader, list []*gaFeature) error {
 	var genes []*feature.Gene
 	for _, f := range list {
 		genes = append(genes, &feature.Gene{ID: f.row})
@@ -160,7 +160,7 @@ func linkGenes(ctx context.Context, core *feature.Reader, list []*gaFeature) err
 	return err
 }
 
-func linkTranscripts(ctx context.Context, core *feature.Reader, list []*gaFeature) error {
+func relateTranscripts(ctx context.Context, core *feature.Reader, list []*gaFeature) error {
 	var ids, geneIDs []string
 	for _, f := range list {
 		ids = append(ids, f.ID)

@@ -177,12 +177,12 @@ func chart(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	links, err := r.Chart(ctx, t, optional.Query(c, "ontology"))
+	chart, err := r.Chart(ctx, t, optional.Query(c, "ontology"))
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	out := make(map[string]map[string]any, len(links))
-	for accession, l := range links {
+	out := make(map[string]map[string]any, len(chart))
+	for accession, l := range chart {
 		out[accession] = map[string]any{"term": describe(l.Term)}
 		for kind, terms := range l.Relations {
 			out[accession][kind] = describeAll(terms)

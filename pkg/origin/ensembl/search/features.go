@@ -149,8 +149,8 @@ func (s *localSearch) findXref(ctx context.Context) error {
 	return err
 }
 
-// maxLinks limits the rows that are read for an external ID. A GO term has many thousands.
-const maxLinks = 300
+// maxObjectXrefs limits the rows that are read for an external ID. A GO term has many thousands.
+const maxObjectXrefs = 300
 
 func (s *localSearch) addXref(ctx context.Context, name string) error {
 	const query = `SELECT o.ensembl_object_type, o.ensembl_id FROM (SELECT xref_id FROM {xref} WHERE dbprimary_acc = ?
@@ -158,22 +158,22 @@ func (s *localSearch) addXref(ctx context.Context, name string) error {
 		UNION SELECT xref_id FROM {external_synonym} WHERE synonym = ?) n
 		CROSS JOIN {object_xref} o ON o.xref_id = n.xref_id LIMIT ?`
 
-	rows, links := featureRows{}, 0
-	err := s.core.Each(ctx, query, []any{name, name, name, maxLinks + 1}, func(scan func(...any) error) error {
+	rows, read := featureRows{}, 0
+	err := s.core.Each(ctx, query, []any{name, name, name, maxObjectXrefs + 1}, func(scan func(...any) error) error {
 		var objectType string
 		var row int64
 		err := scan(&objectType, &row)
 
 		table := resultType(strings.ToLower(objectType))
 		rows[table] = append(rows[table], row)
-		links++
+		read++
 		return err
 	})
 	if err != nil {
 		return err
 	}
 
-	if links > maxLinks { // the rows that were read depend on the database's plan
+	if read > maxObjectXrefs { // the rows that were read depend on the database's plan
 		s.note("Too many features refer to %s. The endpoint /xrefs/symbol lists them.", name)
 		return nil
 	}

@@ -178,7 +178,7 @@ func (p *Pacer) Finish(permit *Permit, resp *http.Response, refused bool, now ti
 		return p.pause.refused(resp, now, permit.Trial)
 	}
 
-	p.pause.busy = 0
+	p.pause.unavailable = 0
 	if permit.Trial {
 		p.pause = pause{}
 	}

@@ -20,11 +20,11 @@ const (
 // pause is the state after a refusal. No request is sent until it ends. One trial request then decides whether to
 // resume.
 type pause struct {
-	until  time.Time // zero if not paused
-	status int       // of the refusal
-	bans   int       // consecutive 403 responses
-	busy   int       // consecutive 503 responses with Retry-After
-	trying bool      // the trial request is running
+	until       time.Time // zero if not paused
+	status      int       // of the refusal
+	bans        int       // consecutive 403 responses
+	unavailable int       // consecutive 503 responses with Retry-After
+	trying      bool      // the trial request is running
 }
 
 // Refuses reports whether resp may mean that the server rejects all requests.
@@ -49,8 +49,8 @@ func (p *Pacer) Paused() (until time.Time, status int) {
 
 // refused starts or extends the pause. A request that was already in flight extends it only by a later Retry-After.
 func (p *pause) refused(resp *http.Response, now time.Time, trial bool) (begun bool) {
-	p.busy++
-	if resp.StatusCode == http.StatusServiceUnavailable && p.busy < 2 && !trial {
+	p.unavailable++
+	if resp.StatusCode == http.StatusServiceUnavailable && p.unavailable < 2 && !trial {
 		return false // a single 503 may concern one slow request
 	}
 

@@ -22,13 +22,13 @@ const (
 // GeneXrefs makes these tables from the file of object_xref. They are stored beside the record of loads, so that they
 // do not count for the fingerprint of a completed database.
 const (
-	GeneLinks  = "gene_links_1"  // the rows of genes
-	OtherLinks = "other_links_1" // a bit for each xref_id of the other rows, in blocks of 64
+	GeneObjectXrefs  = "gene_links_1"  // the rows of genes
+	OtherObjectXrefs = "other_links_1" // a bit for each xref_id of the other rows, in blocks of 64
 )
 
 var tables = map[string][]string{
 	"genes":    nil, // all other tables
-	GeneXrefs:  {GeneLinks},
+	GeneXrefs:  {GeneObjectXrefs},
 	Xrefs:      {"object_xref", "ontology_xref", "identity_xref"},
 	Exons:      {"exon", "exon_transcript", "transcript_attrib", "translation_attrib"},
 	DNA:        {"dna"},
@@ -55,7 +55,8 @@ func Covers(groups []string, names ...string) bool {
 var ofGenes = regexp.MustCompile(
 	`(?i)^(HGNC|VGNC|MGI|RGD|ZFIN_ID|Uniprot_gn|GeneCards|ArrayExpress|miRBase|(MIM_|TAIR_|DBASS).*|.*gene(_id)?)$`)
 
-// OfExternal guesses the group with the links of an external database. A wrong guess costs time, and changes no answer.
+// OfExternal guesses the group with the object xrefs of an external database. A wrong guess costs time, and changes no
+// answer.
 func OfExternal(name string) string {
 	if ofGenes.MatchString(name) {
 		return GeneXrefs

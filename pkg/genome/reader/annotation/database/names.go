@@ -61,8 +61,8 @@ func (s *Source) Named(ctx context.Context, name string) ([]annotation.Placed, e
 
 // manePartners returns Ensembl's transcripts that are identical to a RefSeq accession.
 func (s *Source) manePartners(ctx context.Context, accession string) ([]annotation.Placed, error) {
-	linked, err := s.named(ctx, s.core, accession)
-	return slices.DeleteFunc(linked, func(t annotation.Placed) bool { return !refseq.IsMANEPartner(t, accession) }), err
+	named, err := s.named(ctx, s.core, accession)
+	return slices.DeleteFunc(named, func(t annotation.Placed) bool { return !refseq.IsMANEPartner(t, accession) }), err
 }
 
 func isRefSeqMRNA(name string) bool {

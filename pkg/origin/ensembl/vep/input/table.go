@@ -147,7 +147,7 @@ func (r *tableReader) readOutsideTable(line ensembl.Line) (ensembl.Line, error) 
 		return r.readComment(line), nil
 	}
 
-	// Finding the layout reads far ahead, which would stall a client that waits for each result.
+	// Finding the layout reads far ahead, which would delay a client that waits for each result.
 	needsLayout := r.choice != nil || r.Offer != nil
 	if needsLayout && r.layout == nil {
 		r.layout = r.findLayout(line)
@@ -223,7 +223,7 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 		first = r.plainRowFor(t, line.Text)
 	}
 
-	// Reading ahead would stall a client that waits for each result, so only a row in doubt does it.
+	// Reading ahead would delay a client that waits for each result, so only a row in doubt does it.
 	if t.needFurtherRows(first) {
 		r.peek(judgedRows)
 	}

@@ -14,8 +14,8 @@ import (
 	"mirrornet/pkg/test/kit/fixture"
 )
 
-// The first link of a record has no evidence, and later ones have some or are negated.
-const markedLinks = `object_xref (object_xref_id int, ensembl_id int, ensembl_object_type varchar(20), xref_id int, ` +
+// The first object xref of a record has no evidence, and later ones have some or are negated.
+const markedRows = `object_xref (object_xref_id int, ensembl_id int, ensembl_object_type varchar(20), xref_id int, ` +
 	`linkage_annotation varchar(9))
 1|1|Transcript|4|\N
 2|2|Transcript|4|not
@@ -25,13 +25,14 @@ const markedLinks = `object_xref (object_xref_id int, ensembl_id int, ensembl_ob
 
 `
 
-// A whole genome's links are read from their records, if they fit in memory. The result is that of a list of genes.
-func TestLinksOfAWholeGenome(t *testing.T) {
+// A whole genome's object xrefs are read from their records, if they fit in memory. The result is that of a list of
+// genes.
+func TestObjectXrefsOfAWholeGenome(t *testing.T) {
 	tables, err := os.ReadFile("testdata/core.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := regexp.MustCompile(`(?s)object_xref \(.*?\n\n`).ReplaceAllLiteralString(string(tables), markedLinks)
+	text := regexp.MustCompile(`(?s)object_xref \(.*?\n\n`).ReplaceAllLiteralString(string(tables), markedRows)
 
 	fixture.OnGenomes(t, map[string]string{"homo_sapiens_core_115_1": text}, func(t *testing.T, g *genomedb.Registry) {
 		r := readerOf(t, g, "homo_sapiens")

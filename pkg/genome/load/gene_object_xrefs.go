@@ -16,22 +16,22 @@ import (
 	"mirrornet/pkg/protocol/manifest"
 )
 
-// A linkFilter keeps the rows of genes in the table object_xref. It notes which records the other rows link, so that
+// A geneFilter keeps the rows of genes in the table object_xref. It notes which records the other rows name, so that
 // readers can tell for which external databases the kept rows suffice.
-type linkFilter struct {
+type geneFilter struct {
 	objectType, record int             // the indexes of these columns
-	others             map[int64]int64 // the rows of [coregroup.OtherLinks]
+	others             map[int64]int64 // the rows of [coregroup.OtherObjectXrefs]
 }
 
 func (p *plannedDump) indexOf(table string) int {
 	return slices.IndexFunc(p.tables, func(t plannedTable) bool { return t.has && strings.EqualFold(t.Name, table) })
 }
 
-// planGeneLinks adds [coregroup.GeneLinks] to a plan that defers object_xref, and returns the size of its file. Once
-// the table is loaded it stays, because others lie behind its pages.
-func (p *plannedDump) planGeneLinks(deferred []string) int64 {
+// planGeneObjectXrefs adds [coregroup.GeneObjectXrefs] to a plan that defers object_xref, and returns the size of its
+// file. Once the table is loaded it stays, because others lie behind its pages.
+func (p *plannedDump) planGeneObjectXrefs(deferred []string) int64 {
 	at := p.indexOf("object_xref")
-	isNeeded := slices.Contains(deferred, coregroup.Xrefs) || p.earlier.has(coregroup.GeneLinks)
+	isNeeded := slices.Contains(deferred, coregroup.Xrefs) || p.earlier.has(coregroup.GeneObjectXrefs)
 	if at < 0 || !isNeeded {
 		return 0
 	}
@@ -43,16 +43,16 @@ func (p *plannedDump) planGeneLinks(deferred []string) int64 {
 	}
 
 	t.Table = new(*t.Table)
-	t.Name = coregroup.GeneLinks
+	t.Name = coregroup.GeneObjectXrefs
 	t.fingerprint = tableHash(p.dumpFolder, t)
-	t.links = &linkFilter{column("ensembl_object_type"), column("xref_id"), map[int64]int64{}}
+	t.geneFilter = &geneFilter{column("ensembl_object_type"), column("xref_id"), map[int64]int64{}}
 
 	p.tables = append(p.tables, t)
 	return max(t.file.size, 0)
 }
 
 // drops reports whether the current row is left out. A malformed one is kept for its error. f may be nil.
-func (f *linkFilter) drops(rows *mysqldump.Rows) bool {
+func (f *geneFilter) drops(rows *mysqldump.Rows) bool {
 	fields := rows.Fields()
 	if f == nil || rows.Unterminated() || min(f.objectType, f.record) < 0 || max(f.objectType, f.record) >= len(fields) {
 		return false
@@ -67,8 +67,8 @@ func (f *linkFilter) drops(rows *mysqldump.Rows) bool {
 	return true
 }
 
-// finish adds [coregroup.OtherLinks] to the objects of the filtered table.
-func (f *linkFilter) finish(file *sqlitefile.File, state *tableState) error {
+// finish adds [coregroup.OtherObjectXrefs] to the objects of the filtered table.
+func (f *geneFilter) finish(file *sqlitefile.File, state *tableState) error {
 	tree := file.Table()
 	for _, block := range slices.Sorted(maps.Keys(f.others)) {
 		row := []mysqldump.Value{{}, {Kind: mysqldump.IsInt, Int: f.others[block]}}
@@ -78,7 +78,7 @@ func (f *linkFilter) finish(file *sqlitefile.File, state *tableState) error {
 	}
 
 	root, err := tree.Finish()
-	const name = loadlog.Prefix + "." + coregroup.OtherLinks
+	const name = loadlog.Prefix + "." + coregroup.OtherObjectXrefs
 	state.Objects = append(state.Objects,
 		object{"table", name, root, "CREATE TABLE " + quote(name) + " (block INTEGER PRIMARY KEY, bits INTEGER)"})
 	return err
