@@ -252,7 +252,7 @@ func ownFolderIsOnlyAddedTo(d *downloadRig) {
 	j.end(0, "nothing is added to --db data")
 
 	for range 2 {
-		j = d.start("--db", "new/")
+		j = d.start("--db", "new")
 		j.ask("GET http://rest.ensembl.org/ontology/id/GO:0008150", "200 OK")
 		j.end(0)
 	}

@@ -11,7 +11,6 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/fingerprint"
-	"mirrornet/pkg/genome/genomedb/folder"
 )
 
 // ConvertConfig configures [Convert].
@@ -80,7 +79,7 @@ type convertedDatabase struct {
 }
 
 func openSingleFile(ctx context.Context, path string) (_ *singleFile, err error) {
-	if folder.Is(path) {
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return nil, fmt.Errorf("%s is a folder: name the single file that origin load made", path)
 	}
 

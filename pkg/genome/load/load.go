@@ -24,8 +24,8 @@ type Config struct {
 	// A dump holds table.sql (or one *.sql) and one TABLE.txt per table, each optionally gzipped. If there is a
 	// CHECKSUMS file, the files are verified. The folder has Ensembl's database name or the path species/kind.
 	From string
-	// DB is the data folder or the single SQLite file to create or extend. It is a folder if it names a directory or
-	// ends in a slash. An existing database of the same species and kind is replaced.
+	// DB is the data folder or the single SQLite file to create or extend. [folder.Is] tells which. An existing
+	// database of the same species and kind is replaced.
 	DB string
 	// Replace drops all databases that DB already has.
 	Replace bool

@@ -23,6 +23,41 @@ func must(t testing.TB, err error) {
 	}
 }
 
+func TestIs(t *testing.T) {
+	t.Chdir(t.TempDir())
+	must(t, os.Mkdir("old.db", 0o755))
+	must(t, os.WriteFile("genome", nil, 0o644))
+	must(t, os.Symlink("genome", "current"))
+
+	for path, want := range map[string]bool{
+		"": false,
+
+		// A new name is a folder, unless its last part says otherwise.
+		"data":               true,
+		"GRCh38.p14":         true,
+		"sqlite":             true,
+		"old.db/data":        true,
+		"ensembl.sqlite":     false,
+		"genome.sqlite3":     false,
+		"ensembl.sqlite.new": false,
+		"data/genome.db":     false,
+		"genome.db.tmp":      false,
+
+		// What exists keeps its kind.
+		"old.db":  true,
+		"genome":  false,
+		"current": false,
+
+		// A slash always asks for a folder.
+		"new.sqlite/": true,
+		"genome/":     true,
+	} {
+		if got := Is(path); got != want {
+			t.Errorf("Is(%q) = %t, want %t", path, got, want)
+		}
+	}
+}
+
 func wantError(t *testing.T, err error, want string) {
 	t.Helper()
 	if err == nil || !strings.Contains(err.Error(), want) {

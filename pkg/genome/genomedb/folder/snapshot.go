@@ -26,14 +26,25 @@ var (
 	ErrIncomplete = errors.New("the folder is incomplete")
 )
 
-// Is reports whether a path names a folder: it is a directory, or it ends in a slash.
+// Is reports whether a path names a data folder, and not a single file. It answers the same before and after a load has
+// created the path.
 func Is(path string) bool {
+	if path == "" {
+		return false
+	}
 	if strings.HasSuffix(path, "/") {
 		return true
 	}
 
+	// What exists keeps its kind, whatever its name.
 	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
+	if err == nil {
+		return info.IsDir()
+	}
+
+	// The extension need not come last: ensembl.sqlite.new is loaded in order to replace ensembl.sqlite.
+	name := filepath.Base(path)
+	return !strings.Contains(name, ".sqlite") && !strings.Contains(name, ".db")
 }
 
 // root is the absolute path of a folder, without symbolic links. A link may be changed while the folder is in use.

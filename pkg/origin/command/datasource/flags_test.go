@@ -49,7 +49,8 @@ func TestFlagsThatGoTogether(t *testing.T) {
 		{"--db d --release 115", "--release requires"},
 		{"--dsn-connections 2", "--dsn-connections requires"},
 		{"--dsn-password-file f", "--dsn-password-file requires"},
-		{"--db d --offer", "--offer requires"},
+		{"--db d.sqlite --offer", "--offer requires"},
+		{"--sample --offer", "--offer requires"},
 		{mirror + "--ga4gh-references f", "--ga4gh-references needs"},
 		{mirror + "--db d --ga4gh-references f --scores f --variant-files f --no-forward /VEP/,ld", ""},
 

@@ -53,10 +53,10 @@ TSV files, for BioMart; a pair of species needs the files of both.
 Loading a genome again replaces it. Its chains, homologies and VCF files stay,
 and the report names all that is dropped or changed.
 
---db is a data folder if it is a directory or ends in /. Any other name is a
-single genome file, which is larger and is rewritten by each load. The data in
---db changes only when the load is complete, and its other databases stay.
-"origin data" manages a folder.
+A new --db becomes a data folder, which "origin data" manages. If its last part
+contains .sqlite or .db and no / follows, it becomes a single genome file, which
+is larger and is rewritten by each load. An existing --db keeps its kind. Its
+data changes only when the load is complete, and its other databases stay.
 
 The load stops at the start if its estimated disk space is not free. After an
 interruption or an error, run the same command: downloads and dumps resume.`,

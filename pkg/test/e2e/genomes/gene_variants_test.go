@@ -164,7 +164,7 @@ func TestGeneVariantsOfFiftyGenes(t *testing.T) {
 	folder := realFile(t, "human-chr22")
 	t.Parallel()
 
-	s := serveConfig(t, load.GenomeConfig{DB: filepath.Join(t.TempDir(), "data"), Species: species, Assembly: assembly,
+	s := serveConfig(t, load.GenomeConfig{DB: t.TempDir() + "/genome.sqlite", Species: species, Assembly: assembly,
 		Annotation: filepath.Join(folder, "ensembl111.gtf.gz"), FASTA: filepath.Join(folder, "genome.fa.gz"),
 		Variants: filepath.Join(folder, "hg002.vcf.gz"), Release: 111})
 
@@ -213,7 +213,7 @@ func serveMadeGenes(t *testing.T, records ...string) server {
 1 . exon 190 240 . - . Parent=nt
 `
 	tabs := strings.NewReplacer(" ", "\t")
-	config := load.GenomeConfig{DB: filepath.Join(t.TempDir(), "data"), Species: species, Assembly: assembly,
+	config := load.GenomeConfig{DB: t.TempDir() + "/genome.sqlite", Species: species, Assembly: assembly,
 		Release: 115, Annotation: writeFile(t, "genes.gff3", tabs.Replace(rows)),
 		FASTA: writeFile(t, "genome.fa", ">1\n"+string(bases)+"\n")}
 
@@ -343,7 +343,7 @@ func TestMirrorAsksAroundTheExonsOfALongGene(t *testing.T) {
 		vcf += fmt.Sprintf("1\t%d\tdeep%d\tA\tC\t.\t.\t.\n", i*step+step/2, i)
 	}
 
-	s := serveConfig(t, load.GenomeConfig{DB: filepath.Join(t.TempDir(), "data"), Species: species, Assembly: assembly,
+	s := serveConfig(t, load.GenomeConfig{DB: t.TempDir() + "/genome.sqlite", Species: species, Assembly: assembly,
 		Release: 115, Annotation: writeFile(t, "genes.gff3", rows), Variants: writeFile(t, "known.vcf", vcf),
 		FASTA: writeFile(t, "genome.fa", ">1\n"+strings.Repeat("A", exons*step)+"\n")})
 	checkGeneTable(t, s, species, "g")

@@ -76,7 +76,7 @@ func writeGenome(t *testing.T, genes int) string {
 	return file
 }
 
-// loadGenome loads a genome into a new file or, if name ends in a slash, into a new folder. It returns the path.
+// loadGenome loads a genome into a new folder or single file of that name. It returns the path.
 func loadGenome(t *testing.T, name, annotationFile, fasta string) string {
 	c := load.GenomeConfig{DB: t.TempDir() + "/" + name, Annotation: annotationFile, FASTA: fasta, Species: testSpecies,
 		Assembly: "Test1"}
@@ -216,7 +216,7 @@ func TestStoredModels(t *testing.T) {
 	const genes = 20
 	gff3 := writeGenome(t, genes)
 	path := loadGenome(t, "folder/", gff3, "")
-	folder, file := open(t, path), open(t, loadGenome(t, "file", gff3, ""))
+	folder, file := open(t, path), open(t, loadGenome(t, "file.sqlite", gff3, ""))
 
 	t.Run("equal the tables", func(t *testing.T) {
 		hasModels(t, folder, testSpecies)
@@ -296,7 +296,7 @@ func TestStoredModelsOfRealGenomes(t *testing.T) {
 			folder := open(t, loadGenome(t, "folder/", annotationFile, fasta))
 			hasModels(t, folder, testSpecies)
 
-			if compareSources(t, folder, open(t, loadGenome(t, "file", annotationFile, fasta)), testSpecies) == 0 {
+			if compareSources(t, folder, open(t, loadGenome(t, "file.sqlite", annotationFile, fasta)), testSpecies) == 0 {
 				t.Error("there are no transcripts")
 			}
 		})

@@ -20,7 +20,7 @@ func TestReadingInOrder(t *testing.T) {
 	const genes = 3000 // their sequence is longer than one queried index
 	gff3 := writeGenome(t, genes)
 
-	for _, name := range []string{"folder/", "file"} {
+	for _, name := range []string{"folder/", "file.sqlite"} {
 		reg := open(t, loadGenome(t, name, gff3, ""))
 		growth := func(work func()) int64 {
 			before, _ := memory.Usage()
