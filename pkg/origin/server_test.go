@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/origin/ensembl"
-	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/transport/fastpath"
 )
 
@@ -191,12 +190,5 @@ func TestListenErrors(t *testing.T) {
 		if _, err := Listen(cfg); err == nil {
 			t.Errorf("%s: listens", name)
 		}
-	}
-}
-
-// The upstream timeout must be shorter than the write timeout. Otherwise the client would get no response.
-func TestUpstreamTime(t *testing.T) {
-	if upstream.FetchTime > writeTimeout-5*time.Second {
-		t.Errorf("upstream timeout %s, write timeout %s", upstream.FetchTime, writeTimeout)
 	}
 }

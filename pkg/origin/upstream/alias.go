@@ -32,7 +32,7 @@ var speciesQueries = []string{"", "division=", "division=EnsemblPlants", "divisi
 // StoreSpecies makes a mirror fetch the server's list of species, unless it is stored. In an outage, the list tells
 // which names mean the same species.
 func (t *Transport) StoreSpecies(ctx context.Context) {
-	if t.mirror == nil || t.Down() {
+	if t.Down() {
 		return
 	}
 
@@ -43,7 +43,7 @@ func (t *Transport) StoreSpecies(ctx context.Context) {
 }
 
 // listCall returns the call for a list of species.
-func (m *mirror) listCall(ctx context.Context, query string) (*mirrorCall, *http.Request) {
+func (m *mirror) listCall(ctx context.Context, query string) (*call, *http.Request) {
 	address := *m.URL
 	address.Path = speciesPath
 	address.RawPath = ""
@@ -52,13 +52,13 @@ func (m *mirror) listCall(ctx context.Context, query string) (*mirrorCall, *http
 	r := &http.Request{Method: http.MethodGet, URL: &address, Header: http.Header{"Accept": {apispec.JSON}}}
 	r = r.WithContext(ctx)
 
-	plain, _ := m.transport.newCall(r) // only a body can fail
-	return m.accept(plain), r
+	c, _ := m.transport.newCall(r) // only a body can fail
+	return c.under(m.transport.Release()), r
 }
 
 // answerUnderAnyName is like answer. If the server fails or is slow, a response that is stored under another name of
 // the request's species will do.
-func (c *mirrorCall) answerUnderAnyName(r *http.Request) (*http.Response, error) {
+func (c *call) answerUnderAnyName(r *http.Request) (*http.Response, error) {
 	if c.endpoint == nil || c.NoFallback || c.canonical.Request.Value(speciesParam) == "" {
 		return c.answer(r)
 	}
@@ -88,7 +88,7 @@ func (c *mirrorCall) answerUnderAnyName(r *http.Request) (*http.Response, error)
 	return stored, nil
 }
 
-func (c *mirrorCall) isStored(r *http.Request) bool {
+func (c *call) isStored(r *http.Request) bool {
 	stored := c.stored(r)
 	if stored != nil {
 		stored.Body.Close()
@@ -97,7 +97,7 @@ func (c *mirrorCall) isStored(r *http.Request) bool {
 }
 
 // storedUnderAlias returns the stored response to c with another name of its species, or nil.
-func (c *mirrorCall) storedUnderAlias(r *http.Request) *http.Response {
+func (c *call) storedUnderAlias(r *http.Request) *http.Response {
 	written := c.canonical.Request.Value(speciesParam)
 
 	for _, name := range c.mirror.namesOf(r.Context(), written) {
@@ -112,7 +112,7 @@ func (c *mirrorCall) storedUnderAlias(r *http.Request) *http.Response {
 }
 
 // withSpecies returns a copy of c that names its species otherwise. It suits only a look into the store.
-func (c *mirrorCall) withSpecies(name string) *mirrorCall {
+func (c *call) withSpecies(name string) *call {
 	req := c.canonical.Request
 
 	if req.Path[speciesParam] != "" {
@@ -129,11 +129,11 @@ func (c *mirrorCall) withSpecies(name string) *mirrorCall {
 	other := c.withoutKey()
 	other.canonical.Request, other.canonical.Target = req, req.Target()
 	other.name = canonicalName(other.canonical)
-	return c.mirror.guarded(other, c.release)
+	return other.under(c.release)
 }
 
 // stored returns the stored response to c, however old it is, or nil.
-func (c *mirrorCall) stored(r *http.Request) *http.Response {
+func (c *call) stored(r *http.Request) *http.Response {
 	ctx, mode := r.Context(), r.Header.Get(header.Elements)
 
 	if b := c.newBatch(); b != nil && !b.isStoredWhole(ctx) {
@@ -154,7 +154,7 @@ func (c *mirrorCall) stored(r *http.Request) *http.Response {
 	case mode == elements.Part && c.Method == http.MethodPost:
 		return declined(r)
 	}
-	return c.transport.reply(r, c.call, httpcache.Result{Response: found.Hit(underAlias)})
+	return c.transport.reply(r, c, httpcache.Result{Response: found.Hit(underAlias)})
 }
 
 // namesOf returns all names of a species, according to the first stored list that has it.

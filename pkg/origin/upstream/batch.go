@@ -21,7 +21,7 @@ const maxRounds = 3
 // batch builds the response to a POST from stored elements, and asks the server only for the others.
 type batch struct {
 	*gather.Job
-	whole *mirrorCall
+	whole *call
 	rule  *batches.Rule
 }
 
@@ -39,7 +39,7 @@ func (u *unsplit) Close() error {
 }
 
 // newBatch returns nil if c cannot be split.
-func (c *mirrorCall) newBatch() *batch {
+func (c *call) newBatch() *batch {
 	if c.endpoint == nil || c.Method != http.MethodPost || !c.mirror.knownRelease.Load().known {
 		return nil
 	}
@@ -58,7 +58,7 @@ func (c *mirrorCall) newBatch() *batch {
 }
 
 // answer makes one attempt to answer r, from its elements if it can.
-func (c *mirrorCall) answer(r *http.Request) (*http.Response, error) {
+func (c *call) answer(r *http.Request) (*http.Response, error) {
 	mode := r.Header.Get(header.Elements)
 
 	if b := c.newBatch(); b != nil && !b.isStoredWhole(r.Context()) {
@@ -71,7 +71,7 @@ func (c *mirrorCall) answer(r *http.Request) (*http.Response, error) {
 	if mode == elements.Part && c.Method == http.MethodPost && c.Key != "" {
 		return declined(r), nil
 	}
-	return c.transport.serve(r, c.call)
+	return c.transport.serve(r, c)
 }
 
 // declined returns the response that makes an edge ask for the whole batch.
@@ -156,7 +156,7 @@ func (b *batch) fetch(ctx context.Context, results *gather.Results, wanted []int
 func (b *batch) passOn(r *http.Request, other *unsplit, mode string) (*http.Response, error) {
 	t, res := b.whole.transport, other.result
 	if httpcache.Unusable(res.Entry.Status) {
-		return t.reply(r, b.whole.call, res), nil
+		return t.reply(r, b.whole, res), nil
 	}
 
 	if other.sameRequest && res.Stream == nil {
@@ -168,7 +168,7 @@ func (b *batch) passOn(r *http.Request, other *unsplit, mode string) (*http.Resp
 		res.Close()
 		return nil, gather.ErrWhole
 	}
-	return t.reply(r, b.whole.call, res), nil
+	return t.reply(r, b.whole, res), nil
 }
 
 // keepWhole stores a response under the key of the whole batch.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
@@ -22,6 +21,7 @@ import (
 type call struct {
 	httpcache.Request
 	transport *Transport
+	mirror    *mirror
 	request   *http.Request
 	// endpoint is kept out of Request, because the edges in front of this server confirm 404 responses.
 	endpoint  *apispec.Endpoint
@@ -31,32 +31,19 @@ type call struct {
 	oneShot   bool   // the body is too long to keep
 	name      string // of the response; it is empty if the request bypasses the cache
 
-	// A mirror replaces the remaining fields.
-
-	guard     guard
+	release   Release // see [call.under]
 	sources   httpcache.Sources
 	transient bool // the response is shared, but not stored
+	// part is set if the request is for some elements of a batch. They are stored in place of its response.
+	part *part
 }
 
-// guard adds a mirror's rules to a fetch.
-type guard interface {
-	// beforeFetch returns when the API may be asked.
-	beforeFetch(context.Context) error
-	// afterFetch may edit a response that could be stored. It returns an error if the client must not get it.
-	afterFetch(ctx context.Context, o outcome, began time.Time) error
-	// outdated reports whether the keys have changed since the request arrived.
-	outdated() bool
-}
+// uncatalogued begins the name of a response outside the catalogue. The keys in stored folders have it.
+const uncatalogued = "0 "
 
-type unguarded struct{}
-
-func (unguarded) beforeFetch(context.Context) error                    { return nil }
-func (unguarded) afterFetch(context.Context, outcome, time.Time) error { return nil }
-func (unguarded) outdated() bool                                       { return false }
-
-// newCall builds the canonical request and names its response.
+// newCall builds the canonical request and names its response. The call has no key before [call.under].
 func (t *Transport) newCall(r *http.Request) (*call, error) {
-	c := &call{transport: t, request: r, arrival: t.now(), guard: unguarded{},
+	c := &call{transport: t, mirror: t.mirror, request: r, arrival: t.now(),
 		sources: httpcache.Sources{State: httpcache.MayBeSlow, Patience: staleAfter}}
 	c.Request = httpcache.Request{Kind: httpcache.Upstream, Policy: httpcache.Upstream.Policy(),
 		Method: r.Method, ClientHeader: r.Header}
@@ -67,26 +54,25 @@ func (t *Transport) newCall(r *http.Request) (*call, error) {
 	if r.Header.Get("Authorization") != "" {
 		return c, nil
 	}
-	if t.keys != nil {
-		if canonical, ok := t.keys.Canonical(r, c.Body); ok && !canonical.Unsafe {
-			c.name = canonical.Key
-			c.canonical = canonical
-			c.endpoint = canonical.Endpoint
-			c.callback = canonical.Callback
 
-			if r.Method == http.MethodPost {
-				c.Policy.StoreUnsafe, c.Body = true, canonical.Body
-			} else {
-				c.Method = http.MethodGet
-			}
+	if canonical, ok := t.keys.Canonical(r, c.Body); ok && !canonical.Unsafe {
+		c.name = canonicalName(canonical)
+		c.canonical = canonical
+		c.endpoint = canonical.Endpoint
+		c.callback = canonical.Callback
 
-			c.Policy.StaleIfError = max(c.Policy.StaleIfError, c.endpoint.Freshness.StaleFor())
-			return c, nil
+		if r.Method == http.MethodPost {
+			c.Policy.StoreUnsafe, c.Body = true, canonical.Body
+		} else {
+			c.Method = http.MethodGet
 		}
+
+		c.Policy.StaleIfError = max(c.Policy.StaleIfError, c.endpoint.Freshness.StaleFor())
+		return c, nil
 	}
+
 	if r.Method == http.MethodGet && r.Header.Get("Range") == "" {
-		c.name = strconv.FormatUint(t.changes.Load(), 10) + " " + cachekey.Plain(r) + "\n" +
-			rfc9111.VaryKey(negotiated, r.Header)
+		c.name = uncatalogued + cachekey.Plain(r) + "\n" + rfc9111.VaryKey(negotiated, r.Header)
 		c.KeyHeaders = negotiated
 		c.request = r.Clone(r.Context())
 		for _, name := range [...]string{"If-None-Match", "If-Modified-Since", "Accept-Encoding"} {
@@ -119,7 +105,7 @@ func (c *call) prepare() error {
 	switch {
 	case c.Method == http.MethodPost:
 		c.Header.Set("Content-Type", apispec.JSON)
-	case c.transport.sender.formatByContentType && oneFormat:
+	case oneFormat:
 		c.Header.Set("Content-Type", canonical.Accept)
 	}
 

@@ -138,9 +138,7 @@ func (s *sender) ping(server *url.URL) (_ outcome, failed bool) {
 	o, err := s.probe(s.lifetime, func() *job {
 		ping := ownJob(server, http.MethodGet, &url.URL{Path: pingPath})
 		ping.kind, ping.urgent = monitor.Ping, true
-		if s.pingsJSON { // another API may have no such path, and respond with a page
-			ping.endpoint, ping.format = "ping", apispec.JSON
-		}
+		ping.endpoint, ping.format = "ping", apispec.JSON
 		return ping
 	})
 	o.discard()

@@ -1,4 +1,4 @@
-package upstream_test
+package upstream
 
 import (
 	"bytes"
@@ -11,8 +11,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"mirrornet/pkg/origin/upstream"
 )
 
 // slowAPI is an in-memory API that takes a second to respond.
@@ -46,7 +44,7 @@ func (b countedBody) Close() error {
 }
 
 // overlap sends n identical requests concurrently.
-func overlap(ctx context.Context, tr *upstream.Transport, n int) {
+func overlap(ctx context.Context, tr *Transport, n int) {
 	var clients sync.WaitGroup
 	for range n {
 		clients.Go(func() {
@@ -61,7 +59,7 @@ func overlap(ctx context.Context, tr *upstream.Transport, n int) {
 func TestRequestsCollapseAfterAnUnstorableResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		api := &slowAPI{status: 400, cacheControl: "no-store"}
-		tr := upstream.New(upstream.Config{Base: api})
+		tr := newMirror(t, Config{Base: api})
 		overlap(t.Context(), tr, 1)
 		api.status, api.cacheControl = 200, "max-age=60"
 		overlap(t.Context(), tr, 3)
@@ -74,7 +72,7 @@ func TestRequestsCollapseAfterAnUnstorableResponse(t *testing.T) {
 func TestBackgroundRevalidationKeepsContextValues(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		api := &slowAPI{status: 200, cacheControl: "max-age=60, stale-while-revalidate=600"}
-		tr := upstream.New(upstream.Config{Base: api})
+		tr := newMirror(t, Config{Base: api})
 		for range 2 {
 			overlap(context.WithValue(t.Context(), traceKey{}, true), tr, 1)
 			time.Sleep(2 * time.Minute)
@@ -90,7 +88,7 @@ func TestAbandonedLongBodyIsClosed(t *testing.T) {
 		api := &slowAPI{status: 200, body: make([]byte, 17<<20)}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 		defer cancel()
-		overlap(ctx, upstream.New(upstream.Config{Base: api}), 1)
+		overlap(ctx, newMirror(t, Config{Base: api}), 1)
 		time.Sleep(time.Minute)
 		if api.closed.Load() == 0 {
 			t.Error("the API's response body is still open")

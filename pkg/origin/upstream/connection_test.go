@@ -33,8 +33,7 @@ func TestSilentHTTP2ConnectionIsReplaced(t *testing.T) {
 			return n.Host(fmt.Sprint("mirror-", opened.Add(1))).Dial(ctx, network, address)
 		}
 
-		transport := New(Config{Base: base, Catalogue: index(t), Timeout: DefaultTimeout})
-		defer transport.Close()
+		transport := newMirror(t, Config{Base: base})
 
 		if status := get(t, transport, "/thing/slow").StatusCode; status != http.StatusOK || opened.Load() != 1 {
 			t.Fatalf("a slow answer: status %d on %d connections", status, opened.Load())

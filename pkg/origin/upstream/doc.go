@@ -1,10 +1,11 @@
-// Package upstream caches an existing API. It provides an http.RoundTripper that follows RFC 9111, and a handler that
-// serves through it.
+// Package upstream mirrors an Ensembl REST server. It provides an http.RoundTripper that caches by RFC 9111, and a
+// handler that serves through it.
 //
 // A request passes through these files:
 //
 //	handler.go    takes it from a client
-//	transport.go  looks in the cache; call.go builds the key from the endpoint catalogue
+//	transport.go  makes it a call, and call.go names its response by the endpoint catalogue
+//	mirror.go     puts it under the server's release, which follow.go and release.go know
 //	get.go        serves what is stored, or shares a fetch
 //	fetch.go      fetches a miss, also after its client has left
 //	send.go       waits for a turn in the queue, and repeats a read after a passing error
@@ -12,8 +13,7 @@
 //	exchange.go   makes one attempt; redirect.go follows a moved API, and outcome.go describes a failure
 //	long.go       serves a long body while it arrives, and passes on a range that misses
 //
-// check.go pings an API that seems to fail. With [Config.Mirror], mirror.go wraps this transport. Entries then belong
-// to the API's release (follow.go, release.go), and trust.go decides what may be stored. batch.go builds a batch with
+// check.go pings an API that seems to fail, and trust.go decides what may be stored. batch.go builds a batch with
 // package gather; part.go asks for its missing elements, and join.go responds. In an outage, alias.go looks for a
 // response under the other names of the species, and purged.go ends the wait of a request that may not get one.
 //
@@ -33,8 +33,8 @@
 //
 // # Decisions
 //
-// Only a mirror stores batches by element, answers a full queue with 429, and combines GETs. These rely on how
-// Ensembl's server and its clients behave. The packages below this one explain the pacing, the batches and the API's
+// The mirror relies on how Ensembl's server and its clients behave: it stores batches by element, answers a full queue
+// with 429, and combines GETs. The packages pace, batches and monitor explain the pacing, the batches and the API's
 // state.
 //
 // If the API refuses requests (429 or 403), all requests pause, and no client sees the refusal.

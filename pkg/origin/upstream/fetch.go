@@ -24,7 +24,7 @@ type fetching struct {
 
 // send is the cache's [httpcache.Sender].
 func (c *call) send(flight context.Context, r fetch.Request) (*fetch.Answer, error) {
-	if err := c.guard.beforeFetch(flight); err != nil {
+	if err := c.beforeFetch(flight); err != nil {
 		return nil, err
 	}
 
@@ -87,7 +87,7 @@ func (c *call) fetch(flight context.Context, f *fetching, header http.Header) (_
 		h.Set("ETag", elements.MirrorTag(h.Get("Content-Type"), identity))
 	}
 
-	if err := c.guard.afterFetch(ctx, o, f.began); err != nil {
+	if err := c.afterFetch(ctx, o, f.began); err != nil {
 		resp.Body.Close()
 		return nil, err
 	}

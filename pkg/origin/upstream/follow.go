@@ -52,8 +52,8 @@ type follower struct {
 	checks checker
 }
 
-func newFollower(c MirrorConfig) *follower {
-	f := &follower{MirrorConfig: c}
+func newFollower(c MirrorConfig, t *Transport) *follower {
+	f := &follower{MirrorConfig: c, transport: t}
 
 	start := knownRelease{Release: c.Release, known: c.Release.Name != "" || c.Offline}
 	start.inherited = c.Inherited && start.known && c.Pinned == ""

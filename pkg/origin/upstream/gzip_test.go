@@ -34,7 +34,7 @@ func TestGzipOfTheAPIIsKept(t *testing.T) {
 	})
 
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
-		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		f := newFront(t, n, a, Config{})
 		for _, target := range []string{"/thing/x", "/thing/x", "/uncatalogued", "/uncatalogued"} {
 			w := f.request("GET", target, "", "Accept-Encoding", "gzip, zstd")
 			if w.Header().Get("Content-Encoding") != "gzip" || !bytes.Equal(w.Body.Bytes(), sent.Bytes()) {
@@ -70,7 +70,7 @@ func TestFileKeepsItsOwnCompression(t *testing.T) {
 	})
 
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
-		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		f := newFront(t, n, a, Config{})
 		for target, want := range map[string]string{
 			"/calls.vcf.gz.tbi": file.String(),
 			"/index":            file.String(),
@@ -92,7 +92,7 @@ func TestHeadIsNegotiatedLikeGet(t *testing.T) {
 	})
 
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
-		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		f := newFront(t, n, a, Config{})
 		tag := f.request("GET", "/thing/x", "").Header().Get("Etag")
 
 		for _, fields := range [][]string{nil, {"Accept-Encoding", "gzip"}, {"If-None-Match", tag}} {

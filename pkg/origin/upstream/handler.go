@@ -134,17 +134,16 @@ func (h *handler) write(w http.ResponseWriter, r *http.Request, resp *http.Respo
 }
 
 func (h *handler) fail(w http.ResponseWriter, r *http.Request, err error) {
-	status, text := http.StatusBadGateway, "the upstream API sent an invalid response; try again"
-	netErr, isNetError := errors.AsType[net.Error](err)
-	_, isOpError := errors.AsType[*net.OpError](err)
-
-	switch {
-	case r.Context().Err() != nil && !errors.Is(r.Context().Err(), context.DeadlineExceeded):
+	if r.Context().Err() != nil && !errors.Is(r.Context().Err(), context.DeadlineExceeded) {
 		return // the client has disconnected
-	case errors.Is(err, context.DeadlineExceeded), isNetError && netErr.Timeout():
+	}
+
+	// Any error counts as an outage, because HTTP/2 has errors of its own.
+	status, text := http.StatusServiceUnavailable, "the upstream API is unreachable; try again"
+
+	netErr, isNetError := errors.AsType[net.Error](err)
+	if errors.Is(err, context.DeadlineExceeded) || (isNetError && netErr.Timeout()) {
 		status, text = http.StatusGatewayTimeout, "the upstream API timed out; try again"
-	case isOpError, errors.Is(err, io.EOF), h.Transport.sender.anyErrorIsOutage: // HTTP/2 has errors of its own
-		status, text = http.StatusServiceUnavailable, "the upstream API is unreachable; try again"
 	}
 	h.Logger.Warn("upstream failed", "endpoint", h.Transport.endpointOf(r), "error", redact.Cause(err))
 

@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"os"
 	"strings"
 	"testing"
@@ -30,20 +29,18 @@ type scripted struct {
 	body   string
 	err    error
 
-	asked []*http.Request // without pings
+	asked []*http.Request // without pings and checks of the release
 	sent  []int           // the length of each one's body
 }
 
 func withScript(t *testing.T, c Config, test func(*scripted)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &scripted{T: t, status: 200, header: http.Header{}, body: "{}"}
-		c.Base, c.Catalogue = s, index(t)
-		s.transport = New(c)
-		s.Handler = NewHandler(HandlerConfig{URL: &url.URL{Scheme: "http", Host: "api.test"}, Transport: s.transport})
+		c.Base = s
+		s.transport = newMirror(t, c)
+		s.front = *frontOf(s.transport)
 
 		test(s)
-		s.transport.Close()
-		time.Sleep(time.Minute) // checks end
 	})
 }
 
@@ -78,6 +75,7 @@ func wantFields(t *testing.T, w *httptest.ResponseRecorder, status int, fields .
 
 func TestHeadersThroughTheLifeOfAResponse(t *testing.T) {
 	withScript(t, Config{}, func(s *scripted) {
+		s.body = "42" // an empty answer would be fresh only as long as "not found"
 		ask := func() *httptest.ResponseRecorder { return s.request("GET", "/thing/x", "") }
 		wantFields(s.T, ask(), 200, "Cache-Status", "origin; fwd=uri-miss; fwd-status=200; stored", "Age", "",
 			"Cache-Control", "public, max-age=60, stale-if-error=3600", "Access-Control-Allow-Origin", "*",
@@ -206,7 +204,7 @@ func TestWhatSharesAStoredResponse(t *testing.T) {
 			{"GET", "/thing/x", nil, true},
 			{"GET", "/thing/x", []string{"Authorization", "Basic eDp5"}, true},
 			{"DELETE", "/file", nil, true},
-			{"GET", "/file", nil, true},
+			{"GET", "/file", nil, false}, // no client can empty the mirror
 			{"GET", "/thing/x", nil, false},
 		} {
 			s.asked = nil
@@ -242,7 +240,7 @@ func TestLongUploadArrivesWholeAndIsSentOnce(t *testing.T) {
 
 func TestStatusForAFailureOfTheNetwork(t *testing.T) {
 	for err, status := range map[error]int{
-		errors.New("malformed"):                 502,
+		errors.New("malformed"):                 503,
 		io.EOF:                                  503,
 		&net.OpError{Err: errors.New("denied")}: 503,
 		os.ErrDeadlineExceeded:                  504,
@@ -314,8 +312,8 @@ func TestRetryAfterIsRoundedUp(t *testing.T) {
 func TestRateLimitIsPassedOnAsAWait(t *testing.T) {
 	withScript(t, Config{}, func(s *scripted) {
 		s.status, s.header = 429, http.Header{"Retry-After": {"90"}}
-		wantFields(s.T, s.request("GET", "/thing/x", ""), 503, "Retry-After", "90", "Cache-Control", "no-store")
-		if stats := s.transport.QueueStats(); stats != (QueueStats{Sent: 1, TurnedAway: 1}) || s.transport.Down() {
+		wantFields(s.T, s.request("GET", "/thing/x", ""), 429, "Retry-After", "90", "Cache-Control", "no-store")
+		if stats := s.transport.QueueStats(); stats != (QueueStats{Sent: 2, TurnedAway: 1}) || s.transport.Down() {
 			t.Errorf("%+v", stats)
 		}
 	})
@@ -365,7 +363,7 @@ func TestMirrorRemembersOnlyAMoveOfTheWholeAPI(t *testing.T) {
 		api, {scheme: "http", host: api.host, prefix: api.prefix},
 		{scheme: api.scheme, host: "other.test", prefix: api.prefix}, {scheme: api.scheme, host: api.host},
 	} {
-		l := location{movesAsWhole: true}
+		var l location
 		l.remember(route{"old", releasePath}, api)
 		l.remember(route{"old", "e"}, to)
 		if _, remembered := l.moved[route{"old", "e"}]; remembered != (to == api) {

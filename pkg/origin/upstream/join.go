@@ -32,7 +32,7 @@ func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (
 
 	for _, element := range results.Elements {
 		if element.Response != nil && element.FromStore {
-			c.transport.noteServed(c.call, element.Entry)
+			c.transport.noteServed(c, element.Entry)
 		}
 	}
 
@@ -76,7 +76,7 @@ func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (
 	if mode == elements.Part {
 		return nil, gather.ErrWhole
 	}
-	resp = c.transport.reply(r, c.call, httpcache.Result{Response: &httpcache.Response{Entry: joined, Stored: true}})
+	resp = c.transport.reply(r, c, httpcache.Result{Response: &httpcache.Response{Entry: joined, Stored: true}})
 	return withStatus(resp, results), nil
 }
 

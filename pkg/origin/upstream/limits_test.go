@@ -49,16 +49,16 @@ func (l *limited) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestPaceStaysUnderTheAnnouncedLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		api := &limited{limit: 10, period: 10 * time.Second}
-		tr := New(Config{Base: api, Catalogue: index(t)})
+		tr := newMirror(t, Config{Base: api})
 		good, told := 0, 0
 		for i := range 100 {
 			switch resp := get(t, tr, "/thing/"+strconv.Itoa(i)); resp.StatusCode {
 			case 200:
 				good++
-			case 503:
+			case 429:
 				told++
 				if resp.Header.Get("Retry-After") == "" {
-					t.Fatal("503 without Retry-After")
+					t.Fatal("429 without Retry-After")
 				}
 				<-time.After(time.Second)
 			default:
@@ -75,7 +75,7 @@ func TestPaceStaysUnderTheAnnouncedLimit(t *testing.T) {
 func TestUnannouncedLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		api := &limited{limit: 2, period: time.Second, silent: true}
-		tr := New(Config{Base: api, Catalogue: index(t)})
+		tr := newMirror(t, Config{Base: api})
 		for i := range 20 {
 			if resp := get(t, tr, "/thing/"+strconv.Itoa(i)); resp.StatusCode != 200 {
 				t.Errorf("request %d: %d", i, resp.StatusCode)
@@ -84,10 +84,10 @@ func TestUnannouncedLimit(t *testing.T) {
 	})
 }
 
-func TestLongLimitGivesStaleOr503(t *testing.T) {
+func TestLongLimitGivesStaleOr429(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		api := &limited{limit: 1, period: time.Hour, silent: true}
-		tr := New(Config{Base: api, Catalogue: index(t)})
+		tr := newMirror(t, Config{Base: api})
 		get(t, tr, "/thing/kept")
 		<-time.After(2 * time.Minute) // past its freshness
 		if resp := get(t, tr, "/thing/kept"); resp.StatusCode != 200 ||
@@ -97,7 +97,7 @@ func TestLongLimitGivesStaleOr503(t *testing.T) {
 		begin := time.Now()
 		resp := get(t, tr, "/thing/new")
 		after, _ := strconv.Atoi(resp.Header.Get("Retry-After"))
-		if resp.StatusCode != 503 || after < 3000 || time.Since(begin) > 2*time.Second {
+		if resp.StatusCode != 429 || after < 3000 || time.Since(begin) > 2*time.Second {
 			t.Errorf("new: %d after %s, Retry-After %d", resp.StatusCode, time.Since(begin), after)
 		}
 		if api.refuse != 1 {
@@ -108,10 +108,10 @@ func TestLongLimitGivesStaleOr503(t *testing.T) {
 
 // MaxWait limits the time in the queue. The API's response time does not count.
 func TestMaxWait(t *testing.T) {
-	for maxWait, want := range map[time.Duration]int{0: 503, 3 * time.Second: 503, 5 * time.Second: 200} {
+	for maxWait, want := range map[time.Duration]int{3 * time.Second: 429, 5 * time.Second: 200, 0: 200} {
 		synctest.Test(t, func(t *testing.T) {
 			refusals := 1
-			tr := New(Config{MaxWait: maxWait, Base: roundTrip(func(r *http.Request) (*http.Response, error) {
+			tr := newMirror(t, Config{MaxWait: maxWait, Base: roundTrip(func(r *http.Request) (*http.Response, error) {
 				time.Sleep(8 * time.Second)
 
 				resp := reply200(r)
@@ -125,9 +125,6 @@ func TestMaxWait(t *testing.T) {
 			if got := get(t, tr, "/thing/x").StatusCode; got != want {
 				t.Errorf("MaxWait %s: %d, want %d", maxWait, got, want)
 			}
-
-			tr.Close()
-			time.Sleep(time.Minute) // the ping ends
 		})
 	}
 }

@@ -48,7 +48,7 @@ func (c *call) forRange() *call {
 			r.Header[name] = values
 		}
 	}
-	return &call{transport: c.transport, request: r, arrival: c.arrival, guard: c.guard}
+	return &call{transport: c.transport, mirror: c.mirror, request: r, arrival: c.arrival}
 }
 
 // longBody prepares a body that is too long for memory for the cache. If the API has not compressed a long text of an

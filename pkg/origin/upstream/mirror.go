@@ -16,11 +16,9 @@ import (
 	"mirrornet/pkg/cache/cachekey"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/store"
-	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/header"
-	"mirrornet/pkg/util/limit/budget"
 	"mirrornet/pkg/util/wake"
 )
 
@@ -47,8 +45,7 @@ var (
 		"the upstream API fails or accepts no connection, and no earlier answer to this request is kept")
 )
 
-// MirrorConfig makes a [Transport] the mirror of one Ensembl REST server. Its entries then belong to a release and
-// never expire while the server is down, and batches are stored by element. The owner calls [Transport.Close].
+// MirrorConfig says which server a [Transport] mirrors, and how it follows the release.
 type MirrorConfig struct {
 	URL *url.URL // the server's scheme and authority
 	// Release is the last value that Changed got for the same store, or zero.
@@ -71,41 +68,25 @@ type MirrorConfig struct {
 }
 
 // Release returns the release that a mirror serves.
-func (t *Transport) Release() Release {
-	if t.mirror == nil {
-		return Release{}
-	}
-	return t.mirror.knownRelease.Load().Release
-}
+func (t *Transport) Release() Release { return t.mirror.knownRelease.Load().Release }
 
 // OtherRelease returns the release that the server of a pinned mirror has instead of the pinned one, or "".
-func (t *Transport) OtherRelease() string {
-	if t.mirror == nil {
-		return ""
-	}
-	return t.mirror.knownRelease.Load().other
-}
+func (t *Transport) OtherRelease() string { return t.mirror.knownRelease.Load().other }
 
 // CheckRelease makes a mirror ask for the release now. It waits for the result for at most two seconds.
-func (t *Transport) CheckRelease(ctx context.Context) {
-	if t.mirror != nil {
-		t.mirror.await(ctx, 0, checkPatience)
-	}
-}
+func (t *Transport) CheckRelease(ctx context.Context) { t.mirror.await(ctx, 0, checkPatience) }
 
 // Absent reports whether a mirror's server has never told its release, and is not merely slow: it has accepted no
 // connection, or it fails.
-func (t *Transport) Absent() bool { return t.mirror != nil && t.mirror.isAbsent() }
+func (t *Transport) Absent() bool { return t.mirror.isAbsent() }
 
 // HasServedInherited reports whether a response of an earlier process has stood in for a server that failed or was
 // slow. The server may have a newer one. See [MirrorConfig.Inherited].
-func (t *Transport) HasServedInherited() bool {
-	return t.mirror != nil && t.mirror.servedInherited.Load()
-}
+func (t *Transport) HasServedInherited() bool { return t.mirror.servedInherited.Load() }
 
 // noteServed notes that a client gets a response, or one for an element of its batch.
 func (t *Transport) noteServed(c *call, served *store.Response) {
-	isInherited := t.mirror != nil && served.ResponseTime.Before(t.mirror.staleBefore)
+	isInherited := served.ResponseTime.Before(t.mirror.staleBefore)
 
 	// Such a request did not ask for the server's answer.
 	if isInherited && !c.OnlyIfCached(t.now()) {
@@ -115,20 +96,15 @@ func (t *Transport) noteServed(c *call, served *store.Response) {
 
 // AwaitRelease waits for a mirror's running check of the release, unless the server is absent.
 func (t *Transport) AwaitRelease(ctx context.Context) {
-	if t.mirror != nil && !t.mirror.isAbsent() {
+	if !t.mirror.isAbsent() {
 		_ = await(ctx, t.mirror.checks.last().running, t.Timeout()) // the caller notices the end of ctx itself
 	}
 }
 
 // FollowRelease makes a mirror check the release between requests too, until ctx ends.
-func (t *Transport) FollowRelease(ctx context.Context) {
-	if t.mirror != nil {
-		t.mirror.run(ctx)
-	}
-}
+func (t *Transport) FollowRelease(ctx context.Context) { t.mirror.run(ctx) }
 
-// mirror wraps the plain transport. It ties the entries to a release, checks what the server says, and stores batches
-// by element. No request of a client invalidates an entry, because the server has no data that it could change.
+// mirror is what a Transport knows of its server's data: the release, the species and the batches in progress.
 type mirror struct {
 	*follower
 	batches gather.Engine
@@ -138,55 +114,10 @@ type mirror struct {
 	servedInherited atomic.Bool // see [Transport.HasServedInherited]
 }
 
-func newMirror(c Config) *mirror {
-	m := &mirror{follower: newFollower(*c.Mirror)}
-
-	entries := tiered.New(c.Tiers)
-	if m.Pinned == "" {
-		m.unconfirmed.Store = entries
-		entries = &m.unconfirmed
-	}
-
-	t := newTransport(c, ensembl, entries)
-	t.front = m.serve
-	t.mirror = m
-	t.cache.Background = func(renew func(context.Context)) bool {
-		return !m.sendsNothing() && startRenewal(renew) // its checks notice the end of an outage
-	}
-
-	if m.Patient {
-		t.sender.monitor.Patience = t.sender.timeout
-	}
-	if m.Inherited {
-		m.staleBefore = t.now()
-	}
-
-	m.transport = t
-	m.batches = gather.Engine{Cache: t.cache, Budget: new(budget.Budget)}
-	return m
-}
-
-// mirrorCall is a call under one release. It is the call's guard.
-type mirrorCall struct {
-	*call
-	mirror  *mirror
-	release Release
-	// part is set if the request is for some elements of a batch. They are stored in place of its response.
-	part *part
-}
-
-// accept puts a client's call under the current release.
-func (m *mirror) accept(plain *call) *mirrorCall {
-	if plain.endpoint != nil {
-		plain.name = canonicalName(plain.canonical)
-	}
-	return m.guarded(plain, m.transport.Release())
-}
-
-// guarded gives a call its key within a release, and the mirror's rules for stale responses.
-func (m *mirror) guarded(plain *call, release Release) *mirrorCall {
-	c := &mirrorCall{call: plain, mirror: m, release: release}
-	c.guard = c
+// under gives c its key within a release, and the rules for stale responses. It returns c.
+func (c *call) under(release Release) *call {
+	m := c.mirror
+	c.release = release
 
 	if c.name == "" {
 		return c
@@ -205,9 +136,10 @@ func (m *mirror) guarded(plain *call, release Release) *mirrorCall {
 	return c
 }
 
-// serve is RoundTrip for a mirror. If the release changes meanwhile, it starts again.
-func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
-	t, c := m.transport, m.accept(plain)
+// serve answers a client's call under the current release. If the release changes meanwhile, it starts again.
+func (m *mirror) serve(r *http.Request, c *call) (*http.Response, error) {
+	t := m.transport
+	c = c.under(t.Release())
 	m.check(m.interval())
 
 	// Forwarded probes would spend the quota, and in an outage they would keep edges from the stored responses.
@@ -225,7 +157,7 @@ func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
 
 	resp, err := c.answerUnderAnyName(r)
 	for errors.Is(err, errOtherRelease) && c.timeLeft() > 0 {
-		c = c.underCurrentRelease()
+		c = c.withoutKey().under(t.Release()) // a fetch may still use c
 		resp, err = c.answerUnderAnyName(r)
 	}
 
@@ -254,7 +186,7 @@ func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
 
 // ownAnswer returns the JSON that replaces a failed response, or "". A mirror knows its release, and an offline one is
 // as alive as it is meant to be.
-func (c *mirrorCall) ownAnswer(resp *http.Response, err error) string {
+func (c *call) ownAnswer(resp *http.Response, err error) string {
 	answered := err == nil && !httpcache.Unusable(resp.StatusCode)
 
 	switch {
@@ -274,22 +206,17 @@ func ownResponse(r *http.Request, text string) *http.Response {
 	return newResponse(r, http.StatusOK, h, store.NewBody([]byte(text)))
 }
 
-// underCurrentRelease returns a copy of c under the current release. A fetch may still use c.
-func (c *mirrorCall) underCurrentRelease() *mirrorCall {
-	return c.mirror.guarded(c.withoutKey(), c.transport.Release())
-}
-
-// withoutKey returns a copy of the call that [mirror.guarded] has not yet seen.
+// withoutKey returns a copy of the call that [call.under] has not yet seen.
 func (c *call) withoutKey() *call {
-	next := &call{transport: c.transport, request: c.request, endpoint: c.endpoint, callback: c.callback,
-		arrival: c.arrival, canonical: c.canonical, name: c.name, sources: c.sources}
+	next := &call{transport: c.transport, mirror: c.mirror, request: c.request, endpoint: c.endpoint,
+		callback: c.callback, arrival: c.arrival, canonical: c.canonical, name: c.name, sources: c.sources}
 	next.Request = httpcache.Request{Kind: c.Kind, Method: c.Method, ClientHeader: c.ClientHeader,
 		Policy: c.Policy, Body: c.Body, KeyHeaders: c.KeyHeaders}
 	return next
 }
 
 // keyOf returns a mirror's cache key for a response of c's release. m1 is the version of the format.
-func (c *mirrorCall) keyOf(name string) string {
+func (c *call) keyOf(name string) string {
 	t, r := c.transport, c.release
 
 	key := append(make([]byte, 0, 256), "m1 "+c.mirror.URL.Host+t.prefix+" "...)
@@ -300,7 +227,7 @@ func (c *mirrorCall) keyOf(name string) string {
 }
 
 // outdated reports whether the keys have changed since c arrived.
-func (c *mirrorCall) outdated() bool {
+func (c *call) outdated() bool {
 	current := c.transport.Release()
 	return !current.sameData(c.release) || current.Generation != c.release.Generation
 }
@@ -317,7 +244,7 @@ func canonicalName(c cachekey.Canonical) string {
 func getName(target, accept string) string { return "GET " + target + " " + accept }
 
 // beforeFetch returns when the server may be asked for a response of c's release.
-func (c *mirrorCall) beforeFetch(ctx context.Context) error {
+func (c *call) beforeFetch(ctx context.Context) error {
 	m := c.mirror
 	switch {
 	case m.Offline:
@@ -361,7 +288,7 @@ func (c *mirrorCall) beforeFetch(ctx context.Context) error {
 }
 
 // missingOffline returns the error of an offline mirror that lacks c's response.
-func (c *mirrorCall) missingOffline() *failure {
+func (c *call) missingOffline() *failure {
 	what := "This request"
 	if c.endpoint != nil {
 		what = fmt.Sprintf("The response to %s '%.200s' in the format %s", c.endpoint.Method, c.canonical.Target,
@@ -372,7 +299,8 @@ func (c *mirrorCall) missingOffline() *failure {
 		"The mirror stores each format, each spelling and each set of parameters separately. " + advice.Prefetch()}
 }
 
-func (c *mirrorCall) afterFetch(ctx context.Context, o outcome, began time.Time) error {
+// afterFetch may edit a response that could be stored. It returns an error if the client must not get it.
+func (c *call) afterFetch(ctx context.Context, o outcome, began time.Time) error {
 	c.limitEmptyAnswer(o)
 	err := c.checkRelease(ctx, o.resp, o.body)
 
@@ -384,7 +312,7 @@ func (c *mirrorCall) afterFetch(ctx context.Context, o outcome, began time.Time)
 }
 
 // checkRelease labels a fetched response, or returns errOtherRelease if it may be of another release than c.
-func (c *mirrorCall) checkRelease(ctx context.Context, resp *http.Response, text []byte) error {
+func (c *call) checkRelease(ctx context.Context, resp *http.Response, text []byte) error {
 	m, h := c.mirror, resp.Header
 	if httpcache.Unusable(resp.StatusCode) {
 		return nil
@@ -424,10 +352,10 @@ func (c *mirrorCall) checkRelease(ctx context.Context, resp *http.Response, text
 	return nil
 }
 
-func (c *mirrorCall) isLongLived() bool { return c.endpoint != nil && c.endpoint.Freshness.MaxAge > 0 }
+func (c *call) isLongLived() bool { return c.endpoint != nil && c.endpoint.Freshness.MaxAge > 0 }
 
 // showsOtherRelease reports whether a client's request for the release got a differing answer, and counts that answer.
-func (c *mirrorCall) showsOtherRelease(resp *http.Response, text []byte) bool {
+func (c *call) showsOtherRelease(resp *http.Response, text []byte) bool {
 	if c.endpoint == nil || c.endpoint.Path != releasePath {
 		return false
 	}

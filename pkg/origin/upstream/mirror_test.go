@@ -77,7 +77,7 @@ func (l *lab) start(c MirrorConfig) {
 	}
 
 	c.URL = &url.URL{Scheme: "http", Host: "server.invalid"}
-	l.transport = New(Config{Base: l, Catalogue: catalogue, Tiers: tiered.Tiers{Memory: l.entries}, Mirror: &c})
+	l.transport = New(Config{Base: l, Catalogue: catalogue, Tiers: tiered.Tiers{Memory: l.entries}, Mirror: c})
 	l.Handler = NewHandler(HandlerConfig{URL: c.URL, Transport: l.transport})
 	l.transport.CheckRelease(l.Context())
 }

@@ -13,8 +13,8 @@ import (
 
 	"mirrornet/pkg/origin/upstream/batches"
 	"mirrornet/pkg/origin/upstream/monitor"
-	"mirrornet/pkg/origin/upstream/pace"
 	"mirrornet/pkg/origin/upstream/queue"
+	"mirrornet/pkg/test/kit/upstreamtest"
 	"mirrornet/pkg/util/limit/fairqueue"
 )
 
@@ -171,7 +171,7 @@ func ticket(name string, patience time.Duration) queue.Request[string] {
 
 func TestOrderOfTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		q := queue.New[string](pace.NewTrusting(1), 99)
+		q := queue.New[string](upstreamtest.Pacer(1), 99)
 		order := make(chan string, 99)
 		for name := range strings.FieldsSeq("X a1 a2 a3 b1 b2 U1 U2 a0 c1+ d1+ b3+") {
 			r := ticket(name, time.Hour)
@@ -211,7 +211,7 @@ func TestQueueRefusesAtOnceWhatWouldBeLate(t *testing.T) {
 		{"b", 3 * time.Second, 0},               // it waits for one turn of each line
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			q := queue.New[string](pace.NewTrusting(1), 99)
+			q := queue.New[string](upstreamtest.Pacer(1), 99)
 			for range 8 {
 				go q.Wait(t.Context(), ticket("a", time.Hour))
 				synctest.Wait()
@@ -231,7 +231,7 @@ func TestQueueRefusesAtOnceWhatWouldBeLate(t *testing.T) {
 
 func TestPlacesOfUrgentAndAbandonedRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		q := queue.New[string](pace.NewTrusting(0), 3)
+		q := queue.New[string](upstreamtest.Pacer(0), 3)
 		var revoked []context.Context
 		var interests [3]queue.Interest
 		for i := range interests {

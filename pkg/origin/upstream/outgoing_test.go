@@ -103,6 +103,7 @@ func TestKeysOfAMirror(t *testing.T) {
 	withMirror(t, standin.Config{}, offline, func(m *mirrored) {
 		for request, want := range map[string]string{
 			"GET /sequence/id/A?type=cds": "GET /sequence/id/A?type=cds text/x-fasta",
+			"GET /file?a":                 "0 p1 example.com/file?a\nAccept=12:text/x-fasta;Accept-Language;Content-Type;",
 			"POST /sequence/id":           fmt.Sprintf("POST /sequence/id %x text/x-fasta", sha256.Sum256([]byte(body))),
 		} {
 			method, target, _ := strings.Cut(request, " ")
@@ -116,7 +117,7 @@ func TestKeysOfAMirror(t *testing.T) {
 			if err != nil {
 				m.Fatal(err)
 			}
-			if got := m.transport.mirror.accept(q).Key; got != `m1 api.test/rest "115" "d" 12 `+want {
+			if got := q.under(m.transport.Release()).Key; got != `m1 api.test/rest "115" "d" 12 `+want {
 				m.Errorf("%s: %s", request, got)
 			}
 		}
@@ -144,10 +145,10 @@ func TestDefaultTimes(t *testing.T) {
 		Config
 		want string // the timeout, and the longest wait in the queue
 	}{
-		{Config{}, "50s 2s"},
-		{Config{Mirror: &MirrorConfig{}}, "10m0s 20s"},
-		{Config{Mirror: &MirrorConfig{}, Timeout: time.Hour, MaxWait: time.Second}, "1h0m0s 1s"},
+		{Config{}, "10m0s 20s"},
+		{Config{Timeout: time.Hour, MaxWait: time.Second}, "1h0m0s 1s"},
 	} {
+		c.Catalogue = index(t)
 		transport := New(c.Config)
 		if got := fmt.Sprint(transport.Timeout(), transport.sender.maxWait); got != c.want {
 			t.Errorf("%s, want %s", got, c.want)

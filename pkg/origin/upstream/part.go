@@ -22,7 +22,7 @@ type part struct {
 
 func partName(name string) string { return "part " + name }
 
-func (p *part) newCall() (*mirrorCall, error) {
+func (p *part) newCall() (*call, error) {
 	whole := p.batch.whole
 	address, err := whole.request.URL.Parse(p.batch.Batch.Request.Target())
 	if err != nil {
@@ -39,21 +39,19 @@ func (p *part) newCall() (*mirrorCall, error) {
 		r.Header.Set("Cache-Control", httpcache.NoFallbackDirective)
 	}
 
-	plain, err := whole.transport.newCall(r)
+	c, err := whole.transport.newCall(r)
 	if err != nil {
 		return nil, err
 	}
-	if plain.endpoint == nil {
+	if c.endpoint == nil {
 		return nil, gather.ErrWhole
 	}
 
-	plain.name = partName(canonicalName(plain.canonical))
-	plain.arrival = whole.arrival
-	plain.transient = true
-
-	c := whole.mirror.guarded(plain, whole.release)
+	c.name = partName(c.name)
+	c.arrival = whole.arrival
+	c.transient = true
 	c.part = p
-	return c, nil
+	return c.under(whole.release), nil
 }
 
 // hasAnswer reports whether a result of element n is stored.

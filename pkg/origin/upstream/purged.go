@@ -12,7 +12,7 @@ var errNotRenewed = temporary(http.StatusServiceUnavailable,
 // untilOutage returns the context for a request that follows a purge. While the server counts as down, that request
 // waits only as long as one with a stale response, although its fetch goes on. A server that hangs would otherwise keep
 // the edge from falling back on a softly purged copy. The caller calls answered once it has a response or an error.
-func (c *mirrorCall) untilOutage(ctx context.Context) (_ context.Context, answered func()) {
+func (c *call) untilOutage(ctx context.Context) (_ context.Context, answered func()) {
 	ctx, giveUp := context.WithCancelCause(ctx)
 	done, down := make(chan struct{}), c.transport.sender.monitor.Down()
 

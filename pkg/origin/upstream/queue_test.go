@@ -70,13 +70,13 @@ func withQueue(t *testing.T, c standin.Config, test func(*testing.T, *queued)) {
 		c.Origin, c.Delay = http.HandlerFunc(serveGenes), 100*time.Millisecond
 		server := standin.New(c)
 		mirror := New(Config{Base: server, Catalogue: ix,
-			Mirror: &MirrorConfig{URL: &url.URL{Scheme: "http", Host: "api.test"}}})
+			Mirror: MirrorConfig{URL: &url.URL{Scheme: "http", Host: "api.test"}}})
 		mirror.CheckRelease(t.Context())
 
 		test(t, &queued{server, mirror})
 
 		mirror.Close()
-		time.Sleep(2 * FetchTime) // checks end
+		time.Sleep(2 * DefaultTimeout) // checks end
 		if refused := server.Log().Count(429); refused > 0 {
 			t.Errorf("the server refused %d requests", refused)
 		}
@@ -303,7 +303,7 @@ func TestRedirectKeepsBodyAndDropsCredentials(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, status := range []int{301, 302, 307, 308} {
 			var got string
-			tr := New(Config{Catalogue: index(t), Base: roundTrip(func(r *http.Request) (*http.Response, error) {
+			tr := newMirror(t, Config{Base: roundTrip(func(r *http.Request) (*http.Response, error) {
 				resp := reply200(r)
 				if r.URL.Host == "api.test" {
 					resp.StatusCode = status

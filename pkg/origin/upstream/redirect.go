@@ -27,12 +27,10 @@ type site struct {
 // keeps the request's path. Any other redirect is the response to its request.
 //
 // A redirect speaks only of its own request (RFC 9110 §15.4.9), but following each one would double the requests to an
-// archive. So an endpoint's redirect is remembered for that endpoint. A mirror also requires that the check of the
-// release has led to the same place, which shows that the whole API has moved.
+// archive. So an endpoint's redirect is remembered for that endpoint, if the check of the release has led to the same
+// place. That shows that the whole API has moved.
 type location struct {
 	prefix string // as configured
-	// movesAsWhole means that a redirect is remembered only if the whole API has moved.
-	movesAsWhole bool
 
 	mu    sync.Mutex
 	moved map[route]site
@@ -163,7 +161,7 @@ func (l *location) remember(r route, to site) {
 
 	api := l.moved[route{r.authority, releasePath}]
 	withAPI := api.scheme == to.scheme && api.host == to.host && api.prefix == to.prefix
-	if l.movesAsWhole && r.endpoint != releasePath && !withAPI {
+	if r.endpoint != releasePath && !withAPI {
 		return
 	}
 

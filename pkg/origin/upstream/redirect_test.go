@@ -101,7 +101,7 @@ func TestOnlyTemporaryRedirectsExpire(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var l location
 			request := httptest.NewRequest("GET", "http://old.test/a", nil)
-			newJob := func() *job { return &job{request: request, endpoint: "/a"} }
+			newJob := func() *job { return &job{request: request, endpoint: releasePath} }
 
 			resp := &http.Response{StatusCode: status, Header: http.Header{"Location": {"http://new.test/a"}}}
 			followed, err := l.follow(newJob(), l.siteOf(newJob()), request, resp)
@@ -121,7 +121,7 @@ func TestPermanentRedirectAfterATemporaryOneExpires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var l location
 		request := httptest.NewRequest("GET", "http://old.test/a", nil)
-		newJob := func() *job { return &job{request: request, endpoint: "/a"} }
+		newJob := func() *job { return &job{request: request, endpoint: releasePath} }
 
 		redirected := newJob()
 		for _, hop := range []struct {

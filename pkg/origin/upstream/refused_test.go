@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"strconv"
 	"strings"
 	"sync"
@@ -30,6 +29,9 @@ func (a *refusing) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, r.Context().Err()
 	}
 	resp := reply200(r)
+	if r.URL.Path == releasePath {
+		resp.Body = io.NopCloser(strings.NewReader(`{"releases":[115]}`))
+	}
 	if s := int(a.status.Load()); s != 0 {
 		resp.StatusCode = s
 		if a.after != "" {
@@ -42,37 +44,39 @@ func (a *refusing) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, nil
 }
 
-// While the API refuses requests, cached responses are served and one trial request follows each pause. Clients
-// never see the refusal.
+// While the API refuses requests, cached responses are served and one trial request follows each pause. Other
+// requests are told when to come back.
 func TestRefusals(t *testing.T) {
 	for name, tt := range map[string]struct {
 		status int
 		after  string
+		told   int // the status of a miss
 		pauses []time.Duration
 	}{
-		"a ban": {403, "", []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute,
+		"a ban": {403, "", 503, []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute,
 			8 * time.Minute, 15 * time.Minute, 15 * time.Minute}},
-		"a ban with an end":                 {403, "1500.0", []time.Duration{25 * time.Minute, 25 * time.Minute}},
-		"a rate limit":                      {429, "40.0", []time.Duration{40 * time.Second, 40 * time.Second}},
-		"a service that names its next try": {503, "300", []time.Duration{5 * time.Minute, 5 * time.Minute}},
+		"a ban with an end":                 {403, "1500.0", 503, []time.Duration{25 * time.Minute, 25 * time.Minute}},
+		"a rate limit":                      {429, "40.0", 429, []time.Duration{40 * time.Second, 40 * time.Second}},
+		"a service that names its next try": {503, "300", 503, []time.Duration{5 * time.Minute, 5 * time.Minute}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				api := &refusing{after: tt.after}
-				tr := New(Config{Base: api, Catalogue: index(t)})
+				tr := openMirror(t, Config{Base: api})
 				get(t, tr, "/thing/kept")
 				time.Sleep(2 * time.Minute) // past its freshness
 				api.status.Store(int64(tt.status))
 				if tt.status == 503 { // a single 503 does not start a pause
 					get(t, tr, "/thing/slow")
 				}
-				begin := api.asked.Load()
 				get(t, tr, "/thing/first")
+				synctest.Wait() // a check of the release may have gone out beside it
+				begin := api.asked.Load()
 				for i, pause := range tt.pauses {
 					if got := time.Until(tr.PausedUntil()); got != pause {
 						t.Fatalf("pause %d lasts %s, want %s", i, got, pause)
 					}
-					time.Sleep(pause - 3*time.Second)
+					time.Sleep(pause - DefaultMaxWait - 3*time.Second) // a later request would wait for the end
 					var burst sync.WaitGroup
 					for n := range 20 {
 						burst.Go(func() {
@@ -81,15 +85,15 @@ func TestRefusals(t *testing.T) {
 								t.Errorf("kept: %d %v", resp.StatusCode, resp.Header)
 							}
 							resp := get(t, tr, "/thing/new"+strconv.Itoa(n))
-							if after, _ := strconv.Atoi(resp.Header.Get("Retry-After")); resp.StatusCode != 503 || after < 1 {
+							if after, _ := strconv.Atoi(resp.Header.Get("Retry-After")); resp.StatusCode != tt.told || after < 1 {
 								t.Errorf("new: %d, Retry-After %d", resp.StatusCode, after)
 							}
 						})
 					}
 					burst.Wait()
 					time.Sleep(time.Until(tr.PausedUntil()))
-					if n := api.asked.Load() - begin; n != int64(i+1) {
-						t.Fatalf("%d requests after %d pauses", n, i+1)
+					if n := api.asked.Load() - begin; n != int64(i) {
+						t.Fatalf("%d requests after %d pauses", n, i)
 					}
 					for n := range 20 {
 						burst.Go(func() { get(t, tr, "/thing/try"+strconv.Itoa(n)) })
@@ -109,7 +113,7 @@ func TestRefusals(t *testing.T) {
 // A 403 for one path or one client's credentials does not start a pause.
 func TestOwnRefusal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tr := New(Config{Base: &refusing{}, Catalogue: index(t)})
+		tr := openMirror(t, Config{Base: &refusing{}})
 		if resp := get(t, tr, "/private"); resp.StatusCode != 403 {
 			t.Errorf("a private path: %d, want 403", resp.StatusCode)
 		}
@@ -124,16 +128,13 @@ func TestOwnRefusal(t *testing.T) {
 	})
 }
 
-// If the API hangs, every kind of request gets 504 within FetchTime.
+// If the API hangs, every kind of request gets 504 within the timeout.
 func TestHangingAPI(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		api := &refusing{}
+		h := frontOf(openMirror(t, Config{Base: api}))
 		api.hangs.Store(true)
-		u, _ := url.Parse("http://api.test")
-		transport := New(Config{Base: api, Catalogue: index(t)})
-		defer transport.Close()
 
-		h := NewHandler(HandlerConfig{URL: u, Transport: transport})
 		var clients sync.WaitGroup
 		for _, target := range []string{"/thing/x", "/thing/x", "/other", "/thing/y"} {
 			for _, method := range []string{"GET", "POST", "DELETE"} {
@@ -141,7 +142,7 @@ func TestHangingAPI(t *testing.T) {
 					begin := time.Now()
 					w := httptest.NewRecorder()
 					h.ServeHTTP(w, httptest.NewRequest(method, target, strings.NewReader("{}")))
-					if took := time.Since(begin); w.Code != 504 || took > FetchTime ||
+					if took := time.Since(begin); w.Code != 504 || took > DefaultTimeout ||
 						!strings.Contains(w.Body.String(), "timed out") {
 						t.Errorf("%s %s: %d after %s: %s", method, target, w.Code, took, w.Body)
 					}
@@ -156,7 +157,7 @@ func TestHangingAPI(t *testing.T) {
 func TestBodyFromWindows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got string
-		tr := New(Config{Catalogue: index(t), Base: roundTrip(func(r *http.Request) (*http.Response, error) {
+		tr := newMirror(t, Config{Base: roundTrip(func(r *http.Request) (*http.Response, error) {
 			b, err := io.ReadAll(r.Body)
 			got = string(b)
 			return reply200(r), err

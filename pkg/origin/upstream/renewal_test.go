@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -183,7 +182,7 @@ func TestHeaderForTheServer(t *testing.T) {
 func TestRangeOfALongBodyComesFromTheAPI(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var ranges []string
-		transport := New(Config{Catalogue: index(t), Base: roundTrip(func(r *http.Request) (*http.Response, error) {
+		transport := newMirror(t, Config{Base: roundTrip(func(r *http.Request) (*http.Response, error) {
 			ranges = append(ranges, r.Header.Get("Range"))
 			resp := reply200(r)
 			if r.Header.Get("Range") != "" {
@@ -195,9 +194,8 @@ func TestRangeOfALongBodyComesFromTheAPI(t *testing.T) {
 			resp.Header.Set("Accept-Ranges", "bytes")
 			return resp, nil
 		})})
-		defer transport.Close()
 
-		f := front{Handler: NewHandler(HandlerConfig{URL: &url.URL{Scheme: "http", Host: "api.test"}, Transport: transport})}
+		f := frontOf(transport)
 		w := f.request("GET", "/thing/x", "", "Range", "bytes=5-6")
 		if w.Code != 206 || w.Body.String() != "{}" || fmt.Sprintf("%q", ranges) != `["" "bytes=5-6"]` {
 			t.Errorf("%d %.20s after %q", w.Code, w.Body, ranges)

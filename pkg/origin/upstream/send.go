@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"math"
 	"math/rand/v2"
 	"net/http"
 	"strings"
@@ -26,13 +25,11 @@ import (
 )
 
 const (
-	// DefaultTimeout is a mirror's default of [Config.Timeout]. A batch of variants can take the server minutes.
+	// DefaultTimeout is the default of [Config.Timeout]. A batch of variants can take the server minutes.
 	DefaultTimeout = 10 * time.Minute
-	// DefaultMaxWait is a mirror's default of [Config.MaxWait].
+	// DefaultMaxWait is the default of [Config.MaxWait].
 	DefaultMaxWait = 20 * time.Second
-	// plainMaxWait is the default without [Config.Mirror].
-	plainMaxWait = 2 * time.Second
-	// DefaultMaxConcurrent is a mirror's default of [Config.MaxConcurrent].
+	// DefaultMaxConcurrent is the default of [Config.MaxConcurrent].
 	DefaultMaxConcurrent = 64
 
 	// maxAttempts limits the tries of one request. A temporary error is never stored.
@@ -41,36 +38,13 @@ const (
 	firstBackOff = 200 * time.Millisecond
 )
 
-// manners says what the API and its clients are like.
-type manners struct {
-	maxWait, timeout time.Duration
-	places           int
-	newPacer         func(perSecond int) *pace.Pacer
-	queueFull        int // the status for a request whose turn would come too late
-
-	combines            bool // waiting GETs may become one POST
-	pingsJSON           bool
-	formatByContentType bool
-	movesAsWhole        bool // see [location]
-	anyErrorIsOutage    bool
-}
-
-var (
-	anyAPI = manners{maxWait: plainMaxWait, timeout: FetchTime, places: math.MaxInt32 / 2, newPacer: pace.NewTrusting,
-		queueFull: http.StatusServiceUnavailable}
-
-	// Scripts for Ensembl wait and retry only after a 429.
-	ensembl = manners{maxWait: DefaultMaxWait, timeout: DefaultTimeout, places: DefaultMaxConcurrent, newPacer: pace.New,
-		queueFull: http.StatusTooManyRequests, combines: true, pingsJSON: true, formatByContentType: true,
-		movesAsWhole: true, anyErrorIsOutage: true}
-)
-
 // sender is everything between the cache and the API: the queue, retries, redirects and combined requests.
 type sender struct {
-	manners
 	base   http.RoundTripper
-	index  *apispec.Index // may be nil
+	index  *apispec.Index
 	logger *slog.Logger
+
+	maxWait, timeout time.Duration // see [Config]
 
 	lifetime context.Context // ends with [Transport.Close]
 	stop     context.CancelFunc
@@ -87,22 +61,22 @@ type sender struct {
 	sent, combined, retried, turnedAway atomic.Uint64
 }
 
-func newSender(c Config, usual manners) *sender {
-	s := &sender{manners: usual, base: c.Base, index: c.Catalogue, logger: c.Logger}
+func newSender(c Config) *sender {
+	s := &sender{base: c.Base, index: c.Catalogue, logger: c.Logger}
 
 	s.lifetime, s.stop = context.WithCancel(context.Background())
 	s.monitor = monitor.New(s.logger)
 
-	s.maxWait = cmp.Or(c.MaxWait, usual.maxWait)
-	s.timeout = cmp.Or(c.Timeout, usual.timeout)
-	s.pacer = usual.newPacer(c.PerSecond)
-	s.queue = queue.New[*job](s.pacer, cmp.Or(c.MaxConcurrent, usual.places))
+	places := cmp.Or(c.MaxConcurrent, DefaultMaxConcurrent)
+	s.maxWait = cmp.Or(c.MaxWait, DefaultMaxWait)
+	s.timeout = cmp.Or(c.Timeout, DefaultTimeout)
+	s.pacer = pace.New(c.PerSecond)
+	s.queue = queue.New[*job](s.pacer, places)
 	s.location.prefix = strings.TrimSuffix(c.Prefix, "/")
-	s.location.movesAsWhole = usual.movesAsWhole
-	s.posts.off = c.NoCombine || !usual.combines
+	s.posts.off = c.NoCombine
 
 	if s.base == nil {
-		s.base = defaultBase(cmp.Or(c.MaxConcurrent, DefaultMaxConcurrent))
+		s.base = defaultBase(places)
 	}
 
 	return s
@@ -313,8 +287,9 @@ func (s *sender) queueFullError(retryAfter time.Duration) *failure {
 		return &failure{http.StatusServiceUnavailable, "the upstream API is not accepting requests", retryAfter}
 	}
 
+	// Scripts for Ensembl wait and retry only after a 429.
 	s.turnedAway.Add(1)
-	return &failure{s.queueFull, "the queue for the upstream API is full", retryAfter}
+	return &failure{http.StatusTooManyRequests, "the queue for the upstream API is full", retryAfter}
 }
 
 // backOff returns the wait after a job's nth failure.

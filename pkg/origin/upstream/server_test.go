@@ -96,7 +96,7 @@ func withMirror(t *testing.T, c standin.Config, adjust func(*Config), test func(
 		}
 
 		server, address := standin.New(c), &url.URL{Scheme: "http", Host: "api.test"}
-		config := Config{Base: server, Catalogue: upstreamtest.Index(t), Mirror: &MirrorConfig{URL: address}}
+		config := Config{Base: server, Catalogue: upstreamtest.Index(t), Mirror: MirrorConfig{URL: address}}
 		if adjust != nil {
 			adjust(&config)
 		}

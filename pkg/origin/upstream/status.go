@@ -15,7 +15,7 @@ func (t *Transport) Status() apispec.UpstreamStatus {
 	status.Waiting = s.queue.Waiting()
 	status.Running = s.queue.Running()
 
-	if t.mirror != nil && t.mirror.Offline {
+	if t.mirror.Offline {
 		status.State = apispec.UpstreamOffline
 	}
 
@@ -30,7 +30,7 @@ func (t *Transport) Timeout() time.Duration { return t.sender.timeout }
 
 // Down reports whether a mirror is offline, its server counts as down, or its last check of the release has failed.
 func (t *Transport) Down() bool {
-	return t.mirror != nil && (t.mirror.Offline || t.mirror.failed.Load() || t.QueueStats().Down)
+	return t.mirror.Offline || t.mirror.failed.Load() || t.QueueStats().Down
 }
 
 // QueueStats describes the requests between a [Transport]'s cache and the API.

@@ -7,17 +7,17 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
-	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/cache/batch/gather"
 	"mirrornet/pkg/cache/cachekey"
 	"mirrornet/pkg/cache/httpcache"
-	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/util/limit/budget"
 	"mirrornet/pkg/util/redact"
 )
 
@@ -27,59 +27,52 @@ const (
 	staleAfter = 3 * time.Second
 )
 
-// FetchTime is the default of [Config.Timeout] without [Config.Mirror].
-const FetchTime = 50 * time.Second
-
 // Config configures a [Transport].
 type Config struct {
 	Base  http.RoundTripper // defaults to http.DefaultTransport
 	Tiers tiered.Tiers      // defaults to a memory tier
-	// Catalogue supplies lifetimes and keys. If it is nil, plain RFC 9111 applies.
+	// Catalogue supplies lifetimes and keys, and is required. Plain RFC 9111 applies to the paths that it lacks.
 	Catalogue *apispec.Index
 	// Prefix is prepended to each request's path.
 	Prefix string
-	// Timeout limits a request, with its wait in the queue and its retries. The default is [FetchTime], or
-	// [DefaultTimeout] for a mirror.
+	// Timeout limits a request, with its wait in the queue and its retries. The default is [DefaultTimeout].
 	Timeout time.Duration
-	// MaxWait is how long a request may wait in the queue. The default is 2 s, or [DefaultMaxWait] for a mirror.
+	// MaxWait is how long a request may wait in the queue. The default is [DefaultMaxWait].
 	MaxWait time.Duration
 	// PerSecond limits the requests to the API. The default is 15, unless the API shows that it allows more, or
 	// shows no limits.
 	PerSecond int
-	// MaxConcurrent limits the requests that the API is working on. The default is no limit, or
-	// [DefaultMaxConcurrent] for a mirror.
+	// MaxConcurrent limits the requests that the API is working on. The default is [DefaultMaxConcurrent].
 	MaxConcurrent int
-	// NoCombine sends each GET by itself. By default, a mirror may send GETs that wait in the queue as one POST.
+	// NoCombine sends each GET by itself. By default, GETs that wait in the queue may be sent as one POST.
 	NoCombine bool
 
-	// Mirror, if not nil, ties the entries to the API's release. It needs a Catalogue.
-	Mirror *MirrorConfig
+	// Mirror names the server, and ties the entries to its release.
+	Mirror MirrorConfig
 
 	Now    func() time.Time // defaults to time.Now
 	Logger *slog.Logger     // may be nil
 }
 
-// Transport is an http.RoundTripper that caches. It is safe for concurrent use.
+// Transport is an http.RoundTripper that mirrors one Ensembl REST server. Its entries belong to a release and never
+// expire while the server is down, and batches are stored by element. No request of a client invalidates an entry,
+// because the server has no data that it could change. It is safe for concurrent use.
 type Transport struct {
-	cache   *httpcache.Cache
-	prefix  string
-	index   *apispec.Index
-	keys    *cachekey.Keys
-	now     func() time.Time
-	logger  *slog.Logger
-	sender  *sender
-	changes atomic.Uint64 // counts unsafe requests; part of each non-catalogue key (RFC 9111 §4.4)
-
-	// front is servePlain, or the mirror that wraps serve.
-	front  func(*http.Request, *call) (*http.Response, error)
-	mirror *mirror // nil without Config.Mirror; only the exported methods use it
+	cache  *httpcache.Cache
+	prefix string
+	index  *apispec.Index
+	keys   *cachekey.Keys
+	now    func() time.Time
+	logger *slog.Logger
+	sender *sender
+	mirror *mirror
 }
 
 // inBackground is the key that marks the context of a renewal for which no client waits. It crosses the cache, and
 // decides only the turn in the queue.
 type inBackground struct{}
 
-// New makes a Transport.
+// New makes a Transport. The caller closes it.
 func New(c Config) *Transport {
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Now == nil {
@@ -89,21 +82,22 @@ func New(c Config) *Transport {
 		c.Tiers.Memory = memory.New(memory.Config{})
 	}
 
-	if c.Mirror != nil {
-		return newMirror(c).transport
+	t := &Transport{prefix: strings.TrimSuffix(c.Prefix, "/"), index: c.Catalogue, keys: cachekey.New(c.Catalogue),
+		now: c.Now, logger: c.Logger, sender: newSender(c)}
+	m := &mirror{follower: newFollower(c.Mirror, t)}
+	t.mirror = m
+
+	if m.Patient {
+		t.sender.monitor.Patience = t.sender.timeout
+	}
+	if m.Inherited {
+		m.staleBefore = t.now()
 	}
 
-	t := newTransport(c, anyAPI, tiered.New(c.Tiers))
-	t.front = t.servePlain
-	return t
-}
-
-// newTransport returns a Transport without its front. entries is the store of c.Tiers.
-func newTransport(c Config, usual manners, entries store.Store) *Transport {
-	t := &Transport{prefix: strings.TrimSuffix(c.Prefix, "/"), now: c.Now, logger: c.Logger, sender: newSender(c, usual)}
-
-	if c.Catalogue != nil {
-		t.index, t.keys = c.Catalogue, cachekey.New(c.Catalogue)
+	entries := tiered.New(c.Tiers)
+	if m.Pinned == "" {
+		m.unconfirmed.Store = entries
+		entries = &m.unconfirmed
 	}
 
 	settings := httpcache.Settings{Timeout: t.sender.timeout, BodyTimeout: t.sender.timeout}
@@ -116,12 +110,18 @@ func newTransport(c Config, usual manners, entries store.Store) *Transport {
 		Disk:           c.Tiers.Disk,
 		IsDown:         func(fetch.Source) bool { return t.sender.monitor.Unreachable() },
 		AlwaysCollapse: true, // each request counts against the API's rate limit
-		Background:     startRenewal,
+		Background:     m.startRenewal,
 	})
+	m.batches = gather.Engine{Cache: t.cache, Budget: new(budget.Budget)}
 	return t
 }
 
-func startRenewal(renew func(context.Context)) bool {
+func (m *mirror) startRenewal(renew func(context.Context)) bool {
+	// The renewal would fail. The checks notice the end of an outage without it.
+	if m.sendsNothing() {
+		return false
+	}
+
 	go renew(context.WithValue(context.Background(), inBackground{}, true))
 	return true
 }
@@ -129,13 +129,11 @@ func startRenewal(renew func(context.Context)) bool {
 // Close ends the checks of the API, and all requests to it.
 func (t *Transport) Close() {
 	t.sender.stop()
-	if t.mirror != nil {
-		t.mirror.close()
-	}
+	t.mirror.close()
 }
 
 // RoundTrip serves a request from the cache or the API. If the queue is full, or the API fails or refuses requests, it
-// returns a stale response. Without one it returns 503 with Retry-After, but a mirror's full queue gives 429.
+// returns a stale response. Without one it returns 503 with Retry-After, or 429 for a full queue.
 func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	c, err := t.newCall(r)
 	if err != nil {
@@ -144,40 +142,24 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if c.callback != "" && !apispec.ValidCallback(c.callback) {
 		return errorResponse(r, http.StatusBadRequest, apispec.BadCallback, 0), nil
 	}
-	return t.front(r, c)
+	return t.mirror.serve(r, c)
 }
 
-func (t *Transport) servePlain(r *http.Request, c *call) (*http.Response, error) {
-	if c.name != "" {
-		t.cache.SetKey(&c.Request, c.name)
-	}
-
-	resp, err := t.serve(r, c)
-	if err != nil {
-		return failed(r, err)
-	}
-
-	if c.Key == "" && rfc9111.Invalidates(r.Method, resp.StatusCode) {
-		t.changes.Add(1)
-	}
-	return resp, nil
-}
-
-// serve makes one attempt to answer r.
+// serve answers r as a whole, from the cache or the API.
 func (t *Transport) serve(r *http.Request, c *call) (*http.Response, error) {
 	if c.Key == "" {
-		return t.pass(r, c)
+		return t.pass(r, c, c)
 	}
 
 	res, err := c.getRange(r.Context())
 	if errors.Is(err, httpcache.ErrPass) {
-		return t.pass(r, c.forRange())
+		return t.pass(r, c, c.forRange())
 	}
 	if err != nil {
 		return nil, err
 	}
 
-	if errors.Is(res.Err, errOtherRelease) && c.guard.outdated() {
+	if errors.Is(res.Err, errOtherRelease) && c.outdated() {
 		return nil, res.Err
 	}
 	if res.Err != nil && t.sender.monitor.State() == apispec.UpstreamUp { // otherwise the monitor has said why
@@ -189,21 +171,21 @@ func (t *Transport) serve(r *http.Request, c *call) (*http.Response, error) {
 
 // endpointOf names a request in the log. It returns "" if the catalogue lacks the endpoint.
 func (t *Transport) endpointOf(r *http.Request) string {
-	resolved, _, ok := t.sender.index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
+	resolved, _, ok := t.index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
 	if !ok {
 		return ""
 	}
 	return resolved.Endpoint.ID
 }
 
-// pass forwards an uncacheable request.
-func (t *Transport) pass(r *http.Request, c *call) (*http.Response, error) {
-	if err := c.guard.beforeFetch(r.Context()); err != nil {
+// pass sends uncached to the API, in answer to the client's call c.
+func (t *Transport) pass(r *http.Request, c, uncached *call) (*http.Response, error) {
+	if err := c.beforeFetch(r.Context()); err != nil {
 		return nil, err
 	}
 
 	ctx, arrived, cancel := t.sender.limit(r.Context(), c.timeLeft())
-	o, err := t.sender.send(ctx, c, c.request, &fetching{})
+	o, err := t.sender.send(ctx, uncached, uncached.request, &fetching{})
 	if err != nil {
 		cancel()
 		return nil, err

@@ -27,7 +27,7 @@ func reply200(r *http.Request) *http.Response {
 func TestPrefix(t *testing.T) {
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		a := new(api)
-		f := newFront(t, n, a, Config{Catalogue: index(t), Prefix: "/rest"})
+		f := newFront(t, n, a, Config{Prefix: "/rest"})
 		for range 3 {
 			f.request("GET", "/thing/x", "")
 		}
@@ -41,7 +41,7 @@ func TestPrefix(t *testing.T) {
 // An invalid callback never becomes script.
 func TestCallback(t *testing.T) {
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
-		f := newFront(t, n, new(api), Config{Catalogue: index(t)})
+		f := newFront(t, n, new(api), Config{})
 		w := f.request("GET", "/thing/x?content-type=text/javascript&callback=alert(1)%2F%2F", "")
 		if strings.HasPrefix(w.Body.String(), "alert(1)//") {
 			t.Errorf("%d %s %q", w.Code, w.Header().Get("Content-Type"), w.Body)
@@ -53,7 +53,7 @@ func TestCallback(t *testing.T) {
 func TestHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		hang := false
-		tr := New(Config{Catalogue: index(t), Base: roundTrip(func(r *http.Request) (*http.Response, error) {
+		tr := newMirror(t, Config{Base: roundTrip(func(r *http.Request) (*http.Response, error) {
 			if hang {
 				<-r.Context().Done()
 				return nil, context.Cause(r.Context())
@@ -65,10 +65,9 @@ func TestHang(t *testing.T) {
 		hang = true
 		begin := time.Now()
 		resp := get(t, tr, "/thing/x")
-		if d := time.Since(begin); d > 5*time.Second {
+		if d := time.Since(begin); resp.StatusCode != 200 || d > time.Second {
 			t.Errorf("status %d after %v", resp.StatusCode, d)
 		}
-		<-time.After(2 * FetchTime) // let the fetch time out
 	})
 }
 
@@ -76,7 +75,7 @@ func TestHang(t *testing.T) {
 func TestRetryAfterTwo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := 0
-		tr := New(Config{Catalogue: index(t), Base: roundTrip(func(r *http.Request) (*http.Response, error) {
+		tr := newMirror(t, Config{Base: roundTrip(func(r *http.Request) (*http.Response, error) {
 			n++
 			<-time.After(50 * time.Millisecond)
 			resp := reply200(r)
@@ -134,11 +133,11 @@ func TestLongBody(t *testing.T) {
 	})
 }
 
-// Without a catalogue, a response is stored only if the key covers its Vary.
+// Outside the catalogue, a response is stored only if the key covers its Vary.
 func TestVary(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for vary, wantHit := range map[string]bool{"accept, Accept-Encoding": true, "X-Account": false, "*": false} {
-			tr := New(Config{Base: roundTrip(func(r *http.Request) (*http.Response, error) {
+			tr := newMirror(t, Config{Base: roundTrip(func(r *http.Request) (*http.Response, error) {
 				resp := reply200(r)
 				resp.Header.Set("Cache-Control", "max-age=60")
 				resp.Header.Set("Vary", vary)

@@ -38,7 +38,7 @@ var (
 //
 // checkTrust stores the elements of a part. It marks a response that must not be stored, and returns an error for one
 // that the client must not get.
-func (c *mirrorCall) checkTrust(ctx context.Context, o outcome, began time.Time) error {
+func (c *call) checkTrust(ctx context.Context, o outcome, began time.Time) error {
 	// Nothing is known about the responses of a path outside the catalogue.
 	if c.endpoint == nil {
 		return nil
@@ -74,7 +74,7 @@ func (c *mirrorCall) checkTrust(ctx context.Context, o outcome, began time.Time)
 
 // limitEmptyAnswer makes an empty answer fresh only as long as "not found", because Ensembl's server also sends one
 // while it fails (Ensembl/ensembl-rest#686).
-func (c *mirrorCall) limitEmptyAnswer(o outcome) {
+func (c *call) limitEmptyAnswer(o outcome) {
 	if c.endpoint == nil || o.isFromOrigin || !o.succeeded() || !o.hasNoResult() {
 		return
 	}
@@ -87,7 +87,7 @@ func (c *mirrorCall) limitEmptyAnswer(o outcome) {
 }
 
 // limitToNotFound makes a 200 fresh only as long as "not found". It may still serve in an outage.
-func (c *mirrorCall) limitToNotFound(h http.Header) {
+func (c *call) limitToNotFound(h http.Header) {
 	// Without a lifetime for "not found", a true absence would not be stored for outages.
 	freshness := c.endpoint.Freshness
 	if freshness.Negative == 0 {

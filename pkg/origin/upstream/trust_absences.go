@@ -26,7 +26,7 @@ const (
 // An absenceCheck finds out whether the elements that a batch's response omits really do not exist. It asks for some of
 // them, the witnesses, by GET. Its numbers are indexes of ids and portions.
 type absenceCheck struct {
-	call     *mirrorCall
+	call     *call
 	response outcome
 	began    time.Time
 
@@ -41,7 +41,7 @@ type absenceCheck struct {
 }
 
 // checkAbsences is checkTrust for a batch that may lack results.
-func (c *mirrorCall) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome, began time.Time) error {
+func (c *call) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome, began time.Time) error {
 	check := absenceCheck{call: c, response: o, began: began, ids: rule.Elements(c.Body)}
 	check.portions, check.isExact = rule.Split(check.ids, o.resp.StatusCode, o.body)
 
@@ -211,7 +211,7 @@ func (a *absenceCheck) store(ctx context.Context, chosen []int) {
 
 // fetchElement sends the GET for one element of c's batch, past the cache. It goes ahead of the queue, because the
 // batch has had its turn.
-func (c *mirrorCall) fetchElement(ctx context.Context, element string) (outcome, error) {
+func (c *call) fetchElement(ctx context.Context, element string) (outcome, error) {
 	// Such an element would lead the GET to another endpoint.
 	isSegment := element != "" && element != "." && !strings.Contains(element, "/")
 	if !isSegment || urlpath.HasParentSegment(element) {

@@ -15,7 +15,7 @@ import (
 )
 
 // isWorseThanStored reports whether a client would lose a stored result by getting this response.
-func (c *mirrorCall) isWorseThanStored(ctx context.Context, o outcome) bool {
+func (c *call) isWorseThanStored(ctx context.Context, o outcome) bool {
 	// The server is an origin whose own upstream has failed, so its response is partial.
 	if gather.IsProvisional(o.resp.Header) && c.storedAnswer(ctx) != nil {
 		return true
@@ -28,7 +28,7 @@ func (c *mirrorCall) isWorseThanStored(ctx context.Context, o outcome) bool {
 }
 
 // getLosesResult is isWorseThanStored for a GET.
-func (c *mirrorCall) getLosesResult(ctx context.Context, o outcome) bool {
+func (c *call) getLosesResult(ctx context.Context, o outcome) bool {
 	// Any other error says nothing about the data.
 	if !o.succeeded() && !o.saysNotFound() {
 		return c.storedAnswer(ctx) != nil
@@ -68,7 +68,7 @@ func (c *mirrorCall) getLosesResult(ctx context.Context, o outcome) bool {
 }
 
 // saysNoCache reports whether the client has sent no-cache.
-func (c *mirrorCall) saysNoCache() bool {
+func (c *call) saysNoCache() bool {
 	directives := c.ClientHeader["Cache-Control"]
 	if directives == nil {
 		directives = c.ClientHeader["Pragma"] // RFC 9111 §5.4
@@ -77,7 +77,7 @@ func (c *mirrorCall) saysNoCache() bool {
 }
 
 // batchLosesResults is isWorseThanStored for a POST.
-func (c *mirrorCall) batchLosesResults(ctx context.Context, o outcome) bool {
+func (c *call) batchLosesResults(ctx context.Context, o outcome) bool {
 	// A lab may delete a gene.
 	if o.isFromOrigin && (o.succeeded() || o.saysNotFound()) {
 		return false
@@ -102,7 +102,7 @@ func (c *mirrorCall) batchLosesResults(ctx context.Context, o outcome) bool {
 }
 
 // hidesElements reports whether a response without results would reach the client in place of stored elements.
-func (c *mirrorCall) hidesElements(ctx context.Context, o outcome) bool {
+func (c *call) hidesElements(ctx context.Context, o outcome) bool {
 	if c.part == nil {
 		b := c.newBatch()
 		return b != nil && b.hasAnyAnswer(ctx)
@@ -115,7 +115,7 @@ func (c *mirrorCall) hidesElements(ctx context.Context, o outcome) bool {
 }
 
 // storedAnswer returns the stored response if it is a 200 with a body, whatever its age and the client's directives.
-func (c *mirrorCall) storedAnswer(ctx context.Context) *store.Response {
+func (c *call) storedAnswer(ctx context.Context) *store.Response {
 	cache, req := c.transport.cache, &httpcache.Request{Kind: c.Kind, Method: c.Method, Policy: c.Policy, Lasting: true}
 	cache.SetKey(req, c.keyOf(c.name))
 

@@ -67,11 +67,45 @@ func newFront(t *testing.T, n *simnet.Network, server http.Handler, c Config) *f
 	n.Host("api.test").Serve(server)
 	c.Base = baseOn(n.Host("mirror"))
 
-	transport := New(c)
-	t.Cleanup(func() { transport.Close() })
+	return frontOf(newMirror(t, c))
+}
 
-	address := &url.URL{Scheme: "http", Host: "api.test", Path: c.Prefix}
-	return &front{NewHandler(HandlerConfig{URL: address, Transport: transport})}
+func frontOf(transport *Transport) *front {
+	return &front{NewHandler(HandlerConfig{URL: transport.mirror.URL, Transport: transport})}
+}
+
+// newMirror returns a mirror of api.test with the catalogue of [index], which knows the release. c.Base gets all
+// requests except the checks of the release.
+func newMirror(t *testing.T, c Config) *Transport {
+	c.Base = withRelease(c.Base)
+	return openMirror(t, c)
+}
+
+// openMirror is like newMirror, but leaves the release to c.Base too.
+func openMirror(t *testing.T, c Config) *Transport {
+	c.Catalogue, c.Mirror.URL = index(t), &url.URL{Scheme: "http", Host: "api.test"}
+
+	transport := New(c)
+	t.Cleanup(func() {
+		transport.Close()
+		time.Sleep(time.Minute) // checks end
+	})
+
+	transport.CheckRelease(t.Context())
+	return transport
+}
+
+// withRelease gives a server the release 115.
+func withRelease(server http.RoundTripper) roundTrip {
+	return func(r *http.Request) (*http.Response, error) {
+		if !strings.HasSuffix(r.URL.Path, releasePath) {
+			return server.RoundTrip(r)
+		}
+
+		resp := reply200(r)
+		resp.Body = io.NopCloser(strings.NewReader(`{"releases":[115]}`))
+		return resp, nil
+	}
 }
 
 // baseOn returns the default of Config.Base, with the connections of a host.
@@ -94,7 +128,7 @@ func (f *front) request(method, target, body string, fields ...string) *httptest
 func TestOneRequestWhileFresh(t *testing.T) {
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		a := new(api)
-		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		f := newFront(t, n, a, Config{})
 		first := f.request("GET", "/thing/x", "", "Cookie", "secret=1")
 		if first.Code != 200 || !strings.Contains(first.Header().Get("Cache-Control"), "max-age=60") ||
 			first.Header().Get("ETag") == "" ||
@@ -139,7 +173,7 @@ func TestOneRequestWhileFresh(t *testing.T) {
 func TestSafePost(t *testing.T) {
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		a := new(api)
-		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		f := newFront(t, n, a, Config{})
 		x := f.request("POST", "/thing", `{"ids":["a"]}`, "Content-Type", "application/json")
 		y := f.request("POST", "/thing", `{ "ids": ["a"] }`, "Content-Type", "application/json")
 		if x.Code != 200 || x.Body.String() != y.Body.String() || a.asked.Load() != 1 {
@@ -154,7 +188,7 @@ func TestSafePost(t *testing.T) {
 func TestStaleWhenTheAPIFails(t *testing.T) {
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		a := new(api)
-		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		f := newFront(t, n, a, Config{})
 		first := f.request("GET", "/thing/x", "")
 		time.Sleep(10 * time.Minute)
 		a.fail.Store(500)
@@ -177,7 +211,7 @@ func TestStaleWhenTheAPIFails(t *testing.T) {
 func TestCollapsed(t *testing.T) {
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		a := new(api)
-		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		f := newFront(t, n, a, Config{})
 		var wg sync.WaitGroup
 		for range 200 {
 			wg.Go(func() {
@@ -193,12 +227,12 @@ func TestCollapsed(t *testing.T) {
 	})
 }
 
-func TestWithoutACatalogue(t *testing.T) {
+func TestPathOutsideTheCatalogue(t *testing.T) {
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		a := new(api)
 		f := newFront(t, n, a, Config{})
 		for range 2 {
-			f.request("GET", "/thing/x", "")
+			f.request("GET", "/other", "")
 		}
 		if got := a.asked.Load(); got != 2 { // the response has no lifetime
 			t.Errorf("got %d requests, want 2", got)

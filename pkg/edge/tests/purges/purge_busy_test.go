@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/test/kit/upstreamtest"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -84,8 +85,15 @@ func TestUsedResponseOutlivesAFullPurgeLog(t *testing.T) {
 func TestPurgeReachesTheCacheOfAnUpstreamOrigin(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		var fetches atomic.Int32
-		n.Server("api").Handle(countingAPI(&fetches))
-		n.Mirror("origin", "api", upstream.Config{})
+		n.Server("api").Handle(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/a" {
+				countingAPI(&fetches)(w, r)
+				return
+			}
+			w.Header().Set("Content-Type", "application/json")
+			fmt.Fprint(w, `{"releases":[115],"ping":1}`)
+		})
+		n.Mirror("origin", "api", upstream.Config{Catalogue: upstreamtest.Index(t)}).CheckRelease(t.Context())
 		e := edgeWithShortLog(n, n.Server("origin").Handler())
 		e.Get("/a")
 		for i, r := range []purge.Request{{URLs: []string{"/a"}}, {Tags: []string{"/a"}, Soft: true}, {All: true}} {

@@ -113,7 +113,7 @@ func Open(ctx context.Context, c Config) (*Mirror, error) {
 		c.NewTransport = upstream.New
 	}
 	c.Upstream.Prefix, c.Upstream.Tiers = base.Path, tiers
-	c.Upstream.Mirror = &upstream.MirrorConfig{URL: base, Release: m.release, Changed: m.setRelease, Offline: c.Offline,
+	c.Upstream.Mirror = upstream.MirrorConfig{URL: base, Release: m.release, Changed: m.setRelease, Offline: c.Offline,
 		Pinned: c.Pinned, OwnerCounts: c.OwnerCounts, Patient: c.Patient, Inherited: c.PrivateDir != ""}
 	m.transport = c.NewTransport(c.Upstream)
 	m.handler = upstream.NewHandler(upstream.HandlerConfig{URL: base, Transport: m.transport, Logger: m.logger})

@@ -53,11 +53,6 @@ type Permit struct {
 // New returns a Pacer. If perSecond is 0, the rate follows the server.
 func New(perSecond int) *Pacer { return &Pacer{configured: perSecond} }
 
-// NewTrusting is like New, but assumes that the server has no limits until it shows some.
-func NewTrusting(perSecond int) *Pacer {
-	return &Pacer{configured: perSecond, started: true, unlimited: true}
-}
-
 // Take returns a permit, or else the time after which to ask again.
 func (p *Pacer) Take(now time.Time) (*Permit, time.Duration) {
 	p.mu.Lock()

@@ -42,6 +42,13 @@ func finish(p *Pacer, permit *Permit, second float64, text string) (changed bool
 	return p.Finish(permit, resp, Refuses(resp), at(second))
 }
 
+// answered returns a pacer whose server has answered an hour before noon, and has shown no limits.
+func answered(t *testing.T, perSecond int) *Pacer {
+	p := New(perSecond)
+	finish(p, take(t, p, -3600), -3600, "200")
+	return p
+}
+
 func wantHeld(t *testing.T, p *Pacer, second float64, want time.Duration) {
 	t.Helper()
 	if permit, wait := p.Take(at(second)); permit != nil || wait.Round(time.Millisecond) != want {
@@ -67,14 +74,14 @@ func TestRateFollowsTheServer(t *testing.T) {
 		{New(0), "200 Limit=5 Period=1 Remaining=4 Reset=1", 5},
 		{New(0), "429 Limit=1 Period=1 Remaining=0 Reset=1", 1},
 		{New(0), "200 Limit=500 Remaining=9 Reset=9", 15},
-		{NewTrusting(0), "500", 0},
-		{NewTrusting(0), "403", 0},
-		{NewTrusting(0), "429", 15},
-		{NewTrusting(0), "200 Remaining=0 Reset=0", 15},
-		{NewTrusting(0), "200 Remaining=9", 0},
-		{NewTrusting(0), "200 Reset=9", 0},
-		{NewTrusting(0), "200 Remaining=-1 Reset=9", 0},
-		{NewTrusting(0), "200 Remaining=9 Reset=1e10", 0},
+		{answered(t, 0), "500", 0},
+		{answered(t, 0), "403", 0},
+		{answered(t, 0), "429", 15},
+		{answered(t, 0), "200 Remaining=0 Reset=0", 15},
+		{answered(t, 0), "200 Remaining=9", 0},
+		{answered(t, 0), "200 Reset=9", 0},
+		{answered(t, 0), "200 Remaining=-1 Reset=9", 0},
+		{answered(t, 0), "200 Remaining=9 Reset=1e10", 0},
 	} {
 		if c.response != "" {
 			finish(c.pacer, take(t, c.pacer, 0), 0, c.response)
@@ -101,7 +108,7 @@ func TestRequestsAreSlowUntilTheFirstResponse(t *testing.T) {
 
 func TestQuotaIsCounted(t *testing.T) {
 	const hourly = "200 Limit=10 Period=3600 "
-	p := NewTrusting(0)
+	p := answered(t, 0)
 	want := func(second float64, left int, reset float64) {
 		t.Helper()
 		if q := p.Quota(at(second)); q == nil || q.Left != left || q.Limit != 10 || !q.Reset.Equal(at(reset)) {
@@ -155,7 +162,7 @@ func TestQuotaThatIsNotShown(t *testing.T) {
 // X-Runtime shows when the server counted a request. It lets one more than its limit pass.
 func TestRequestsThatArriveTogetherDelayTheNext(t *testing.T) {
 	for _, lastRuntime := range []string{"0.3", "0.8"} {
-		p := NewTrusting(2)
+		p := answered(t, 2)
 		a, b, c := take(t, p, 0), take(t, p, 0.6), take(t, p, 1.2)
 		finish(p, a, 2.5, "200 X-Runtime=0.1")
 		finish(p, b, 2.5, "200 X-Runtime=0.2")
@@ -197,7 +204,7 @@ func TestPauseAfterRequestsInFlight(t *testing.T) {
 		"403,403,403":                             "1m0s 403 [0]",
 		"429 Retry-After=999999":                  "24h0m0s 429 [0]",
 	} {
-		p, texts := NewTrusting(0), strings.Split(responses, ",")
+		p, texts := answered(t, 0), strings.Split(responses, ",")
 		var permits []*Permit
 		for range texts {
 			permits = append(permits, take(t, p, 0))
@@ -218,7 +225,7 @@ func TestPauseAfterRequestsInFlight(t *testing.T) {
 }
 
 func TestBanCountsOnceForRequestsInFlight(t *testing.T) {
-	p := NewTrusting(0)
+	p := answered(t, 0)
 	a, b := take(t, p, 0), take(t, p, 0)
 	finish(p, a, 0, "403")
 	finish(p, b, 0, "403")

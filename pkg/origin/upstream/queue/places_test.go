@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/origin/upstream/pace"
 	"mirrornet/pkg/origin/upstream/queue"
+	"mirrornet/pkg/test/kit/upstreamtest"
 	"mirrornet/pkg/util/limit/fairqueue"
 )
 
@@ -27,7 +27,7 @@ type rig struct {
 
 func withPlaces(t *testing.T, places int, test func(rig)) {
 	synctest.Test(t, func(t *testing.T) {
-		test(rig{t, queue.New[string](pace.NewTrusting(0), places), make(chan *queue.Turn[string], 1000)})
+		test(rig{t, queue.New[string](upstreamtest.Pacer(0), places), make(chan *queue.Turn[string], 1000)})
 	})
 }
 

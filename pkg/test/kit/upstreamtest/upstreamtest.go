@@ -6,10 +6,13 @@ import (
 	"bytes"
 	_ "embed"
 	"encoding/json"
+	"net/http"
 	"os"
 	"sync"
 	"testing"
+	"time"
 
+	"mirrornet/pkg/origin/upstream/pace"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/kit/sharedtest"
 )
@@ -35,6 +38,15 @@ func Index(t testing.TB) *apispec.Index {
 		t.Fatal(err)
 	}
 	return ix
+}
+
+// Pacer returns a pacer whose server has answered an hour ago, and has shown no limits.
+func Pacer(perSecond int) *pace.Pacer {
+	p, then := pace.New(perSecond), time.Now().Add(-time.Hour)
+
+	first, _ := p.Take(then)
+	p.Finish(first, &http.Response{StatusCode: http.StatusOK}, false, then)
+	return p
 }
 
 // Record is a request to Ensembl's server, and its response.

@@ -89,12 +89,10 @@ func (n *Network) Peer(name string, handler http.HandlerFunc) *Server {
 	return s
 }
 
-// Mirror starts an origin that is a real cache of another server. It sets c.Base, and c.Mirror if c has a catalogue.
+// Mirror starts an origin that is a real cache of another server. It sets c.Base and c.Mirror.URL.
 func (n *Network) Mirror(name, server string, c upstream.Config) *upstream.Transport {
 	c.Base = n.transport(n.ctx, n.Host(name))
-	if c.Catalogue != nil && c.Mirror == nil {
-		c.Mirror = &upstream.MirrorConfig{URL: URL(server)}
-	}
+	c.Mirror.URL = URL(server)
 
 	mirror := upstream.New(c)
 	n.t.Cleanup(mirror.Close)
