@@ -16,6 +16,16 @@
 //
 // release.go replaces the served data. documents.go serves the documentation that describe generates.
 //
+// # Terms
+//
+// These words have one meaning in this folder and in genome:
+//   - A local try is a request's turn at the local data. An attempt is any work that is repeated if it fails.
+//   - A link is TLS between our programs, unless it is a link of a page or of the file system. An object xref is a row
+//     of object_xref. The linked files of a manifest and BioMart's linked datasets keep their public names.
+//   - A walk visits the nodes of a tree.
+//   - A core, a worker or a server is busy while it has work.
+//   - A transfer stalls if its body goes silent.
+//
 // # Memory
 //
 // Caches of genome data take up to half of the memory limit, and shrink to a sixteenth when requests need the room.
