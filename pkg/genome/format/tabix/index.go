@@ -19,7 +19,7 @@ import (
 type Columns struct {
 	Sequence, Start, End int  // End may be 0 or equal to Start
 	FromZero             bool // positions are 0-based and half-open
-	VCF                  bool // the reference allele, in column 4, gives the end
+	VCF                  bool // REF, END or SVLEN gives the end
 	Comment              byte // prefix of comment lines
 	Skip                 int  // lines before the data
 }
@@ -40,6 +40,13 @@ type sequence struct {
 	// first is the linear index of a .tbi: the offset of the first line that overlaps each window of 1<<minShift bases.
 	// A .csi stores this offset per bin.
 	first []uint64
+	long  []longLine // see [File.IndexLengths]
+}
+
+// longLine is a line that may reach beyond its bin. Its interval is 0-based and half-open.
+type longLine struct {
+	start, end int
+	at         chunk
 }
 
 type bin struct {
@@ -212,6 +219,12 @@ func (idx *index) chunks(name string, start, end int) (list []chunk) {
 			if from <= n && n <= to {
 				add(b)
 			}
+		}
+	}
+
+	for _, line := range s.long {
+		if line.start < end && line.end > start {
+			list = append(list, line.at)
 		}
 	}
 

@@ -4,6 +4,7 @@ package tabix
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"errors"
@@ -12,8 +13,10 @@ import (
 	"io/fs"
 	"math"
 	"os"
+	"slices"
 	"strconv"
 	"sync"
+	"time"
 
 	"mirrornet/pkg/genome/format/bgzip"
 )
@@ -33,25 +36,67 @@ const (
 	maxLine  = 16 << 20
 )
 
-// Open opens a table and its index.
+// Open opens a table and its index. Of two indexes it takes the newer, unless only the older fits the table: a copy
+// gives files any order of times.
 func Open(name string) (*File, error) {
 	table, err := bgzip.Open(name)
 	if err != nil {
 		return nil, err
 	}
-	x, file, err := openIndex(name)
-	if err == nil && int64(x.last>>16) > table.Size() {
-		err = fmt.Errorf("%s is shorter than its index %s expects: copy or download both again", name, file)
+
+	var firstErr error
+	for _, indexFile := range indexesOf(name) {
+		f, err := withIndex(table, indexFile)
+		if err == nil {
+			return f, nil
+		}
+		firstErr = cmp.Or(firstErr, err)
 	}
+
+	table.Close()
+	return nil, cmp.Or(firstErr, fmt.Errorf("%s has no index: neither %[1]s.tbi nor %[1]s.csi exists. Copy it too, or "+
+		"make it with tabix", name))
+}
+
+// indexesOf returns the index files of a table, the newest first.
+func indexesOf(name string) (files []string) {
+	written := map[string]time.Time{}
+	for _, file := range []string{name + ".tbi", name + ".csi"} {
+		info, err := os.Stat(file)
+		if err == nil {
+			written[file] = info.ModTime()
+		}
+		if !errors.Is(err, fs.ErrNotExist) { // opening the file reports any other error
+			files = append(files, file)
+		}
+	}
+
+	slices.SortStableFunc(files, func(a, b string) int { return written[b].Compare(written[a]) })
+	return files
+}
+
+// withIndex reads an index, and fails unless it fits the table.
+func withIndex(table *bgzip.File, indexFile string) (*File, error) {
+	packed, err := os.Open(indexFile)
 	if err != nil {
-		table.Close()
 		return nil, err
 	}
+	defer packed.Close()
+
+	x, err := unpackIndex(packed)
+	if err != nil {
+		return nil, fmt.Errorf("%s is not a valid index (%w): make it again with tabix, or copy it again",
+			indexFile, err)
+	}
+	if int64(x.last>>16) > table.Size() {
+		return nil, fmt.Errorf("%s is shorter than its index %s expects: copy or download both again", table.Name(),
+			indexFile)
+	}
+
 	f := &File{table: table, index: x, lists: map[chunk][]blockStart{}}
 	if err := f.check(); err != nil {
-		table.Close()
 		return nil, fmt.Errorf("%s has an outdated or mismatched index (%w): make %s again with tabix, or copy both "+
-			"again", name, err, file)
+			"again", table.Name(), err, indexFile)
 	}
 	return f, nil
 }
@@ -95,27 +140,6 @@ func (f *File) check() error {
 		err = fmt.Errorf("the table continues after the last indexed line")
 	}
 	return err
-}
-
-func openIndex(name string) (x *index, file string, err error) {
-	for _, ending := range []string{".tbi", ".csi"} {
-		file = name + ending
-		f, err := os.Open(file)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		if err != nil {
-			return nil, file, err
-		}
-		defer f.Close()
-		idx, err := unpackIndex(f)
-		if err != nil {
-			return nil, file, fmt.Errorf("%s is not a valid index (%w): make it again with tabix, or copy it again", file, err)
-		}
-		return idx, file, nil
-	}
-	return nil, "", fmt.Errorf("%s has no index: neither %[1]s.tbi nor %[1]s.csi exists. Copy it too, or make it "+
-		"with tabix", name)
 }
 
 func unpackIndex(r io.Reader) (*index, error) {
@@ -209,6 +233,9 @@ func (f *File) scan(ctx context.Context, sequence string, start, end int,
 // Interval returns the 1-based, inclusive interval of a line of the table.
 func (f *File) Interval(line []byte) (start, end int, err error) { return f.index.Columns.place(line) }
 
+// Start returns the first position of [File.Interval], which is cheaper.
+func (f *File) Start(line []byte) (int, error) { return f.index.Columns.begin(line) }
+
 // place returns a line's 1-based, inclusive interval.
 func (c Columns) place(line []byte) (start, end int, err error) {
 	if start, err = c.begin(line); err != nil {
@@ -217,13 +244,7 @@ func (c Columns) place(line []byte) (start, end int, err error) {
 	end = start
 	switch {
 	case c.VCF:
-		end = start + max(len(cut(line, 4)), 1) - 1
-		if _, info, ok := bytes.Cut(append([]byte(";"), cut(line, 8)...), []byte(";END=")); ok {
-			info, _, _ = bytes.Cut(info, []byte(";"))
-			if n, err := strconv.Atoi(string(info)); err == nil {
-				end = max(end, n)
-			}
-		}
+		end, _ = vcfEnd(line, start)
 	case c.End != 0 && c.End != c.Start:
 		if end, err = strconv.Atoi(string(cut(line, c.End))); err != nil {
 			return 0, 0, c.noPlace(c.End, line)
@@ -254,11 +275,8 @@ func (s *splitter) read(f *bgzip.File, from uint64, to *bgzip.Offset) error {
 		for !s.done {
 			line, after, whole := bytes.Cut(data, []byte("\n"))
 			if !whole {
-				if len(s.rest)+len(data) > maxLine {
-					return false, fmt.Errorf("%s has a line of more than %d MB: it is not a table", f.Name(), maxLine>>20)
-				}
 				s.rest = append(s.rest, data...)
-				return true, nil
+				return true, checkLength(f, s.rest)
 			}
 			if len(s.rest) > 0 {
 				s.rest = append(s.rest, line...)
@@ -275,6 +293,14 @@ func (s *splitter) read(f *bgzip.File, from uint64, to *bgzip.Offset) error {
 		err = s.line(f, s.rest)
 	}
 	return err
+}
+
+// checkLength fails if the beginning of a line is too long for a table.
+func checkLength(f *bgzip.File, line []byte) error {
+	if len(line) > maxLine {
+		return fmt.Errorf("%s has a line of more than %d MB: it is not a table", f.Name(), maxLine>>20)
+	}
+	return nil
 }
 
 func (s *splitter) line(f *bgzip.File, line []byte) error {
