@@ -4,6 +4,12 @@
 // plugins read, from CADD to Enformer. The other tables lose all their defaults if the settings have values.
 // [CommandLine] makes such settings from the arguments of VEP's --custom and --plugin.
 //
-// A score does not depend on the strand, on the line's other alleles, or on how an allele is aligned and padded. A
-// table may pad an allele with 16 bases on its left. One without alleles is read at an indel's leftmost position.
+// A table with alleles gives a variant only the values of its own allele, unless the settings ask for another match.
+// One without alleles is read at an indel's leftmost position.
+//
+// A score does not depend on the strand, on the line's other alleles, or on how an allele is aligned and padded. But an
+// index cannot find a padded row quickly, so the search goes back only this far from the changed base:
+//
+//   - to the position of the input's own record, and at least 16 bases;
+//   - 256 bases, if that has found nothing and a sample of the table has padded rows.
 package scores

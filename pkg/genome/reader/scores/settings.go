@@ -23,6 +23,7 @@ type settings struct {
 	chromosome, position setting
 	option               setting // the parameter, if it is not name
 	match                match
+	isMatchOpen          bool // neither match nor alt is set, so a table with alleles is matched by them
 	rows                 summary
 	// cells holds the columns that select a row; see cellNames.
 	cells        map[string]cell
@@ -290,11 +291,11 @@ func (s *settings) has(names ...string) bool {
 
 // derive fills in the settings that follow from the others.
 func (s *settings) derive() {
-	if s.match == "" {
-		s.match = byPosition
-		if s.has("alt") {
-			s.match = byAllele
-		}
+	switch {
+	case s.match == "" && s.has("alt"):
+		s.match = byAllele
+	case s.match == "":
+		s.match, s.isMatchOpen = byPosition, true
 	}
 
 	switch {

@@ -36,6 +36,11 @@ type table struct {
 	values     []placed // in the order of Outputs
 	only, skip []placed
 	attributes placed
+
+	// learnShape sets these.
+	impliesAlleles bool // the settings leave the match open, and the table has alleles
+	padsAlleles    bool // some rows are not in their shortest form
+	basesAt        int  // the column of ref, or else of alt
 }
 
 // placed is a cell with its 1-based column numbers. They are 0 if the table lacks the column.
@@ -103,6 +108,9 @@ func (t *table) openIndexed(s *settings, line int) (err error) {
 		return err
 	}
 
+	if err := t.learnShape(s); err != nil {
+		return lineError(line, "%w", err)
+	}
 	if err := t.checkCommas(s); err != nil {
 		return lineError(line, "%s: %w", t.name, err)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/reader/scores"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl"
@@ -159,5 +160,29 @@ func TestScoresThatContradictTheGenomeAreRefused(t *testing.T) {
 	goldentest.CheckResponses(t, goldentest.Sample(t, module), map[string]string{
 		"/vep/human/region/7-43812-G-C?Mine=1": `400 .*contradicts the genome`,
 		"/vep/human/region/7-43812-G-C?CADD=1": `200 .*"cadd_phred":25.3`,
+	})
+}
+
+// The table's first rows do not show that it pads alleles, and the origin trims the input's record.
+func TestSameRecordGetsItsScore(t *testing.T) {
+	const ref = "GCCACCATGGCTAAACGTGAGTAAG"
+	table := "#Chrom\tPos\tRef\tAlt\tScore\n" + strings.Repeat("1\t1\tC\tT\t0\n", 2000) +
+		"1\t11\t" + ref + "\t" + ref[:24] + "\t7\n"
+
+	file := filepath.Join(t.TempDir(), "padded.tsv.gz")
+	tabixtest.Write(t, file, table, 1, 2, 2)
+	module, err := vep.WithScores(open(t, "Mine: {file: "+file+", ref: Ref, alt: Alt, values: {mine: Score}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	registry, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: loadSmallGenome(t, smallGene, "")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer registry.Close()
+
+	goldentest.CheckResponses(t, goldentest.Serve(t, module, registry), map[string]string{
+		"/vep/homo_sapiens/region/1-11-" + ref + "-" + ref[:24] + "?Mine=1": `200 .*"mine":7`,
 	})
 }

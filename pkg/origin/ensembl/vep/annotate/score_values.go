@@ -32,8 +32,8 @@ func (an *Annotator) loadRows(ctx context.Context, v *variant.Variant, a *varian
 			return err
 		}
 
-		rows, err := on.FindAll(ctx, scores.Query{Chromosome: v.On.Name, Variant: a.Variant, Genome: an.Genome,
-			Reverse: v.Strand < 0, Cover: s.Cover})
+		rows, err := on.FindAll(ctx, scores.Query{Chromosome: v.On.Name, Variant: a.Variant, Position: v.Stated.Start,
+			Genome: an.Genome, Reverse: v.Strand < 0, Cover: s.Cover})
 		switch {
 		case errors.Is(err, scores.ErrTooManyRows):
 			v.Warn(variant.OptionIgnored, "%s was ignored: its table has more than %d rows for this variant", s.Name,

@@ -1,0 +1,86 @@
+package scores
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// This file learns from a table's titles and rows what its settings do not say.
+
+var (
+	refTitle = regexp.MustCompile(`(?i)^ *ref(erence)?[ ._]?(allele)? *$`)
+	altTitle = regexp.MustCompile(`(?i)^ *alt(ernate|ernative)?[ ._]?(allele)? *$`)
+)
+
+// learnShape sets what the search needs to know of an indexed table.
+func (t *table) learnShape(s *settings) error {
+	ref, alt := t.alleleColumns()
+	if alt == 0 {
+		return nil
+	}
+
+	var rows, withBases int
+	var endsByLength bool
+
+	// A row that cannot be read fails the searches that meet it, and leaves the others their values.
+	_ = t.firstRows(context.Background(), t.spellings, func(_ spelling, r *Row) {
+		rows++
+		if strings.Trim(at(r.cells, cmp.Or(ref, alt)), "ACGTNacgtn,-") == "" {
+			withBases++
+		}
+
+		t.padsAlleles = t.padsAlleles || isPadded(at(r.cells, ref), at(r.cells, alt))
+		if t.Columns().VCF && r.isSymbolic() {
+			endsByLength = endsByLength || t.EndsByLength([]byte(strings.Join(r.cells, "\t")))
+		}
+	})
+
+	// Columns with such titles may also hold residues, or counts of reads.
+	hasAlleles := t.Columns().VCF || 2*withBases > rows
+	t.impliesAlleles = hasAlleles && s.isMatchOpen
+
+	if t.impliesAlleles {
+		t.cells["alt"] = placed{at: alt}
+		t.version += " by allele" // edges may have stored the values of the position
+	}
+	if hasAlleles && ref != 0 && t.cells["alt"].at != 0 && t.cells["ref"].at == 0 {
+		t.cells["ref"] = placed{at: ref}
+	}
+	t.basesAt = cmp.Or(t.cells["ref"].at, t.cells["alt"].at)
+
+	// No symbolic record has the allele of a small variant.
+	isByAllele := s.match == byAllele || t.impliesAlleles
+	if endsByLength && !isByAllele {
+		return t.IndexLengths()
+	}
+	return nil
+}
+
+// alleleColumns returns the numbers of the columns with the alleles, by the settings, the format or the titles. Each is
+// 0 if the table has none.
+func (t *table) alleleColumns() (ref, alt int) {
+	ref, alt = vcfREF, vcfALT
+	if !t.Columns().VCF {
+		ref = 1 + slices.IndexFunc(t.names, refTitle.MatchString)
+		alt = 1 + slices.IndexFunc(t.names, altTitle.MatchString)
+	}
+	return cmp.Or(t.cells["ref"].at, ref), cmp.Or(t.cells["alt"].at, alt)
+}
+
+// isPadded reports whether one of a row's alleles keeps more bases of REF than a change of a codon can.
+func isPadded(ref, alts string) bool {
+	const keptInCodon = 2
+	if len(ref) <= keptInCodon {
+		return false
+	}
+
+	for alt := range strings.SplitSeq(alts, ",") {
+		if len(ref)-len(alleles(0, ref, alt)[0].ref) > keptInCodon {
+			return true
+		}
+	}
+	return false
+}
