@@ -44,7 +44,12 @@ func TestOlderFolderIsPublishedOnlyWithoutSamples(t *testing.T) {
 	sh.must("test ! -e data/published")
 
 	sh.must(mend[1])
-	printed := strings.Fields(sh.must(publish + " 2>/dev/null"))
+	printed := strings.Fields(sh.must(publish + " 2>notes"))
+	if notes := sh.must("grep vcf.gz notes | grep header"); strings.Count(notes, "\n") != 1 ||
+		!strings.Contains(notes, "sites.vcf.gz") {
+		t.Errorf("got %q, want a note that names the one file whose header becomes public", notes)
+	}
+
 	sh.must("rm 'my cohort.vcf.gz' family.vcf.gz && origin pull data/ --db replica/ --public-key " + printed[len(printed)-1])
 	wantVariants("replica/")
 

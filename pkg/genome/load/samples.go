@@ -9,9 +9,9 @@ import (
 	"mirrornet/pkg/protocol/advice"
 )
 
-// FilesWithSamples returns the VCF files that a folder reads in place although they may reveal samples. Versions up to
-// 0.10.0 loaded them so, and loading them again copies them without the samples.
-func FilesWithSamples(ctx context.Context, w *folder.Writer) (files []advice.VariantFile, err error) {
+// FilesInPlace returns the VCF files that a folder reads in place. One with a Sign may reveal samples. Versions up to
+// 0.10.0 loaded such files so, and loading them again copies them without the samples.
+func FilesInPlace(ctx context.Context, w *folder.Writer) (files []advice.VariantFile, err error) {
 	for _, d := range w.Manifest().Databases {
 		for _, vcf := range d.VariantFiles() {
 			if vcf.Linked == nil {
@@ -27,9 +27,7 @@ func FilesWithSamples(ctx context.Context, w *folder.Writer) (files []advice.Var
 			if err != nil {
 				return nil, err
 			}
-			if sign != "" {
-				files = append(files, advice.VariantFile{Species: d.Owner, Path: path, Sign: sign})
-			}
+			files = append(files, advice.VariantFile{Species: d.Owner, Path: path, Sign: sign})
 		}
 	}
 	return files, nil

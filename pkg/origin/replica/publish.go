@@ -32,7 +32,7 @@ type PublishConfig struct {
 	Now    func() time.Time
 
 	Progress func(Progress)                   // may be nil
-	Note     func(format string, args ...any) // reports what replicas need to accept the publication
+	Note     func(format string, args ...any) // reports what replicas need, and what becomes public unexpectedly
 }
 
 // PublishReport tells what [Publish] did.
@@ -64,8 +64,16 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 	if cores := load.IncompleteIn(ctx, c.Dir); len(cores) > 0 {
 		return PublishReport{}, fmt.Errorf("%s cannot be published while %s", c.Dir, cores[0])
 	}
-	if err := checkNoSamples(ctx, w, c.Dir); err != nil {
+
+	inPlace, err := load.FilesInPlace(ctx, w)
+	if err != nil {
 		return PublishReport{}, err
+	}
+	if err := checkNoSamples(inPlace, c.Dir); err != nil {
+		return PublishReport{}, err
+	}
+	for _, f := range inPlace {
+		c.Note("%s is published whole, with its path and its header; check both for private names", f.Path)
 	}
 
 	key, created, err := loadKey(c.KeyFile)
@@ -94,10 +102,10 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 }
 
 // checkNoSamples refuses a folder whose publication would hand out the names and genotypes of samples.
-func checkNoSamples(ctx context.Context, w *folder.Writer, dir string) error {
-	files, err := load.FilesWithSamples(ctx, w)
-	if err != nil || len(files) == 0 {
-		return err
+func checkNoSamples(inPlace []advice.VariantFile, dir string) error {
+	files := slices.DeleteFunc(slices.Clone(inPlace), func(f advice.VariantFile) bool { return f.Sign == "" })
+	if len(files) == 0 {
+		return nil
 	}
 
 	return fmt.Errorf("%s cannot be published, because anyone could then download %s, and %s; %s", dir,
