@@ -49,11 +49,12 @@ func IsMitochondrion(name string) bool {
 	return slices.ContainsFunc(mitochondria, func(m string) bool { return sameName(m, name) })
 }
 
+// IsMitochondrionOfHg19 reports whether the sequence is hg19's chrM, which is two bases longer than GRCh37's MT.
+func (s *Sequence) IsMitochondrionOfHg19() bool { return s.Length == 16_571 && IsMitochondrion(s.Name) }
+
 // checkMitochondrion refuses to take hg19's chrM for GRCh37's MT, or the reverse. The two assemblies differ only in
 // this sequence. assembly and sequence are the request's names for s, and the latter may be empty.
 func checkMitochondrion(s *Sequence, assembly, sequence string) error {
-	const lengthInHg19 = 16_571
-
 	asLoaded := sameName(assembly, s.System.Version) && (sequence == "" || sameName(sequence, s.Name))
 	if asLoaded || !IsMitochondrion(s.Name) || !Same(assembly, "GRCh37") {
 		return nil
@@ -61,7 +62,7 @@ func checkMitochondrion(s *Sequence, assembly, sequence string) error {
 
 	// UCSC has added GRCh37's sequence to hg19 as chrMT.
 	wantsHg19 := sameName(assembly, "hg19") && !strings.HasSuffix(sqltext.FoldASCII(sequence), "mt")
-	if wantsHg19 == (s.Length == lengthInHg19) {
+	if wantsHg19 == s.IsMitochondrionOfHg19() {
 		return nil
 	}
 	return genomedb.Refuse("chrM of hg19 and MT of GRCh37 are different sequences. This server maps %s of %s, which "+

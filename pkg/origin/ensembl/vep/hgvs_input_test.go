@@ -214,7 +214,7 @@ func TestHGVSWithoutRefSeq(t *testing.T) {
 		"/vep/human/id/rs699?xref_refseq=1":        `200 .*"refseq_transcript_ids":\["NM_00\d+\.\d","NM_00\d+\.\d"\]`,
 		"/vep/human/hgvs/7:g.43810del?ccds=1":      `200 .*"ccds":"CCDS1.2"`,
 		"/vep/human/id/rs699?ga4gh_vrs=1":          `200 .*"sequence_id":"refseq:NC_000007.14"`,
-		"/variant_recoder/human/rs699?ga4gh_vrs=1": `200 .*"ga4gh_vrs":\[\]`,
+		"/variant_recoder/human/rs699?ga4gh_vrs=1": `200 .*"sequence_id":"refseq:NC_000007.14"`,
 	})
 	checkHGVS(t, h, [][2]string{
 		{"NM_004333.6(BRAF):c.2326G>T", onBRAF},

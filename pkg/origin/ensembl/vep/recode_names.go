@@ -85,6 +85,11 @@ func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) 
 	if err != nil {
 		return err
 	}
+	accession, err := r.data.Accession(ctx, v.On)
+	if err != nil {
+		return err
+	}
+
 	genome := source.NewWindow(ctx, r.data.Source, v.On.Name)
 	genome.Recent = r.data.Recent
 	onGenome := make([]string, len(v.Each))
@@ -94,7 +99,7 @@ func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) 
 		}
 		onGenome[i] = v.OnGenome(a, title, genome)
 		r.add("hgvsg", &names[i].HGVSg, onGenome[i])
-		if err := r.addSPDIName(names[i], a, title, v.On.Name, genome); err != nil {
+		if err := r.addSPDIName(names[i], a, accession, v.On.Name, genome); err != nil {
 			return err
 		}
 	}
@@ -113,8 +118,8 @@ func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) 
 // maxSPDIDeleted is the longest deletion that an SPDI name spells out. Longer ones are written as a count.
 const maxSPDIDeleted = 20
 
-// addSPDIName adds an allele's SPDI name and the GA4GH VRS allele derived from it. title is how names call the
-// sequence.
+// addSPDIName adds an allele's SPDI name and the GA4GH VRS allele derived from it. title is the sequence's
+// accession, if it has one.
 func (r *recoder) addSPDIName(to *recoded, a *variant.Allele, title, sequence string, genome *source.Window) error {
 	if a.Start < 1 || a.End < 1 || strings.Trim(a.Ref+a.Alt, "ACGTN") != "" {
 		return nil

@@ -58,17 +58,6 @@ func TestWindowReadsItsOwnSequence(t *testing.T) {
 	}
 }
 
-func TestWellKnownAccession(t *testing.T) {
-	for _, c := range [][3]string{
-		{"GRCh38", "22", "NC_000022.11"}, {"GRCh37", "chrX", "NC_000023.10"}, {"GRCh38", "KI270728.1", "KI270728.1"},
-		{"GRCm39", "1", "NC_000067.7"}, {"GRCz11", "1", "1"},
-	} {
-		if got := (&source.SpeciesData{Version: c[0]}).WellKnownAccession(c[1]); got != c[2] {
-			t.Errorf("%s %s has %s, want %s", c[0], c[1], got, c[2])
-		}
-	}
-}
-
 func TestReadDistance(t *testing.T) {
 	for text, want := range map[string]string{"": "5000 5000", "0": "0 0", "10": "10 10", "10,20": "10 20",
 		"10,0": "10 10", "-1": "error", "x": "error", "99999999": "error"} {

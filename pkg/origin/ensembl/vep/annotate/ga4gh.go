@@ -13,10 +13,7 @@ import (
 // findAccession sets the RefSeq accession by which VRS names the variant's chromosome, or warns that there is none.
 func (an *Annotator) findAccession(ctx context.Context, v *variant.Variant) error {
 	an.accession = ""
-	title, err := an.Data.Title(ctx, v.On)
-	if title == v.On.Name {
-		title = an.Data.WellKnownAccession(title)
-	}
+	title, err := an.Data.Accession(ctx, v.On)
 
 	switch {
 	case err != nil:

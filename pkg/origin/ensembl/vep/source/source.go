@@ -72,16 +72,6 @@ func (d *Data) CompleteCacheHolds(ctx context.Context, part vepcache.Part, on *a
 	return len(transcripts) > 0, err
 }
 
-// WellKnownAccession returns the accession of a chromosome of human or mouse, which a genome from annotation files has
-// no synonym for. It returns any other name unchanged.
-func (s *SpeciesData) WellKnownAccession(sequence string) string {
-	chromosome, ok := refseq.Named(s.Version, sequence)
-	if ok {
-		return chromosome.Accession
-	}
-	return sequence
-}
-
 // Variants opens the variation database of the species, to look up names.
 func (s *SpeciesData) Variants(ctx context.Context, names []string) (*variation.Reader, error) {
 	trace := genomedb.TraceOf(ctx)
@@ -116,6 +106,31 @@ func (d *Data) Title(ctx context.Context, on *assembly.Sequence) (string, error)
 	}
 	d.Recent.titles.Store(on.ID, title)
 	return title, nil
+}
+
+// Accession is like [Data.Title], but also knows the chromosomes of human and mouse, for which a genome from annotation
+// files has no synonyms.
+func (d *Data) Accession(ctx context.Context, on *assembly.Sequence) (string, error) {
+	title, err := d.Title(ctx, on)
+	if title != on.Name || err != nil {
+		return title, err
+	}
+
+	name := on.Name
+	if assembly.IsMitochondrion(name) {
+		name = "MT"
+	}
+	chromosome, isKnown := refseq.Named(d.Version, name)
+	if !isKnown || on.IsMitochondrionOfHg19() {
+		return title, nil
+	}
+
+	// A name with the accession must lead back to this sequence, and not to another spelling beside it.
+	found, err := d.Assembly.Find(ctx, chromosome.Accession, nil)
+	if found == nil || found.ID != on.ID {
+		return title, err
+	}
+	return chromosome.Accession, nil
 }
 
 // Omitted returns the transcripts of an interval that cannot be modelled. A VEP cache logs its own when it is read.
