@@ -34,14 +34,15 @@ const (
 // is a VEP cache.
 type Names interface {
 	// Named returns the transcripts for a transcript ID, protein ID, gene ID or gene symbol. Versions are optional. The
-	// preferred transcript comes first. The result is empty for an unknown name.
+	// preferred transcript comes first. Different genes with the name follow each other, without their copies on Y, on
+	// patches and in LRGs. The result is empty for an unknown name.
 	Named(ctx context.Context, name string) ([]Placed, error)
 }
 
 // Placed is a transcript on a top-level sequence.
 type Placed struct {
 	Sequence string
-	// Key is the transcript's index in database order.
+	// Key is the transcript's index in database order, among those of its locus.
 	Key int
 	*Transcript
 }

@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/util/boolean"
 )
 
-// placed holds the IDs and the location of the transcripts that a name resolves to.
+// placed holds the IDs and the location of the transcripts that a name has at one locus.
 type placed struct {
 	sequence   string
 	start, end int64
@@ -24,7 +24,7 @@ type placed struct {
 
 // Named implements [annotation.Names]. It tries name as a transcript ID, protein ID, gene ID, RefSeq accession, UniProt
 // accession and gene symbol, in that order. Transcripts are sorted by VEP's preference: MANE Select, MANE Plus
-// Clinical, APPRIS, support level, canonical, coding, CCDS, length.
+// Clinical, APPRIS, support level, canonical, coding, CCDS, length. Those of further genes with the name follow.
 //
 // A RefSeq accession that is no ID here gives the transcripts that cross-reference any version of it. Those can have
 // other exons, so compare their IDs with the name.
@@ -93,13 +93,30 @@ func (s *Source) named(ctx context.Context, db *genomedb.Database, name string) 
 
 	k := key{db: db, kind: names, text: strings.Clone(name)} // name may be part of a long request
 	part, err := s.parts.Get(ctx, k, func(ctx context.Context) (any, int64, error) {
-		n, err := s.find(ctx, db, name)
-		return n, int64(len(name)+40*len(n.ids)) + 100, err
+		loci, err := s.find(ctx, db, name)
+		size := len(name)
+		for _, locus := range loci {
+			size += 100 + 40*len(locus.ids)
+		}
+		return loci, int64(size) + 100, err
 	})
 	if err != nil {
 		return nil, err
 	}
-	n := part.(placed)
+
+	var all []annotation.Placed
+	for _, locus := range part.([]placed) {
+		list, err := s.transcriptsAt(ctx, db, locus)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, list...)
+	}
+	return all, nil
+}
+
+// transcriptsAt returns the transcripts of a locus, the preferred one first.
+func (s *Source) transcriptsAt(ctx context.Context, db *genomedb.Database, n placed) ([]annotation.Placed, error) {
 	if len(n.ids) == 0 {
 		return nil, nil
 	}
@@ -176,51 +193,67 @@ func rank(t *annotation.Transcript) []int {
 }
 
 // find resolves a name in one database.
-func (s *shared) find(ctx context.Context, db *genomedb.Database, name string) (n placed, err error) {
+func (s *shared) find(ctx context.Context, db *genomedb.Database, name string) ([]placed, error) {
 	r := feature.Reader{DB: db, Assembly: s.assembly}
 	id, err := s.newest(ctx, db, name)
 	if err != nil {
-		return placed{}, err
+		return nil, err
 	}
 	found, err := r.TranscriptsByID(ctx, []string{id})
 	if t := found[id]; t != nil || err != nil {
-		return placeAll(t), err
+		return []placed{placeAll(t)}, err
 	}
 	proteins, err := r.ProteinsByID(ctx, []string{id})
 	if p, ok := proteins[id]; ok || err != nil {
-		return placeAll(p.Transcript), err
+		return []placed{placeAll(p.Transcript)}, err
 	}
+
 	genes, err := r.GenesByID(ctx, []string{name})
 	if err != nil {
-		return placed{}, err
+		return nil, err
 	}
 	if g := genes[name]; g != nil {
-		// Where symbols serve as IDs, the ID may belong to a copy, or to the gene whose symbol has another case.
-		if !strings.HasPrefix(name, g.StableID) || !s.assembly.Reference(g.At.On) {
-			labelled, err := r.GenesByLabel(ctx, []string{name})
-			if err != nil {
-				return placed{}, err
-			}
-			if other := labelled[name]; other != nil && other.Name == name {
-				g = other
-			}
-		}
-		return s.ofGene(ctx, db, g)
+		return s.ofGeneID(ctx, &r, name, g)
 	}
 
 	for _, look := range []struct{ object, databases string }{
 		{"Transcript", "'RefSeq_mRNA', 'RefSeq_mRNA_predicted', 'RefSeq_ncRNA', 'RefSeq_ncRNA_predicted'"},
 		{"Translation", "'RefSeq_peptide', 'RefSeq_peptide_predicted', 'Uniprot/SWISSPROT'"},
 	} {
-		if ids, err := s.byXref(ctx, db, name, look.object, look.databases); len(ids) > 0 || err != nil {
-			return s.byIDs(ctx, &r, ids, err)
+		ids, err := s.byXref(ctx, db, name, look.object, look.databases)
+		if err != nil {
+			return nil, err
+		}
+		if len(ids) > 0 {
+			return s.byIDs(ctx, &r, ids)
 		}
 	}
+
 	g, err := s.bySymbol(ctx, &r, name)
 	if g == nil || err != nil {
-		return placed{}, err
+		return nil, err
 	}
-	return s.ofGene(ctx, db, g)
+	return s.ofSymbol(ctx, &r, g)
+}
+
+// ofGeneID places the gene g, whose ID is name. Where symbols serve as IDs, the name stands for the symbol.
+func (s *shared) ofGeneID(ctx context.Context, r *feature.Reader, name string, g *feature.Gene) ([]placed, error) {
+	// The ID may belong to a copy, or to the gene whose symbol has another case.
+	if !strings.HasPrefix(name, g.StableID) || !s.assembly.Reference(g.At.On) {
+		labelled, err := r.GenesByLabel(ctx, []string{name})
+		if err != nil {
+			return nil, err
+		}
+		if other := labelled[name]; other != nil && other.Name == name {
+			g = other
+		}
+	}
+
+	if strings.EqualFold(g.Name, name) {
+		return s.ofSymbol(ctx, r, g)
+	}
+	locus, err := s.ofGene(ctx, r.DB, g)
+	return []placed{locus}, err
 }
 
 // bySymbol returns the gene with a symbol, or nil. In Ensembl's databases, it must be on the reference. The case of the
@@ -351,21 +384,4 @@ func (s *shared) byXref(ctx context.Context, db *genomedb.Database, name, object
 		}
 	}
 	return nil, nil
-}
-
-func (s *shared) byIDs(ctx context.Context, r *feature.Reader, ids []string, err error) (placed, error) {
-	if err != nil {
-		return placed{}, err
-	}
-	found, err := r.TranscriptsByID(ctx, ids)
-	var all []*feature.Transcript
-	for _, id := range ids {
-		all = append(all, found[id])
-	}
-
-	// The first transcript decides the sequence. A patch may have a copy with the same cross-reference.
-	onReference := slices.IndexFunc(all, func(t *feature.Transcript) bool {
-		return t != nil && s.assembly.Reference(t.At.On)
-	})
-	return placeAll(all[max(onReference, 0):]...), err
 }

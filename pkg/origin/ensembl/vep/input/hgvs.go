@@ -101,7 +101,7 @@ func (r *Reader) notation(ctx context.Context, text string) ([]*variant.Variant,
 	}
 
 	in.Reference = ref.name
-	return r.onTranscripts(ctx, in, ref)
+	return r.onGenes(ctx, in, ref)
 }
 
 // onSequence resolves a g. or m. name.
