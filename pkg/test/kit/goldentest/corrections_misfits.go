@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/genome/bio/refseq"
 )
 
 // misfit matches our errors for a variant whose consequences would be false.
@@ -18,6 +20,8 @@ func init() {
 		correction{"a variant that does not fit the genome gets no consequences", maskMisfits},
 		correction{"an unreadable input keeps its place", maskKeptPlaces},
 		correction{"SPDI that fits two positions counts its deleted bases", maskCountedSPDI},
+		correction{"SPDI has the accession of its chromosome", maskSPDIAccession},
+		correction{"VRS has the accession of its chromosome", maskVRSAccession},
 	)
 
 	replacements = append(replacements,
@@ -113,13 +117,43 @@ func maskCountedSPDI(a *answers) {
 	})
 }
 
+// maskSPDIAccession gives a recorded name the accession of its chromosome, which the test databases lack, if the
+// recoder has the name in that form.
+func maskSPDIAccession(a *answers) {
+	var ours []any
+	eachSPDI(a.ours, func(name *any) { ours = append(ours, *name) })
+
+	eachSPDI(a.recorded, func(name *any) {
+		sequence, rest, _ := strings.Cut(fmt.Sprint(*name), ":")
+		chromosome, isKnown := refseq.Named("GRCh37", sequence)
+
+		if named := chromosome.Accession + ":" + rest; isKnown && slices.Contains(ours, any(named)) {
+			*name = named
+		}
+	})
+}
+
+// maskVRSAccession masks the recoder's VRS alleles where the Perl server has none, because it lacks the accession.
+func maskVRSAccession(a *answers) {
+	a.eachRecodedAllele(func(recorded, ours object) {
+		_, isRequested := recorded["ga4gh_vrs"]
+		if isRequested && len(recorded.list("ga4gh_vrs")) == 0 {
+			mask(recorded, ours, "ga4gh_vrs")
+		}
+	})
+}
+
 // eachSPDI lets visit change each SPDI name in the recoder's results.
 func eachSPDI(results []object, visit func(name *any)) {
 	for _, result := range results {
-		for _, value := range result {
-			allele, _ := value.(map[string]any)
-			names := slices.Clone(object(allele).list("spdi"))
+		alleles := []object{result} // in XML, a result with one allele is that allele
+		for key, value := range result {
+			inJSON, _ := value.(map[string]any)
+			alleles = append(append(alleles, inJSON), result.objects(key)...)
+		}
 
+		for _, allele := range alleles {
+			names := slices.Clone(allele.list("spdi"))
 			for i := range names {
 				visit(&names[i])
 				allele["spdi"] = names
