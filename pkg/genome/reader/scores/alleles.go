@@ -90,7 +90,12 @@ func (t *table) withAllele(ctx context.Context, sequence string, c *change) (row
 		return append(rows, atPosition...), err // the allele's own row comes first
 	}
 
-	// The wider search would slow down each hit in a dense table.
+	// In a sparse table, a few more lines cost less than a second search.
+	if !t.isDense {
+		near = far
+	}
+
+	// In a dense one, they would slow down each hit.
 	err = t.EachFrom(ctx, sequence, near, last, add)
 	if err == nil && len(rows) == 0 && far < near {
 		err = t.EachFrom(ctx, sequence, far, near-1, add)

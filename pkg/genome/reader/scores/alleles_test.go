@@ -89,6 +89,7 @@ func TestPaddedRowKeepsItsValue(t *testing.T) {
 	}{
 		{"the same record, which no sample has", 3000, plainRows.String(), true},
 		{"the shortest form", 22, "", false},
+		{"the shortest form in a dense table", 22, strings.Repeat("7 1 . A C . . AF=0\n", 9), false},
 		{"the shortest form, at the limit", maxPadding, "", false},
 	} {
 		const position = 16_380 // the change lies in the next bin of the index

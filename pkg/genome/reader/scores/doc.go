@@ -11,5 +11,5 @@
 // index cannot find a padded row quickly, so the search goes back only this far from the changed base:
 //
 //   - to the position of the input's own record, and at least 16 bases;
-//   - 256 bases, if that has found nothing and a sample of the table has padded rows.
+//   - 256 bases, if a sample of the table has padded rows; in a dense table, only if the first search finds nothing.
 package scores

@@ -22,7 +22,7 @@ func (t *table) learnShape(s *settings) error {
 		return nil
 	}
 
-	var rows, withBases int
+	var rows, withBases, crowded, previous int
 	var endsByLength bool
 
 	// A row that cannot be read fails the searches that meet it, and leaves the others their values.
@@ -32,11 +32,19 @@ func (t *table) learnShape(s *settings) error {
 			withBases++
 		}
 
+		position := r.number(t.Columns().Start)
+		if position >= previous && position < previous+usualPadding {
+			crowded++
+		}
+		previous = position
+
 		t.padsAlleles = t.padsAlleles || isPadded(at(r.cells, ref), at(r.cells, alt))
 		if t.Columns().VCF && r.isSymbolic() {
 			endsByLength = endsByLength || t.EndsByLength([]byte(strings.Join(r.cells, "\t")))
 		}
 	})
+
+	t.isDense = 2*crowded > rows
 
 	// Columns with such titles may also hold residues, or counts of reads.
 	hasAlleles := t.Columns().VCF || 2*withBases > rows

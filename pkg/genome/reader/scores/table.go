@@ -40,6 +40,7 @@ type table struct {
 	// learnShape sets these.
 	impliesAlleles bool // the settings leave the match open, and the table has alleles
 	padsAlleles    bool // some rows are not in their shortest form
+	isDense        bool // most rows lie within usualPadding of the one before
 	basesAt        int  // the column of ref, or else of alt
 }
 
