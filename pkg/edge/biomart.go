@@ -2,9 +2,7 @@ package edge
 
 import (
 	"net/http"
-	"slices"
 
-	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/martquery"
 )
 
@@ -22,13 +20,7 @@ func (dp *dispatcher) translatesMart(r *http.Request, ex *exchange) bool {
 	}
 
 	endpoint, _, _ := current.Index.Match(http.MethodPost, martquery.QueryPath)
-	if endpoint == nil {
-		return false
-	}
-
-	// An older origin would ignore the parameter, but it refuses the path.
-	isPin := func(p apispec.Param) bool { return p.Name == martquery.PinParam }
-	return !martquery.IsPinned(r.URL.Path) || slices.ContainsFunc(endpoint.Params, isPin)
+	return endpoint != nil
 }
 
 // serveMart translates a request of BioMart's web service, serves it, and translates the response back. Other

@@ -10,21 +10,17 @@ import (
 
 // This file reads and writes the routing cookie. choice.go describes how a user's choice of a region gets into it.
 
-// The network's own cookies. They are never part of a cache key. They are removed from a forwarded request unless its
-// path is a page's, because another region needs them to render a page. A request on such a path that goes to the API,
-// such as a POST, keeps them too.
-const (
-	// routingCookie keeps a user's setting for routing. Ensembl's own redirect uses the same name. The canonical host and
-	// each region's host have their own:
-	//
-	//	value    host       lasts    means
-	//	to-asia  canonical  30 days  the user has chosen the region asia
-	//	to-asia  regional   30 days  the same, as a copy for that host's pages
-	//	no       both       a day    do not redirect; redirect=no sets it, in place of any other value
-	routingCookie = "redirect_mirror"
-	// noteCookie is set by the pages of older versions, so browsers may still send it.
-	noteCookie = "mirror_note"
-)
+// routingCookie keeps a user's setting for routing. Ensembl's own redirect uses the same name. The canonical host and
+// each region's host have their own:
+//
+//	value    host       lasts    means
+//	to-asia  canonical  30 days  the user has chosen the region asia
+//	to-asia  regional   30 days  the same, as a copy for that host's pages
+//	no       both       a day    do not redirect; redirect=no sets it, in place of any other value
+//
+// It is never part of a cache key. It is removed from a forwarded request unless its path is a page's, because another
+// region needs it to render a page. A request on such a path that goes to the API, such as a POST, keeps it too.
+const routingCookie = "redirect_mirror"
 
 // Values of routingCookie.
 const (
@@ -34,10 +30,8 @@ const (
 
 const choiceMaxAge = 30 * 24 * time.Hour
 
-// ownCookie reports whether a Cookie header may contain one of the network's cookies.
-func ownCookie(line string) bool {
-	return strings.Contains(line, routingCookie) || strings.Contains(line, noteCookie)
-}
+// ownCookie reports whether a Cookie header may contain the network's cookie.
+func ownCookie(line string) bool { return strings.Contains(line, routingCookie) }
 
 // readRoutingCookie returns whether the routing cookie disables redirects, and which region it chooses, if any.
 func readRoutingCookie(r *http.Request) (forbidsRedirects bool, chosen region.Name) {

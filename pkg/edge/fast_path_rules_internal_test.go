@@ -103,7 +103,6 @@ func TestHitsThatAreNotRecorded(t *testing.T) {
 		"from another edge":  func(s *aliasScene) { s.ex.hops = 1 },
 		"for BioMart":        func(s *aliasScene) { s.ex.translated = true },
 		"routing cookie":     func(s *aliasScene) { s.r.Header.Set("Cookie", routingCookie+"=no") },
-		"old cookie":         func(s *aliasScene) { s.r.Header.Set("Cookie", noteCookie+"=a") },
 		"credentials":        func(s *aliasScene) { s.r.Header.Set("Authorization", "Basic eA==") },
 
 		"a range of an error": func(s *aliasScene) {

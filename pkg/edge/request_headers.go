@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/protocol/rfc9111"
 )
 
-// selectingHeader returns h without hop-by-hop headers and the network's own cookies. Sources never see those, so they
+// selectingHeader returns h without hop-by-hop headers and the network's own cookie. Sources never see those, so they
 // must not select a stored response.
 func selectingHeader(h http.Header) http.Header {
 	sent, own := h, false
@@ -25,18 +25,18 @@ func selectingHeader(h http.Header) http.Header {
 		if !own {
 			sent = h.Clone()
 		}
-		dropOwnCookies(sent)
+		dropOwnCookie(sent)
 	}
 	return sent
 }
 
-// dropOwnCookies removes the mirror network's cookies from h.
-func dropOwnCookies(h http.Header) {
+// dropOwnCookie removes the mirror network's cookie from h.
+func dropOwnCookie(h http.Header) {
 	c := strings.Join(h["Cookie"], "; ")
 	if c == "" {
 		return
 	}
-	if rest := withoutCookies(c, routingCookie, noteCookie); rest != "" {
+	if rest := withoutCookie(c, routingCookie); rest != "" {
 		h.Set("Cookie", rest)
 	} else {
 		h.Del("Cookie")
@@ -95,8 +95,8 @@ func (pl *planner) forwardedHeader(r *http.Request, ex *exchange) http.Header {
 	}
 	h.Set("X-Forwarded-Proto", exchangeOf(r).scheme)
 	h.Add("Via", via(r, pl.node))
-	if !pl.mode.hasPage(r.URL.Path) { // another region needs the cookies to render a page
-		dropOwnCookies(h)
+	if !pl.mode.hasPage(r.URL.Path) { // another region needs the cookie to render a page
+		dropOwnCookie(h)
 	}
 	return h
 }
@@ -116,11 +116,11 @@ func via(r *http.Request, node string) string {
 	return strings.TrimPrefix(r.Proto, "HTTP/") + " " + node
 }
 
-func withoutCookies(header string, names ...string) string {
+func withoutCookie(header, name string) string {
 	var kept []string
 	for c := range strings.SplitSeq(header, ";") {
 		c = strings.TrimSpace(c)
-		if n, _, _ := strings.Cut(c, "="); !slices.Contains(names, n) && c != "" {
+		if n, _, _ := strings.Cut(c, "="); n != name && c != "" {
 			kept = append(kept, c)
 		}
 	}

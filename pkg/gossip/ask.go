@@ -31,7 +31,7 @@ var ErrNotMember = errors.New("the node is not a member")
 var errEnded = errors.New("gossip: stopped")
 
 // ask is a request to one node. Its encoding is an 8-byte ID, then the sender's name and the topic, each prefixed with
-// its length. The body of an exchange follows in the same way. Versions without exchanges ignore it.
+// its length. The body of an exchange follows in the same way.
 type ask struct {
 	id           uint64
 	asker, topic string

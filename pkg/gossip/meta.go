@@ -33,7 +33,6 @@ const (
 const (
 	flagLeaving   = 1 << 0
 	flagReturning = 1 << 1 // only together with flagLeaving
-	// 0.10.0 sets and reads the next two bits, so a new flag begins at 1 << 4.
 )
 
 // meta is a node's metadata. Its encoding is a version byte followed by fields: a tag byte, a uvarint length and the

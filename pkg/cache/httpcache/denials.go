@@ -85,7 +85,7 @@ func (req *Request) isDenied(status int, h http.Header) bool {
 	return req.Kind.JudgesDenials() && IsDenial(req.Target, status, h)
 }
 
-// Doubts reports whether a response is a denial that no node has confirmed. A node of mirrornet 0.7.0 confirms none.
+// Doubts reports whether a response is a denial that no node has confirmed.
 func (req *Request) Doubts(status int, h http.Header) bool {
 	return req.isDenied(status, h) && Denial(h.Get(header.Denial)) != Confirmed
 }

@@ -91,7 +91,7 @@ func (d *download) bodyIn(file *disk.BodyWriter) (store.Body, error) {
 		return body, err
 	}
 
-	// It is in a file only for lack of memory. As a record, an older mirrornet can read it too.
+	// It is in a file only for lack of memory. A short body belongs in a record, which every tier can hold.
 	coded, _ := body.LongGzip()
 	if all, err := coded.Identity(); err == nil {
 		return d.bodyOf(all)

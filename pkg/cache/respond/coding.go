@@ -19,8 +19,8 @@ const (
 	codingZstd = "zstd"
 )
 
-// isCoding reports whether s is the suffix of a coding's entity tag. Clients may hold tags of older nodes that sent br.
-func isCoding(s string) bool { return s == codingGzip || s == codingZstd || s == "br" }
+// isCoding reports whether s is the suffix of a coding's entity tag.
+func isCoding(s string) bool { return s == codingGzip || s == codingZstd }
 
 // negotiate chooses the content coding of a full response and adds Accept-Encoding to Vary.
 func (resp *response) negotiate() {

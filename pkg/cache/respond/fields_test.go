@@ -73,7 +73,7 @@ func TestNamesOfDecodableCodings(t *testing.T) {
 func TestSourceGetsTheTagsWithoutTheirCoding(t *testing.T) {
 	for _, name := range []string{"If-Match", "If-None-Match"} {
 		for sent, added := range map[string]string{
-			`"a-b-gzip"`: `, "a-b"`, `"a-br", "b", W/"c-zstd"`: `, "a", W/"c"`, `"a-b"`: "", `"-gzip"`: "", "*": "",
+			`"a-b-gzip"`: `, "a-b"`, `"a-gzip", "b", W/"c-zstd"`: `, "a", W/"c"`, `"a-br"`: "", `"-gzip"`: "", "*": "",
 		} {
 			h := hdr(name + ": " + sent)
 			if got := SourceTags(h).Get(name); got != sent+added || h.Get(name) != sent {

@@ -122,7 +122,7 @@ func listenerAt(address string) string {
 type tokenRefusal struct {
 	from string
 	sent bool   // the request had a token
-	File string `json:"token_file"` // on the node's machine; a node of 0.10.0 does not tell
+	File string `json:"token_file"` // on the node's machine; empty if a proxy has refused the request
 }
 
 func readTokenRefusal(from string, sent bool, body []byte) tokenRefusal {

@@ -140,8 +140,8 @@ func (s *state) peerDecidedLast(p *peer) bool {
 	entry, theyLeftMine := p.find(mine)
 	leftTheirs := s.hasLeft(theirs)
 
-	// A version before 0.4.0 lists no serials. It may have left the same content in an earlier publication, and never
-	// have seen this one.
+	// An entry has no serial if the node left the content before it was published, or read the entry from an old record.
+	// The node may then never have seen this publication.
 	if theyWentBack && entry.Serial != mine.Serial {
 		theyLeftMine = false
 	}
@@ -226,7 +226,7 @@ func (s *state) mayHaveForeignData(p *peer, leader observation) bool {
 		return false
 	}
 
-	// The node may be of a version that compares no keys, so this node does it.
+	// The node knows no key and has compared none, so this node does it.
 	return s.isForeignAt(leader, p.version)
 }
 

@@ -68,8 +68,9 @@ func TestStoredReportOfRealDataBarsTheSample(t *testing.T) {
 	}
 }
 
-// The report of a version before 0.4.0 names no serials. The node has served the contents 0, 1 and 0 again.
-func TestSiblingOfAReleasedVersion(t *testing.T) {
+// The sibling reports from a record that 0.3.0 has stored, which names no serials. The node has served the contents 0, 1
+// and 0 again.
+func TestSiblingWithARecordWithoutSerials(t *testing.T) {
 	books := library{}
 	first, second := books.get(publication{1, 0, 0}).version, books.get(publication{2, 1, 0}).version
 	undone, next := books.get(publication{3, 0, 0}).version, books.get(publication{4, 1, 0}).version

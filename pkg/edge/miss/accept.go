@@ -191,7 +191,7 @@ func (m *miss) addFreshness(f *facts, fetched *httpcache.Response) {
 		return
 	}
 
-	// This node would not have stored the response. An older version of the edge has, perhaps for another client.
+	// This node would not have stored the response. So the other node's copy may be meant for another client.
 	if !fetched.Storable() {
 		f.private = !m.CanReuse(fetched, m.now())
 		return

@@ -77,7 +77,7 @@ func (m *miss) parentsOrShield(responseIs sharing) []fetch.Source {
 		return parents
 	}
 
-	shield, ok := m.Snapshot.Shield(m.class, m.OwnerKey(), m.Hops)
+	shield, ok := m.Snapshot.Shield(m.class, m.OwnerKey())
 	if !ok {
 		return nil
 	}

@@ -28,7 +28,7 @@ type facts struct {
 	data                leader.Verdict
 	madeUp              bool // it has the sample in place of real data
 
-	private    bool // an older version of the edge has stored it for another client
+	private    bool // the other node may have stored it for another client
 	expired    bool // it is another node's stale copy
 	mayBeStale bool // its directives let it replace an error
 	softPurged bool

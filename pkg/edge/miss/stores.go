@@ -34,7 +34,7 @@ func forStores(nodes []fetch.Source) []fetch.Source {
 	nodes = slices.Clone(nodes)
 	for i := range nodes {
 		nodes[i].StoreOnly = true
-		nodes[i].Timeout = hungWait // an older node may wait for an origin that hangs
+		nodes[i].Timeout = hungWait // the node may give a sign of life and then hang, as on a dead disk
 	}
 	return nodes
 }
@@ -44,13 +44,6 @@ func forStores(nodes []fetch.Source) []fetch.Source {
 func (m *miss) sendToStores(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
 	if m.OpensForHtslib() && !at.remote {
 		return m.openAtStores(ctx, at.sources, out)
-	}
-
-	// An older node must not repeat a costly request at an API. For a file it may, because it would not give its copy
-	// otherwise after a soft purge, nor check that a file which htslib opens is whole.
-	if !m.Kind.OutlastsOutages() && !m.NeedsSite() {
-		out.Header = out.Header.Clone()
-		out.Header.Set("Cache-Control", "only-if-cached, max-stale")
 	}
 	return m.Network.Do(ctx, at.sources, out)
 }

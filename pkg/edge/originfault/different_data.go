@@ -19,7 +19,7 @@ const DifferentDataAdvice = "That is normal while new data spreads. If it lasts,
 type servedData struct {
 	region      region.Name
 	release     string
-	fingerprint string // empty for a mirror, and for a node of 0.10.0
+	fingerprint string // empty for a mirror
 }
 
 // DifferentData describes each dataset of which the nodes serve different data. It leaves out a node that has no

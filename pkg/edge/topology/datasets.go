@@ -12,7 +12,6 @@ import (
 )
 
 // DatasetTopic is the statement topic in which a node announces each further dataset. The subject is NODE/DATASET.
-// Versions without datasets pass such statements on and do not read them.
 const DatasetTopic = "dataset"
 
 // maxAnnouncedClasses keeps a datasetFacts within the size of a statement.

@@ -238,7 +238,7 @@ func urls(t *testing.T, dataset string, sources []fetch.Source) string {
 }
 
 func shieldOf(w *topology.Snapshot) string {
-	shield, _ := w.Shield("lookup", "key", 0)
+	shield, _ := w.Shield("lookup", "key")
 	return shield.Name
 }
 

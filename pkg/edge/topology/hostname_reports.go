@@ -10,7 +10,7 @@ import (
 // This file holds the gossip form of a checker's report (hostnames.go), and chooses the report that counts.
 //
 // A report is a statement on EntranceTopic, so it outlives its writer. That matters with two regions: europe's checker
-// is in asia, and its report is needed when asia is down. Versions without checks pass the statement on, unread.
+// is in asia, and its report is needed when asia is down.
 
 // reportPrefix begins the subject of a report. The entrance's key and the checker's name follow.
 const reportPrefix = "hostnames "

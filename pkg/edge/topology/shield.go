@@ -151,17 +151,13 @@ func (s *shieldState) sources(snap *Snapshot) map[string]fetch.Source {
 	return sources
 }
 
-// Shield returns the key's owner in the shield region, for a request that has passed hops edges. ok is false if this
-// node should fetch from the origins itself.
-func (snap *Snapshot) Shield(class, key string, hops int) (s fetch.Source, ok bool) {
+// Shield returns the key's owner in the shield region. ok is false if this node should fetch from the origins itself.
+func (snap *Snapshot) Shield(class, key string) (s fetch.Source, ok bool) {
 	if len(snap.shield.sources) == 0 || slices.Contains(snap.Status[snap.shield.region].Without, class) {
 		return s, false
 	}
 	nodes := snap.Nodes[snap.shield.region]
 	owner := nodes[ownerAmong(nodes, key)].Node
-	if hops >= fetch.MaxHops && snap.originRTT(owner) == 0 {
-		return s, false // a version without shielding would report a loop
-	}
 	s, ok = snap.shield.sources[owner]
 	return s, ok
 }

@@ -136,7 +136,7 @@ func TestChoiceOfTheShield(t *testing.T) {
 		tr.UpdateLoad(s.now)
 		tr.Refresh()
 
-		source, _ := tr.Snapshot().Shield("vep", "", 0)
+		source, _ := tr.Snapshot().Shield("vep", "")
 		return fmt.Sprintf("%s %s", source.Name, source.Life)
 	}, []variation{
 		{"nearest to the origin", nil, "useast-1 540ms"},
@@ -161,21 +161,6 @@ func TestChoiceOfTheShield(t *testing.T) {
 		{"slow", probing(hasSlowOrigin, "node useast-1"), "europe-1 580ms"},
 		{"it lacks the class", probing(lacksVEP, "node useast-1"), " 0s"},
 	})
-}
-
-func TestLastHopGoesOnlyToANodeThatShields(t *testing.T) {
-	s := newScene(t, "europe-1", "europe-2")
-	s.say("europe-1", NodeTopic, nodeFacts{OriginRTT: ms})
-	w := s.snapshot()
-
-	for _, nodes := range [][]string{{"europe-1", "europe-2"}, {"europe-2", "europe-1"}} {
-		for _, hops := range []int{fetch.MaxHops - 1, fetch.MaxHops} {
-			_, ok := w.Shield("", keyOwnedBy(nodes...), hops)
-			if ok != (nodes[0] == "europe-1" || hops < fetch.MaxHops) {
-				t.Errorf("%s after %d hops: %v", nodes[0], hops, ok)
-			}
-		}
-	}
 }
 
 func TestOrderOfOrigins(t *testing.T) {

@@ -13,6 +13,5 @@
 //
 // Samples hold counts and a histogram, because ratios and percentiles cannot be added up across nodes.
 //
-// Samples are fetched over HTTP, not gossiped. They use a query of /-/status.json, because a node of an older version
-// would forward a new path to its origin.
+// Samples are fetched over HTTP, not gossiped. They use a query of /-/status.json.
 package traffichistory

@@ -3,7 +3,6 @@ package traffichistory
 import (
 	"context"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net/http"
 	"slices"
@@ -118,6 +117,5 @@ func (s *Store) mergeURL(ctx context.Context, url string) error {
 	case compressedCopy:
 		return s.mergeCompressed(response.Body)
 	}
-	io.CopyN(io.Discard, response.Body, maxLine) // keeps the connection to a node of an older version
 	return fmt.Errorf("the response (%s) holds no samples", response.Status)
 }

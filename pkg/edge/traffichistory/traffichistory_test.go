@@ -20,7 +20,7 @@ import (
 	"mirrornet/pkg/util/observe"
 )
 
-// network connects stores without sockets. The node "old" responds as a version without history.
+// network connects stores without sockets. The node "other" responds without samples.
 type network struct{ nodes sync.Map }
 
 func (n *network) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -28,7 +28,7 @@ func (n *network) RoundTrip(r *http.Request) (*http.Response, error) {
 	if s, ok := n.nodes.Load(r.Host); ok {
 		s.(*Store).ServeHTTP(w, r)
 	} else {
-		io.WriteString(w, `{"node": "old", "region": "asia"}`)
+		io.WriteString(w, `{"node": "other", "region": "asia"}`)
 	}
 	return w.Result(), nil
 }
@@ -44,7 +44,7 @@ func (n *network) start(t *testing.T, node, state string) (s *Store, stop func()
 				Durations: observe.Durations{4: 10 * k}}
 		},
 		Peers: func() []string {
-			urls := []string{"http://old"}
+			urls := []string{"http://other"}
 			for other := range n.nodes.Range {
 				if other != node {
 					urls = append(urls, fmt.Sprint("http://", other))

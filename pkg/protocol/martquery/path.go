@@ -70,12 +70,6 @@ func parseServicePath(path string) (servicePath, bool) {
 	return servicePath{rest: pinned + ServicePath, pin: pin}, true
 }
 
-// IsPinned reports whether a path of the service names a release or an assembly.
-func IsPinned(path string) bool {
-	p, _ := parseServicePath(path)
-	return p.pin != ""
-}
-
 // IsServicePath reports whether a decoded path, without a dataset's prefix, is a form of [ServicePath].
 func IsServicePath(path string) bool {
 	_, ok := parseServicePath(path)

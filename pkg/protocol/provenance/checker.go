@@ -58,7 +58,7 @@ func (c *Checker) Check(x Exchange) error {
 		return nil
 	}
 
-	// A node's mark does not count here, because nodes up to 0.8.0 pass on a page that they have got.
+	// A page is no data, whoever has passed it on. So a node's mark does not count here.
 	if x.ForData && IsPage(status, x.Response.Header) {
 		return Describe(x.Response)
 	}

@@ -14,7 +14,7 @@ import (
 
 const (
 	maxAgent = 256 // bytes; edge top shows as many
-	// maxPlainSubject is the length of the longest subject that 0.6.0 enforces. Gossip carries little more.
+	// maxPlainSubject must be the same on all nodes. Gossip carries little more.
 	maxPlainSubject = len("agent ") + 100
 )
 

@@ -25,7 +25,7 @@ type Answer struct {
 	Process string `json:"process,omitempty"`
 	Release string `json:"release,omitempty"` // release of the origins' data
 	Purges  string `json:"purges,omitempty"`  // summary of the edge's purges; see package purge
-	// Warming is true while a starting edge fills its cache. State is then Draining, which all versions understand.
+	// Warming is true while a starting edge fills its cache. State is then Draining.
 	Warming bool `json:"warming,omitempty"`
 	// Datasets lists the further datasets that the edge serves. The other fields describe the default dataset.
 	Datasets map[region.DatasetName]OriginReport `json:"datasets,omitempty"`

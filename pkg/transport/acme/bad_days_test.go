@@ -187,7 +187,7 @@ func TestOneSoundNodeRenews(t *testing.T) {
 	}
 }
 
-// 0.10.0 shares and saves every failure, with the times of its own clock.
+// 0.10.0 has saved every failure, with the times of its own clock.
 func TestFailuresOfAnEarlierVersion(t *testing.T) {
 	for _, test := range []struct {
 		name    string

@@ -43,8 +43,8 @@ func (m *Manager) failureIn(recs *records, name string) record {
 	return record{Kind: kindFailure, Name: name, Replaces: current}
 }
 
-// sharedFailure returns the failure for which all nodes wait. It disregards two kinds that a state folder or a peer of
-// 0.10.0 may hold.
+// sharedFailure returns the failure for which all nodes wait. It disregards two kinds that 0.10.0 has saved in
+// its state folder.
 func (m *Manager) sharedFailure(name string) record {
 	r := m.failureIn(m.records, name)
 	ofOneNode := r.Refusals == 0 && r.RetryAfter.IsZero()

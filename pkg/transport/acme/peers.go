@@ -16,7 +16,7 @@ type index struct {
 	Directory string           `json:"directory"`
 	Ordering  bool             `json:"ordering"`
 	Versions  map[string]int64 `json:"versions"`       // by record ID
-	Clock     time.Time        `json:"clock,omitzero"` // the node's time; 0.10.0 sends none
+	Clock     time.Time        `json:"clock,omitzero"` // the node's time
 }
 
 func (m *Manager) index() index {
@@ -66,10 +66,7 @@ func (m *Manager) pull(ctx context.Context, peer string) (ordering bool, err err
 		return false, err
 	}
 
-	var lag time.Duration // of the peer's clock
-	if !x.Clock.IsZero() {
-		lag = time.Since(x.Clock)
-	}
+	lag := time.Since(x.Clock) // of the peer's clock
 
 	var invalid error
 	for id, version := range x.Versions {

@@ -224,45 +224,6 @@ func TestRequestsEndAfterHandover(t *testing.T) {
 	}
 }
 
-// A version without links holds the lock and reads the socket until its requests have ended.
-func TestHandoverFromVersionWithoutLinks(t *testing.T) {
-	skipWithoutLinks(t)
-	f := newFixture(t)
-	f.config.Handler = named("old")
-	f.mayMissEnd = true
-
-	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- NewServer(struct{ net.PacketConn }{f.socket}, f.config, nil).Run(ctx) }()
-	finishOld := f.begin("old")
-
-	stop()
-	a := f.start("a", nil)
-	f.waitForSocket(a)
-	finishA := f.begin("a")
-	b := f.start("b", a)
-	f.waitForSocket(b)
-	finishB := f.begin("b")
-	f.check(finishA())
-
-	f.check(finishOld())
-	f.check(<-ended)
-	f.check(finishB())
-	f.check(f.begin("b")())
-}
-
-// waitForSocket returns when p reads a UDP socket.
-func (f *fixture) waitForSocket(p *process) {
-	tick := time.NewTicker(time.Millisecond)
-	defer tick.Stop()
-
-	for end := time.Now().Add(time.Minute); p.relay.input.Load().source == source(p.relay.inbox); <-tick.C {
-		if time.Now().After(end) {
-			f.Fatal("the process reads no socket")
-		}
-	}
-}
-
 func TestStalledPredecessorDelaysNobody(t *testing.T) {
 	skipWithoutLinks(t)
 	own, link, err := sockets.NewLink("01020304")

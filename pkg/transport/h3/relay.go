@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"net"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -166,12 +165,7 @@ func (r *relay) readSocket(ctx context.Context, patience time.Duration) {
 		}
 	}
 
-	unlock, busy := tryLock(r.LocalAddr())
-	if busy {
-		stop := r.readSideSocket()
-		unlock = lock(ctx, r.LocalAddr(), patience)
-		stop()
-	}
+	unlock := lock(ctx, r.LocalAddr(), patience)
 	defer unlock()
 
 	if ctx.Err() == nil {
@@ -179,51 +173,6 @@ func (r *relay) readSocket(ctx context.Context, patience time.Duration) {
 		<-ctx.Done()
 		r.readFrom(r.inbox)
 	}
-}
-
-// readSideSocket serves new clients while a process without a link reads the UDP socket. If the system refuses a side
-// socket, those clients wait.
-func (r *relay) readSideSocket() (stop func()) {
-	tags := []tag{r.tag}
-	for _, p := range r.predecessors {
-		tags = append(tags, p.tag)
-	}
-
-	side, closeSide, err := openSideSocket(r.UDPConn, tags)
-	if err != nil {
-		return func() {}
-	}
-
-	r.readFrom(&sideSource{ipv4.NewPacketConn(side), tags})
-	return func() {
-		r.readFrom(r.inbox)
-		closeSide()
-	}
-}
-
-// A sideSource reads a side socket. The kernel may give it any packet until the steering program is attached.
-type sideSource struct {
-	source
-	tags []tag
-}
-
-// ReadBatch drops the packets of the other process. Its clients send them again, whereas quic-go would reset them.
-func (s *sideSource) ReadBatch(batch []ipv4.Message, flags int) (int, error) {
-	n, err := s.source.ReadBatch(batch, flags)
-	if err != nil {
-		return 0, err
-	}
-
-	for i := range batch[:n] {
-		m := &batch[i]
-		packet := m.Buffers[0][:m.N]
-
-		owned := slices.ContainsFunc(s.tags, func(t tag) bool { return t.owns(packet) })
-		if !owned && !inHandshake(packet) {
-			m.N, m.NN = 0, 0
-		}
-	}
-	return n, nil
 }
 
 // links returns the links that a successor needs, oldest first.

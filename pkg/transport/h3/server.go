@@ -7,9 +7,6 @@
 // Only one process reads a socket at a time, because the kernel would give each packet to any of them. After a
 // handover, that is the newest process. Connection IDs name their process, and the reader forwards the packets of older
 // processes over links that it inherited. All processes write to the socket directly.
-//
-// A version without links reads the socket until its last request has ended. Its successor meanwhile receives its own
-// packets on a side socket. That is not the usual way, because it fails with a socket from systemd.
 package h3
 
 import (

@@ -34,7 +34,7 @@ type offer struct {
 type result struct {
 	Error   string   // empty if the successor serves
 	Links   []string // the kinds of links that it has taken
-	Reports bool     // it keeps linkFD open until it exits
+	Reports bool     // always true: it keeps linkFD open until it exits; the predecessor may be 0.11.0, which asks
 }
 
 // A report tells the predecessor why its successor will exit.

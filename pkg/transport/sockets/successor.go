@@ -45,7 +45,7 @@ func watchSuccessor(cmd *exec.Cmd, link net.Conn, reports *json.Decoder, r resul
 		last, exited := readReports(reports)
 		link.Close()
 
-		isMain := r.Reports && exited && !last.Replaced
+		isMain := exited && !last.Replaced
 		s.mustExit = isMain && os.Getenv("NOTIFY_SOCKET") != ""
 
 		switch {

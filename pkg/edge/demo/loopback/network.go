@@ -156,7 +156,7 @@ var errNetworkEnded = errors.New("the network has ended")
 func (d *demo) afterNetwork(ctx context.Context, f func()) {
 	conn, err := net.Dial("tcp", d.linksPlace().http())
 	if err != nil {
-		return // that process is still starting, or of an earlier version
+		return // that process is still starting
 	}
 	context.AfterFunc(ctx, func() { conn.Close() })
 

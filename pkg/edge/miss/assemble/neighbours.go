@@ -50,7 +50,7 @@ func (s *Source) queryNeighbour(ctx context.Context, node fetch.Source, gathered
 	wanted []int) neighbourReply {
 	req := s.request(gathered, wanted, elements.Stored)
 
-	// An older edge ignores that mode. This directive keeps it from fetching the elements from its origins.
+	// A node that has no catalogue yet cannot read that mode. This directive keeps it from asking its origins.
 	req.Header.Set("Cache-Control", "only-if-cached")
 
 	answer, err := s.Network.Do(ctx, []fetch.Source{node}, req)

@@ -168,7 +168,7 @@ func TestSampleOfOneRegionStaysThere(t *testing.T) {
 	})
 }
 
-// A node of an earlier version serves a sample.
+// Another node serves a sample that no operator has chosen.
 func TestSampleOfAnotherNodeIsRefused(t *testing.T) {
 	for name, c := range map[string]struct {
 		peer string

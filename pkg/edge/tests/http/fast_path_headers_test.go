@@ -49,7 +49,7 @@ func TestFastPathKeepsClientsApart(t *testing.T) {
 	const fresh, heuristic = "Cache-Control: max-age=60", "Last-Modified: Mon, 02 Jan 2006 15:04:05 GMT"
 	for _, k := range []struct{ lifetime, vary, first, second string }{
 		{fresh, "Cookie", "Cookie: id=1", "Cookie: id=2"},
-		{fresh, "Cookie", "Cookie: mirror_note=a", "Cookie: id=2"},
+		{fresh, "Cookie", "Cookie: redirect_mirror=no", "Cookie: id=2"},
 		{fresh, "Cookie", "X-Id: 1", "X-Id: 1\r\nCookie: id=2"},
 		{fresh + `, private="Vary"`, "Cookie", "Cookie: id=1", "Cookie: id=2"},
 		{fresh + `, no-cache="X-A, vary"`, "X-Variant", "X-Variant: 1", "X-Variant: 2"},
@@ -70,7 +70,7 @@ func TestFastPathKeepsClientsApart(t *testing.T) {
 		{fresh, "Accept", "Range: bytes=0-1", "Range: bytes=0-2"},
 		{heuristic, "Accept", "X-Id: 1", "X-Session-Id: 2"},
 		{heuristic, "Accept", "DNT: 1", "Cookie: id=2"},
-		{heuristic, "Accept", "Cookie: mirror_note=a", "Cookie: id=2"},
+		{heuristic, "Accept", "Cookie: redirect_mirror=no", "Cookie: id=2"},
 	} {
 		n := rig.New(t)
 		n.Peer("asia-1", nil)

@@ -207,8 +207,7 @@ func TestOwnCookiesAreNotCredentials(t *testing.T) {
 				w.Header().Set("Last-Modified", "Mon, 02 Jan 1995 15:04:05 GMT") // fresh by heuristics, which credentials forbid
 				io.WriteString(w, "for all")
 			})
-			for _, cookie := range []string{"mirror_note=europe.asia; redirect_mirror=to-europe", "mirror_note=europe.europe",
-				"redirect_mirror=to-asia", "redirect_mirror=no"} {
+			for _, cookie := range []string{"redirect_mirror=to-europe", "redirect_mirror=to-asia", "redirect_mirror=no"} {
 				w := e.Get("/thing/x", "Host", "europe.test", "Cookie", cookie)
 				if w.Status != 200 || len(w.Header["Set-Cookie"]) > 0 ||
 					strings.Contains(w.Header.Get("Cache-Control"), "private") {

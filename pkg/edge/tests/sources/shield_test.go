@@ -47,7 +47,7 @@ func TestShieldChoice(t *testing.T) {
 		"drained": {[]int{1}, func(c *rig.Config) {
 			c.Drains = func() map[string]string { return map[string]string{"region europe": "until noon"} }
 		}, "useast"},
-		"the nearest region has an old version": {[]int{1}, func(c *rig.Config) {
+		"the nearest region has shielding off": {[]int{1}, func(c *rig.Config) {
 			if c.Region == "europe" {
 				c.ShieldDetour = 0
 			}
