@@ -27,9 +27,9 @@ func (dp *dispatcher) translatesMart(r *http.Request, ex *exchange) bool {
 // nodes get only the translation, so they need not know the client's Host.
 func (dp *dispatcher) serveMart(w http.ResponseWriter, r *http.Request, ex *exchange, next http.Handler) {
 	out := martquery.NewWriter(w, r)
-	arrival := martquery.Arrival{TLS: ex.scheme == "https", Prefix: ex.prefix, Forwarded: ex.hops > 0}
+	via := martquery.Arrival{TLS: ex.scheme == "https", Prefix: ex.prefix, Forwarded: ex.hops > 0}
 
-	translated, body, err := martquery.Translate(r, ex.held.content(), arrival)
+	translated, body, err := martquery.Translate(r, ex.held.content(), via)
 	if err == nil {
 		ex.translated = true
 		ex.held.translation = body

@@ -98,14 +98,11 @@ func (dp *dispatcher) route(r *http.Request, ex *exchange) {
 	force := ex.steering.redirect == "force"
 	stay, prefer := ex.steering.redirect == "no", ex.steering.prefer
 
-	// BioMart's clients and crawlers that ask for their rules must not be redirected, and a POST never is.
+	// BioMart's clients and crawlers that ask for their rules must not be redirected. Neither must a download, because
 	// curl -O would save the text of a redirect as the file.
-	method := r.Method
-	if martquery.IsServicePath(r.URL.Path) || dp.answersRobots(r, ex) || ex.wantsFile(r) {
-		method = http.MethodPost
-	}
+	noRedirect := martquery.IsServicePath(r.URL.Path) || dp.answersRobots(r, ex) || ex.wantsFile(r)
 
-	ex.navigation = route.Navigation(method, r.Header)
+	ex.navigation = !noRedirect && route.Navigation(r.Method, r.Header)
 	if ex.steering.redirect == "" {
 		stay, ex.chosen = readRoutingCookie(r)
 		if ex.chosen != "" && ex.navigation { // the cookie does not affect scripts
@@ -113,8 +110,8 @@ func (dp *dispatcher) route(r *http.Request, ex *exchange) {
 		}
 	}
 	ex.decision = ex.snapshot.Router.Decide(route.Query{
-		Client: ex.client, Place: ex.place, Host: r.Host, Method: method, Class: apispec.ClassOf(r.URL.Path),
-		Navigation: ex.navigation, Stay: stay, Force: force,
+		Client: ex.client, Place: ex.place, Host: r.Host, Method: r.Method, Class: apispec.ClassOf(r.URL.Path),
+		Navigation: ex.navigation, NoRedirect: noRedirect, Stay: stay, Force: force,
 		Prefer: prefer, Avoid: ex.steering.avoid, Forwarded: ex.hops > 0,
 	})
 	ex.decided = true

@@ -6,27 +6,20 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
-	"net/netip"
 	"runtime/debug"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/respond"
-	"mirrornet/pkg/edge/costs"
-	"mirrornet/pkg/edge/filesite"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/transport/fetch"
-	"mirrornet/pkg/transport/gzipbody"
 	"mirrornet/pkg/transport/notaproxy"
 	"mirrornet/pkg/transport/urlpath"
-	"mirrornet/pkg/util/geo"
-	"mirrornet/pkg/util/limit/spill"
 	"mirrornet/pkg/util/observe"
 	"mirrornet/pkg/util/observe/tracing"
 	"mirrornet/pkg/util/redact"
@@ -58,64 +51,6 @@ type dispatcher struct {
 	exchanges sync.Pool        // zeroed *exchange values
 	warned    ttlmap.Map[bool] // recently logged hop errors
 }
-
-// exchange is the state of one request. The request's goroutine owns it.
-type exchange struct {
-	start time.Time
-	// generation and writeCount validate a fast-path alias. Each is read before the state that it covers: the
-	// snapshot and the stored response.
-	generation uint64
-	writeCount uint64
-	dataset    *dataset
-	snapshot   *topology.Snapshot // of dataset
-	origins    *httpcache.Origins // of dataset
-	prefix     string             // "/datasets/NAME" if the path began with it; later steps get the request without it
-	client     netip.Addr
-	viaProxy   bool   // the peer is a trusted proxy
-	scheme     string // the client's: http or https
-	place      geo.Place
-	query      string // without steering parameters
-	ignored    bool   // parameters of Settings.IgnoreQuery were removed
-	translated bool   // the request that later steps get is not the client's; see serveMart
-	steering   steering
-	chosen     region.Name // from the routing cookie
-	hops       int         // number of edges that forwarded the request
-	hop        fetch.Hop   // the verified Mirror-Hop header, if any
-	lastHop    bool        // the sender uses this node as its shield
-	storeOnly  bool        // the sender wants only what is stored
-	hasFile    bool        // see plan.hasFile
-	waits      bool        // the requesting edge expects a 102 before a fetch
-	navigation bool        // see [route.Navigation]
-	counted    bool        // against the client's rate limit
-	decided    bool        // place and decision are set
-	decision   route.Decision
-	located    time.Duration // time spent on routing
-	fetched    time.Duration // time spent waiting for the response
-	outcome    observe.Outcome
-	series     *observe.Series  // looked up by end if nil
-	page       http.HandlerFunc // replaces a 404 from the API; may be nil
-	span       *tracing.Span    // nil if the request is not traced
-	meter      meter
-	request    http.Request // the copy that later steps get
-	plan       plan
-	hit        httpcache.Response
-	interim    interim
-	reusable   bool // no fetch has seen the request, so no other goroutine can hold the exchange
-	held       heldMemory
-	cost       *costs.Miss        // nil unless the request has needed another server
-	block      func() error       // see blocker.of
-	delivery   *filesite.Delivery // the mirrored file that is being sent, or nil
-	siteCORS   http.Header        // the CORS headers that a mirrored site has for the client's website, or nil
-	sender     *spill.Writer      // holds the rest of the body for a slow client; may be nil
-	unpacker   *gzipbody.Writer   // between sender and a client that does not accept gzip, or nil
-
-	pinCheck func(http.Header) string // see [apispec.Pin.AnswerCheck]; nearly always nil
-}
-
-// exchangeKey is the context key of a request's exchange, which must cross the router and each [http.Handler].
-type exchangeKey struct{}
-
-func exchangeOf(r *http.Request) *exchange { return r.Context().Value(exchangeKey{}).(*exchange) }
 
 // begin creates the exchange, identifies the client and chooses the dataset. It routes GET and HEAD at once, because
 // some nodes mostly redirect, and a redirect needs none of the later steps.

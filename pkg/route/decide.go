@@ -55,7 +55,7 @@ func (c *chooser) canonical(chosen int) (Action, int, why) {
 		return Serve, self, becauseStay
 	}
 
-	if q.Navigation && readOnly {
+	if q.Navigation && readOnly && !q.NoRedirect {
 		if !stay && r.plan.network.Navigation != "serve" {
 			return Redirect, chosen, becauseNavigation
 		}
@@ -67,10 +67,13 @@ func (c *chooser) canonical(chosen int) (Action, int, why) {
 		case "proxy":
 			return Proxy, chosen, becauseAPIProxy
 		case "redirect":
-			if readOnly {
-				return Redirect, chosen, becauseAPIRedirect
+			if !readOnly {
+				return Serve, self, becauseMethod
 			}
-			return Serve, self, becauseMethod
+			if q.NoRedirect {
+				return Serve, self, becauseNoRedirect
+			}
+			return Redirect, chosen, becauseAPIRedirect
 		}
 		return Serve, self, becauseAPIServe
 	}

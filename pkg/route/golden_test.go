@@ -218,6 +218,8 @@ func readQuery(t *testing.T, text string) Query {
 			q.Class = value
 		case "navigate":
 			q.Navigation = true
+		case "no-redirect":
+			q.NoRedirect = true
 		case "stay":
 			q.Stay = true
 		case "force":

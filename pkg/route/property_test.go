@@ -124,6 +124,7 @@ func drawQuery(t *rapid.T) Query {
 		Prefer: rapid.SliceOfN(rapid.SampledFrom(append(names, "nowhere")), 0, 2).Draw(t, "prefer"),
 		Avoid:  rapid.SliceOfN(rapid.SampledFrom(append(names, "nowhere")), 0, 2).Draw(t, "avoid"),
 	}
+	q.NoRedirect = seldom(t, "no redirect")
 	q.Client = rapid.SampledFrom(clients).Draw(t, "client")
 	q.Place = geo.Place{Country: rapid.SampledFrom([]string{"", "JP", "GB", "ZA", "US", "ZZ"}).Draw(t, "country"),
 		Continent:  rapid.SampledFrom([]string{"", "", "AS", "AF"}).Draw(t, "continent"),
@@ -163,6 +164,8 @@ func TestProperties(t *testing.T) {
 			switch {
 			case q.Method != "GET" && q.Method != "HEAD":
 				t.Fatalf("a %s was redirected", q.Method)
+			case q.NoRedirect:
+				t.Fatal("a client that follows no redirect was redirected")
 			case q.Stay && !q.Force:
 				t.Fatal("a client that wants to stay was redirected")
 			case d.HostKind != region.Canonical:
@@ -228,6 +231,7 @@ func TestProperties(t *testing.T) {
 		check(t, w, network, regions, q)
 		// Few random requests can be redirected, so repeat with one that can.
 		q.Host, q.Method, q.Navigation, q.Stay, q.Forwarded = "rest.example.org", "GET", true, false, false
+		q.NoRedirect = false
 		check(t, w, network, regions, q)
 	})
 	for _, a := range []Action{Serve, Redirect, Proxy} {

@@ -31,6 +31,7 @@ const (
 	becauseAPIProxy
 	becauseAPIRedirect
 	becauseMethod
+	becauseNoRedirect
 	becauseSubstitute
 	becauseNoOther
 	becauseDatasetHostname
@@ -87,6 +88,8 @@ func (d Decision) Reason() string {
 		return "a dataset's hostname is never redirected; " + nearest + would + d.skippedText()
 	case becauseMethod:
 		return "a " + d.method + " is never redirected; " + nearest + would + d.skippedText()
+	case becauseNoRedirect:
+		return "this path is never redirected; " + nearest + would + d.skippedText()
 	}
 	return ""
 }
@@ -112,6 +115,7 @@ var reasonLabels = [...]string{
 	becauseAPIProxy:        "API call passed on to the nearest",
 	becauseAPIRedirect:     "API call sent to the nearest",
 	becauseMethod:          "a method that is never redirected",
+	becauseNoRedirect:      "a path that is never redirected",
 	becauseDatasetHostname: "a dataset's hostname, which is never redirected",
 	becauseSubstitute:      "proxied because this region cannot serve",
 	becauseNoOther:         "this region cannot serve, and no other region is available",

@@ -58,7 +58,7 @@
 //	Cache.flights          identical requests        the answer to a retry (package singleflight), or Flight.Deadline
 //	Cache.downloads        clients of a long body    a stall of BodyTimeout (stall.go)
 //	Cache.revalidations    the next revalidation     singleflight.Overdue, which doubles each time
-//	fileparts.Downloads        readers of the same part  the header's timeout, or BodyTimeout; each then fetches itself
+//	fileparts.Downloads    readers of the same part  the header's timeout, or BodyTimeout; each then fetches itself
 //	gather.claims          overlapping batches       singleflight.Overdue, or their deadline if the source is slow
 //	miss.Fetcher.fetching  nobody; it saves a turn   the end of the request that holds the turn
 //
