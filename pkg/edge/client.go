@@ -42,9 +42,9 @@ func (cr *clientResolver) of(r *http.Request) (client netip.Addr, viaProxy bool)
 	return cr.forwardedFor(strings.Join(r.Header["X-Forwarded-For"], ",")), true
 }
 
-// forwardedFor walks X-Forwarded-For from the right and returns the first address that is not a trusted proxy. An
-// element that is no address ends the walk, and the client is then unknown. The fast path calls this for each request,
-// so it does not allocate for a valid list.
+// forwardedFor reads X-Forwarded-For from the right and returns the first address that is not a trusted proxy. An
+// element that is no address ends the search, and the client is then unknown. The fast path calls this for each
+// request, so it does not allocate for a valid list.
 func (cr *clientResolver) forwardedFor(list string) netip.Addr {
 	for list != "" {
 		comma := strings.LastIndexByte(list, ',')

@@ -106,7 +106,7 @@ func (e *Edge) newFetcher() *fetch.Client {
 		Node: e.id.Node, Transport: e.deps.Transport, HeaderTimeout: s.Timeout, UnsafeTimeout: s.UnsafeTimeout,
 		HopKeys: e.deps.HopKeys, ClientKeys: e.deps.ClientKeys, Now: e.deps.Now,
 		Hedged: e.deps.Metrics.Hedged, TransportFor: e.transportFor,
-		Report: func(a fetch.Attempt) { e.topology.Report(a) },
+		Report: func(try fetch.Try) { e.topology.Report(try) },
 		Sending: func(kind fetch.Kind, target string) {
 			if kind == fetch.Origin && target != apispec.WellKnown {
 				e.deps.Metrics.OriginRequest()

@@ -112,10 +112,10 @@ func (ex *exchange) noteFailure(f *failure, err error) {
 // lastSourceTried returns the name of the last source that a failed fetch has tried, or "".
 func lastSourceTried(err error) string {
 	fetchErr, ok := errors.AsType[*fetch.Error](err)
-	if !ok || len(fetchErr.Attempts) == 0 {
+	if !ok || len(fetchErr.Tries) == 0 {
 		return ""
 	}
-	return fetchErr.Attempts[len(fetchErr.Attempts)-1].Source.Name
+	return fetchErr.Tries[len(fetchErr.Tries)-1].Source.Name
 }
 
 func barredSampleMessage(dataset region.DatasetName) string {
@@ -190,7 +190,7 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 // messages call each source "the origin", even another region. These fields of [fetch.Error] decide:
 //
 //	Unsafe    the request is not repeatable, and was sent
-//	Late      the time has run out, or the last attempt has ended in a timeout that counts as slow and not as down
+//	Late      the time has run out, or the last try has ended in a timeout that counts as slow and not as down
 //	Unusable  a source has responded, but its response is invalid
 func classifyNoResponse(err error) *failure {
 	fetchErr, hasDetails := errors.AsType[*fetch.Error](err)

@@ -54,7 +54,7 @@ func TestFieldsAndBodyOfAFailure(t *testing.T) {
 }
 
 func TestFailureIsLoggedWithItsLastSource(t *testing.T) {
-	tried := &fetch.Error{Attempts: []fetch.Attempt{{Source: fetch.Source{Name: "a"}}, {Source: fetch.Source{Name: "b"}}}}
+	tried := &fetch.Error{Tries: []fetch.Try{{Source: fetch.Source{Name: "a"}}, {Source: fetch.Source{Name: "b"}}}}
 
 	for _, c := range []struct {
 		known string

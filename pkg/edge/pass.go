@@ -110,7 +110,7 @@ func (srv *apiServer) forward(r *http.Request, ex *exchange, p *plan, stored htt
 	request := srv.planner.toSources(r, ex, p)
 	out := srv.passRequest(r, p)
 
-	// The result of a POST to the API crosses the long link compressed, even for a client that accepts no coding.
+	// The result of a POST to the API travels the long way compressed, even for a client that accepts no coding.
 	unpacks := p.Endpoint != nil && r.Method == http.MethodPost && !respond.AcceptsGzip(r.Header)
 	if unpacks {
 		out.Header = out.Header.Clone()

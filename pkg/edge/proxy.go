@@ -29,7 +29,7 @@ import (
 // The sample is the made-up data of an origin that has started without real data.
 //
 // A request is repeatable if it is safe to send twice: it changes nothing, and its body, if any, is in memory. A client
-// that has left gets no second attempt.
+// that has left gets no second try.
 func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange) {
 	// Only the first node applies an operator's block, so the other region would serve a blocked client's misses. This
 	// region serves the request instead, because a block still allows hits. countMiss counts only once and remembers its
@@ -74,7 +74,7 @@ func (srv *apiServer) nodesToAsk(r *http.Request, ex *exchange) []fetch.Source {
 	}
 
 	// A node without an origin would waste the only try, because it passes on no request of another edge.
-	return slices.DeleteFunc(nodes, ex.snapshot.Stalls)
+	return slices.DeleteFunc(nodes, ex.snapshot.LacksOrigin)
 }
 
 // mustKeepAssembly reports whether the client expects this region's assembly, and not that of the chosen region. A drain
@@ -162,13 +162,13 @@ func (srv *apiServer) proxiedRequest(r *http.Request, ex *exchange, header http.
 // handleProxyError responds to a client for whom the other region has no usable response.
 func (srv *apiServer) handleProxyError(w http.ResponseWriter, r *http.Request, ex *exchange, req *fetch.Request,
 	err error) {
-	// Nobody would read the result of a second attempt.
+	// Nobody would read the result of a second try.
 	if hasClientLeft(r) {
 		srv.responder.fail(w, r, err)
 		return
 	}
 
-	// The other region may have carried out the request or used up its body, so a second attempt could do harm.
+	// The other region may have carried out the request or used up its body, so a second try could do harm.
 	if !req.Repeatable && !miss.WasNeverSent(err) {
 		srv.responder.fail(w, r, err)
 		return

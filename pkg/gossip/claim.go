@@ -16,7 +16,7 @@ const (
 	claimTime = 2 * time.Second
 	// rejoinTime replaces claimTime if there are only remembered nodes, which may be gone.
 	rejoinTime = time.Second
-	// joinGrace is the wait for further attempts after one has found a member.
+	// joinGrace is the wait for further tries after one has found a member.
 	joinGrace = 250 * time.Millisecond
 	// claimPings is the number of consecutive failed pings after which the other node counts as gone.
 	claimPings = 3
@@ -80,7 +80,7 @@ func (g *Gossip) Claim(ctx context.Context) error {
 	}
 }
 
-// joinFirst makes one attempt at each known address. Attempts that hang continue after it has returned.
+// joinFirst tries each known address once. Tries that hang continue after it has returned.
 func (g *Gossip) joinFirst(ctx context.Context) {
 	found := make(chan struct{}, 1)
 	ended := make(chan struct{})
@@ -88,11 +88,11 @@ func (g *Gossip) joinFirst(ctx context.Context) {
 	g.claiming.Go(func() {
 		defer close(ended)
 
-		var attempts sync.WaitGroup
-		defer attempts.Wait()
+		var tries sync.WaitGroup
+		defer tries.Wait()
 
 		try := func(a netip.AddrPort) {
-			attempts.Go(func() {
+			tries.Go(func() {
 				if g.pushPull(a) == nil && !g.aloneNow() {
 					wake.Signal(found)
 				}
@@ -102,7 +102,7 @@ func (g *Gossip) joinFirst(ctx context.Context) {
 			try(a)
 		}
 		for _, text := range g.conf.Join {
-			attempts.Go(func() { g.trySeed(ctx, text, try) })
+			tries.Go(func() { g.trySeed(ctx, text, try) })
 		}
 		g.tryInBatches(ctx, try)
 	})
@@ -124,7 +124,7 @@ func (g *Gossip) joinFirst(ctx context.Context) {
 		case <-grace:
 		case <-ended:
 		case <-limit:
-			g.joinFails.Store(len(g.conf.Join) > 0 && g.aloneNow()) // Run's first attempt may hang for as long again
+			g.joinFails.Store(len(g.conf.Join) > 0 && g.aloneNow()) // Run's first try may hang for as long again
 		case <-ctx.Done():
 		}
 		return

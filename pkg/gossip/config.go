@@ -74,7 +74,7 @@ type Config struct {
 
 	tune             func(*memberlist.Config)                        // for tests
 	carrier          func(netip.AddrPort, *lineLog) (carrier, error) // for tests
-	joinMin, joinMax time.Duration                                   // backoff between attempts; 0: 250 ms, 10 s
+	joinMin, joinMax time.Duration                                   // backoff between tries; 0: 250 ms, 10 s
 	claimWait        time.Duration                                   // wait for a rival to stop; 0: takeoverWait
 	refutationGap    time.Duration                                   // 0: refutationGap
 	resolver         *net.Resolver                                   // nil: net.DefaultResolver

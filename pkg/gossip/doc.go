@@ -6,7 +6,7 @@
 // share. It may import transport, protocol and util. Only it imports memberlist and Serf.
 //
 // A node joins through its seeds, the entries of Config.Join (seed.go). It keeps trying them and the dead members
-// (join.go), and the nodes that it remembers (rejoin.go), so that a partition heals. An attempt to join is a push/pull:
+// (join.go), and the nodes that it remembers (rejoin.go), so that a partition heals. A try to join is a push/pull:
 // two nodes send each other all members and statements that they know, over TCP. Members also use it to catch up.
 //
 // A member is live while it is [Alive] or [Suspect]. A node's peers are the other live members, and it is alone if it
@@ -17,7 +17,7 @@
 //
 // # Decisions
 //
-// The name of a live node cannot be taken. Both sides log the attempt as an error. The newcomer keeps retrying,
+// The name of a live node cannot be taken. Both sides log the try as an error. The newcomer keeps retrying,
 // because it may be the owner at a new address.
 //
 // memberlist reports suspicion only in its log, so logger.go parses that line. [Suspect] is therefore this node's own

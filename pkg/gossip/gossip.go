@@ -47,7 +47,7 @@ type Gossip struct {
 	coordinates *coordinates
 	update      chan struct{}  // capacity 1: the metadata needs announcing
 	conflicts   chan conflict  // conflicts over other nodes' names
-	claiming    sync.WaitGroup // join attempts of Claim
+	claiming    sync.WaitGroup // join tries of Claim
 }
 
 // New binds Listen and starts responding to gossip. The caller must call Run, which releases the resources. With an

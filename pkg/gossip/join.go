@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/util/wake"
 )
 
-// This file keeps a node in the network, by rounds of join attempts. The rounds never stop, even if all is well.
+// This file keeps a node in the network, by rounds of join tries. The rounds never stop, even if all is well.
 // seed.go decides which addresses of a seed a round tries.
 
 // extraPushPulls is the number of push/pulls in the seconds after joining. When many nodes start at once, the first
@@ -28,7 +28,7 @@ type membership struct {
 
 func (m membership) alone() bool { return len(m.peerAddrs) == 0 }
 
-// A joiner holds what one round of join attempts passes on to the next.
+// A joiner holds what one round of join tries passes on to the next.
 type joiner struct {
 	gossip             *Gossip
 	seeds              []*seed
@@ -67,16 +67,16 @@ type roundResult struct {
 	seedFailed bool
 }
 
-// runRound makes one round of attempts, all at once, and waits for them.
+// runRound makes one round of tries, all at once, and waits for them.
 func (j *joiner) runRound(ctx context.Context) roundResult {
 	g := j.gossip
 	living, dead := g.members.peers()
 	before := membership{peerAddrs: living, contested: j.lastRoundContested}
 
-	var attempts sync.WaitGroup
+	var tries sync.WaitGroup
 	var seedFailed atomic.Bool
 	for _, s := range j.seeds {
-		attempts.Go(func() {
+		tries.Go(func() {
 			works := g.joinSeed(ctx, s, before)
 			if !works {
 				seedFailed.Store(true)
@@ -86,7 +86,7 @@ func (j *joiner) runRound(ctx context.Context) roundResult {
 
 	// A dead member may only be cut off. Trying one heals a partition even if no seed lies in the other half.
 	if len(dead) > 0 {
-		attempts.Go(func() { g.pushPullWithOne(dead) })
+		tries.Go(func() { g.pushPullWithOne(dead) })
 	}
 
 	if before.alone() {
@@ -94,10 +94,10 @@ func (j *joiner) runRound(ctx context.Context) roundResult {
 		j.pushPullsToDo = extraPushPulls
 	} else if j.pushPullsToDo > 0 {
 		j.pushPullsToDo--
-		attempts.Go(func() { g.pushPullWithOne(slices.Collect(maps.Keys(living))) })
+		tries.Go(func() { g.pushPullWithOne(slices.Collect(maps.Keys(living))) })
 	}
 
-	attempts.Wait()
+	tries.Wait()
 	g.joinFails.Store(seedFailed.Load())
 
 	j.lastRoundContested = g.members.takeOwnConflict()
@@ -141,7 +141,7 @@ func (j *joiner) hasFailed(result roundResult) bool {
 	}
 
 	// This node may have restarted at a new address, while the others still know its name at the old one. They accept
-	// it once they find the old address dead, so the next attempt should come soon.
+	// it once they find the old address dead, so the next try should come soon.
 	if result.contested {
 		return true
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// This file handles one join address: its syntax, whether it is this node's own, and one attempt to join through it.
+// This file handles one join address: its syntax, whether it is this node's own, and one try to join through it.
 
 // splitJoin parses host or host:port. The default port is 7946.
 func splitJoin(s string) (host string, port uint16, err error) {

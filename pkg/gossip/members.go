@@ -213,7 +213,7 @@ func (m *members) NotifyConflict(existing, other *memberlist.Node) {
 		m.rival = rival{addrOf(other), metadata.Advertise}
 
 		// A rival that is leaving gives up the name, so Claim must not fail because of it. ownConflict stays set,
-		// which only brings the next join attempts forward.
+		// which only brings the next join tries forward.
 		if metadata.Leaving {
 			m.rival = rival{}
 		}

@@ -14,12 +14,12 @@ import (
 
 const (
 	// At the start, remembered nodes are tried in growing waves. One response supplies the whole network, so a large
-	// network needs few attempts, and nodes that drop packets cause little delay.
+	// network needs few tries, and nodes that drop packets cause little delay.
 	firstWave  = 4
 	waveGrowth = 4
 	waveGap    = 150 * time.Millisecond
-	// attemptsWhenAlone is the number of remembered nodes that a node without peers tries after each pause.
-	attemptsWhenAlone = 16
+	// triesWhenAlone is the number of remembered nodes that a node without peers tries after each pause.
+	triesWhenAlone = 16
 	// departureWitnesses is the number of nodes that AnnounceDeparture tells. Some may be leaving too.
 	departureWitnesses = 8
 )
@@ -60,19 +60,19 @@ func (g *Gossip) tryInBatches(ctx context.Context, try func(netip.AddrPort)) {
 	}
 }
 
-// rejoin tries the missing remembered nodes until ctx ends. An attempt that hangs delays no other.
+// rejoin tries the missing remembered nodes until ctx ends. A try that hangs delays no other.
 func (g *Gossip) rejoin(ctx context.Context) {
 	var (
-		attempts sync.WaitGroup
-		trying   sync.Map // the addresses of the attempts under way
+		tries  sync.WaitGroup
+		trying sync.Map // the addresses of the tries under way
 	)
-	defer attempts.Wait()
+	defer tries.Wait()
 
 	for {
 		// In a network, all nodes look for the missing ones, so each needs to do little.
 		allowed, pause := 1, g.conf.joinMax/4
 		if g.aloneNow() {
-			allowed, pause = attemptsWhenAlone, g.conf.joinMax/10
+			allowed, pause = triesWhenAlone, g.conf.joinMax/10
 		}
 
 		if !wake.After(ctx, pause/2+rand.N(pause/2+1)) {
@@ -83,12 +83,12 @@ func (g *Gossip) rejoin(ctx context.Context) {
 			if allowed == 0 {
 				break
 			}
-			if _, busy := trying.LoadOrStore(a, true); busy {
+			if _, isUnderWay := trying.LoadOrStore(a, true); isUnderWay {
 				continue
 			}
 
 			allowed--
-			attempts.Go(func() {
+			tries.Go(func() {
 				defer trying.Delete(a)
 				if err := g.pushPull(a); err != nil {
 					g.log.Debug("gossip: cannot reach a remembered node, retrying", "addr", a, "err", err)

@@ -23,7 +23,7 @@ type seed struct {
 	port  uint16
 	addrs map[netip.AddrPort]*seedAddr // from the last successful lookup; empty before the first
 	// warned is true once a failure has been logged as a warning. Only noteSeedWorks clears it, so it stays set in the
-	// rounds in which the seed needs no attempt.
+	// rounds in which the seed needs no try.
 	warned bool
 }
 
@@ -64,13 +64,13 @@ func (s *seed) resolve(ctx context.Context, r *net.Resolver) error {
 // joinSeed joins through those addresses of a seed that may lead to nodes that this one lacks. before is the
 // membership at the start of the round.
 //
-// The seed works if no address needs an attempt, if an attempt succeeds, or if an untried address is a member's.
+// The seed works if no address needs a try, if a try succeeds, or if an untried address is a member's.
 func (g *Gossip) joinSeed(ctx context.Context, s *seed, before membership) (works bool) {
 	s.noteMembers(before)
 
 	// The hostname may lead to other machines by now, so each round looks it up.
 	if err := s.resolve(ctx, g.conf.resolver); err != nil {
-		// No address of the last lookup needs an attempt, so a resolver's outage is no reason to warn or to hurry.
+		// No address of the last lookup needs a try, so a resolver's outage is no reason to warn or to hurry.
 		wasResolved := len(s.addrs) > 0
 		if wasResolved && len(g.dueAddrs(s, before)) == 0 {
 			return true
@@ -87,7 +87,7 @@ func (g *Gossip) joinSeed(ctx context.Context, s *seed, before membership) (work
 	}
 
 	if err := g.joinSeedAddrs(s, due); err != nil {
-		// All attempts have failed. But a hostname may also list machines that are switched off, so the operator gets
+		// All tries have failed. But a hostname may also list machines that are switched off, so the operator gets
 		// no warning while another of its addresses is a member's. A member behind NAT has another address
 		// in gossip. That can cost one needless warning, but no member.
 		if !s.hasUntriedMember(before, due) {
@@ -114,7 +114,7 @@ func (s *seed) noteMembers(before membership) {
 	}
 }
 
-// dueAddrs returns the addresses of a seed that are due for an attempt.
+// dueAddrs returns the addresses of a seed that are due for a try.
 func (g *Gossip) dueAddrs(s *seed, before membership) (due []netip.AddrPort) {
 	for a, history := range s.addrs {
 		if !g.isSelf(a) && history.isDue(a, before) {
@@ -124,7 +124,7 @@ func (g *Gossip) dueAddrs(s *seed, before membership) (due []netip.AddrPort) {
 	return due
 }
 
-// isDue reports whether the address a, which has this history, is due for an attempt.
+// isDue reports whether the address a, which has this history, is due for a try.
 func (history *seedAddr) isDue(a netip.AddrPort, before membership) bool {
 	// The node has no network yet, or has lost it.
 	if before.alone() {
@@ -152,7 +152,7 @@ func (history *seedAddr) isDue(a netip.AddrPort, before membership) bool {
 	return time.Since(history.lastJoin) > pauseAfterJoin
 }
 
-// joinSeedAddrs joins through several addresses of a seed at once, and waits for all attempts. It returns nil if any
+// joinSeedAddrs joins through several addresses of a seed at once, and waits for all tries. It returns nil if any
 // has succeeded, and otherwise the last error.
 func (g *Gossip) joinSeedAddrs(s *seed, addrs []netip.AddrPort) error {
 	results := make(chan error, len(addrs))
@@ -212,7 +212,7 @@ func (g *Gossip) noteSeedWorks(ctx context.Context, s *seed, before membership) 
 	isNews := s.warned || before.alone()
 	s.warned = false
 
-	// A node can reach itself through NAT. That attempt succeeds, but joins nobody.
+	// A node can reach itself through NAT. That try succeeds, but joins nobody.
 	if g.aloneNow() {
 		return
 	}
@@ -224,7 +224,7 @@ func (g *Gossip) noteSeedWorks(ctx context.Context, s *seed, before membership) 
 
 // noteSeedFails logs that a seed does not work, and records that the operator has been warned.
 func (g *Gossip) noteSeedFails(ctx context.Context, s *seed, err error) {
-	// The node is stopping, and has cancelled the attempt itself.
+	// The node is stopping, and has cancelled the try itself.
 	if ctx.Err() != nil {
 		return
 	}

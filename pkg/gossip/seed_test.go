@@ -79,7 +79,7 @@ func TestWhenASeedWorks(t *testing.T) {
 		simulate(t, func(t *testing.T, cl *cluster) {
 			names, resolver := cl.serveNames()
 			names.set(test.resolved...)
-			cl.Host("127.0.0.12").Isolate() // attempts there fail last
+			cl.Host("127.0.0.12").Isolate() // tries there fail last
 			cl.create("other", on("127.0.0.11"))
 			p := cl.create("a", func(c *Config) {
 				on("127.0.0.14")(c)

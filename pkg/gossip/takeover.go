@@ -53,9 +53,9 @@ func (g *Gossip) settleConflicts(ctx context.Context) {
 	}
 }
 
-// doneIfIdle returns ctx.Done(), or a nil channel while busy is true.
-func doneIfIdle(ctx context.Context, busy bool) <-chan struct{} {
-	if busy {
+// doneIfIdle returns ctx.Done(), or a nil channel while hasWork is true.
+func doneIfIdle(ctx context.Context, hasWork bool) <-chan struct{} {
+	if hasWork {
 		return nil
 	}
 	return ctx.Done()

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// maxAttempts is how often a response that has begun tries to get one part.
-	maxAttempts = 3
+	// maxTries is how often a response that has begun tries to get one part.
+	maxTries = 3
 	// retryPause outlasts a source's limit of requests for each second.
 	retryPause = time.Second
 )
@@ -130,9 +130,9 @@ func (r *Reader) From(offset int64) ([]byte, error) {
 		return nil, io.EOF
 	}
 
-	for attempt := 1; ; attempt++ {
+	for try := 1; ; try++ {
 		bytes, err := r.read(offset)
-		if err == nil || attempt == maxAttempts {
+		if err == nil || try == maxTries {
 			return bytes, err
 		}
 
@@ -142,7 +142,7 @@ func (r *Reader) From(offset int64) ([]byte, error) {
 	}
 }
 
-// read is From with one attempt. Within that, a download that breaks off is continued at once.
+// read is From with one try. Within that, a download that breaks off is continued at once.
 func (r *Reader) read(offset int64) ([]byte, error) {
 	for broken := false; ; {
 		if err := r.turnTo(offset / Size); err != nil {

@@ -75,9 +75,9 @@ type Config struct {
 	// The remaining fields apply to streamed bodies. They are unused if every body is [Buffered].
 
 	Budget  *budget.Budget
-	Disk    *disk.Store         // the tier of Store that takes long bodies; may be nil
-	Resumer *fetch.Client       // continues an interrupted download; may be nil
-	Report  func(fetch.Attempt) // is called for each interrupted download; may be nil
+	Disk    *disk.Store     // the tier of Store that takes long bodies; may be nil
+	Resumer *fetch.Client   // continues an interrupted download; may be nil
+	Report  func(fetch.Try) // is called for each interrupted download; may be nil
 	// IsDown, if not nil, reports whether health checks find a source down. Its stalled downloads are then cut.
 	IsDown func(fetch.Source) bool
 }
@@ -112,7 +112,7 @@ func New(config Config) *Cache {
 		config.LimitsClients = func() bool { return false }
 	}
 	if config.Report == nil {
-		config.Report = func(fetch.Attempt) {}
+		config.Report = func(fetch.Try) {}
 	}
 
 	c := &Cache{Config: config}

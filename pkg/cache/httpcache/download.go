@@ -31,7 +31,7 @@ type download struct {
 	late      chan readResult // the pending read after readWithin timed out, or nil
 	gzip      *gzipDownload   // nil unless the body is gzip
 	watchdog  *watchdog       // nil if the source may pause for any time; see stall.go
-	triedFile bool            // moveToFile has had its one attempt
+	triedFile bool            // moveToFile has had its one try
 	refusal   string          // why that has failed; see refusal.go
 
 	// resume.go uses these.

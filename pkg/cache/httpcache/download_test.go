@@ -230,7 +230,7 @@ func TestDownloadIsNotResumed(t *testing.T) {
 
 	withRig(t, func(r *rig) {
 		reports := 0
-		r.Report = func(fetch.Attempt) { reports++ }
+		r.Report = func(fetch.Try) { reports++ }
 
 		resp := streamed(inFile, "", io.ErrUnexpectedEOF)
 		res, _ := r.fetch(r.request(""), resp, rangeOf(tagged, 0, 9))
@@ -273,7 +273,7 @@ func TestDownloadThatAdvancesMayBeResumedOften(t *testing.T) {
 			return resp
 		}
 
-		// Seven attempts bring a byte each, the eighth brings a megabyte, and the ninth a further byte.
+		// Seven tries bring a byte each, the eighth brings a megabyte, and the ninth a further byte.
 		script := []*http.Response{streamed(tagged, "x", io.ErrUnexpectedEOF)}
 		for start := range int64(7) {
 			script = append(script, cutAfter(1+start, 1))
@@ -291,7 +291,7 @@ func TestHowLongADownloadWaitsForItsSite(t *testing.T) {
 	for name, c := range map[string]struct {
 		public        bool
 		pause, leaves time.Duration
-		attempts      int
+		tries         int
 	}{
 		"an API":               {false, 11 * time.Second, time.Hour, 1},
 		"a replaced file":      {true, time.Second, time.Hour, 1},
@@ -307,12 +307,12 @@ func TestHowLongADownloadWaitsForItsSite(t *testing.T) {
 				source.CloseWithError(io.ErrUnexpectedEOF)
 			}()
 
-			attempts := map[time.Time]bool{} // each may ask the source twice
+			tries := map[time.Time]bool{} // each may ask the source twice
 			r.Resumer = fetch.New(fetch.Config{Transport: transportFunc(func(out *http.Request) (*http.Response, error) {
 				if out.Header.Get("Range") == "" {
 					return resp, nil
 				}
-				attempts[time.Now()] = true
+				tries[time.Now()] = true
 				return reply(404, "", ""), nil
 			})})
 
@@ -330,7 +330,7 @@ func TestHowLongADownloadWaitsForItsSite(t *testing.T) {
 			res.Close()
 
 			synctest.Sleep(time.Hour)
-			r.expect(name+": attempts", len(attempts), c.attempts)
+			r.expect(name+": tries", len(tries), c.tries)
 		})
 	}
 }

@@ -35,13 +35,13 @@ type Flight struct {
 	//     download's header and no body. Join discards the result, and takes anything but a 304 for a refusal.
 	Fetch func(context.Context, *Request, Lookup) (*Response, error)
 
-	// If a flight is overdue, a request that joins it may start a second attempt. The remaining fields control that.
+	// If a flight is overdue, a request that joins it may start a second run. The remaining fields control that.
 
 	// Endpoint is equal for requests that take about as long, given bodies of about the same length.
 	Endpoint string
-	// Responds, if not nil, reports whether the source has shown since a time that a second attempt may do better.
+	// Responds, if not nil, reports whether the source has shown since a time that a second run may do better.
 	Responds func(since time.Time) bool
-	// Deadline, if not zero, ends the wait for a flight that further attempts have prolonged.
+	// Deadline, if not zero, ends the wait for a flight that further runs have prolonged.
 	Deadline time.Time
 }
 
@@ -97,7 +97,7 @@ func (c *Cache) work(flight Flight) singleflight.Work[*Response] {
 	req := flight.Request
 
 	// Request bodies count as equally long if their lengths have the same number of binary digits. The size is never
-	// zero, because the zero Kind would forbid a second attempt.
+	// zero, because the zero Kind would forbid a second run.
 	kind := singleflight.Kind{Name: flight.Endpoint, Size: 1 + bits.Len(uint(len(req.Body)))}
 
 	// A flight whose clients have all left may have begun before a purge. A request with NoFallback follows a purge, so
@@ -116,7 +116,7 @@ func (c *Cache) work(flight Flight) singleflight.Work[*Response] {
 	}
 }
 
-// isFailure reports whether the source has failed. If the flight has a second attempt, the waiters wait for that one.
+// isFailure reports whether the source has failed. If the flight has a second run, the waiters wait for that one.
 func (resp *Response) isFailure() bool {
 	if Unusable(resp.FwdStatus) {
 		return true
@@ -249,7 +249,7 @@ func (c *Cache) publishAndDownload(ctx context.Context, req *Request, resp *Resp
 		defer c.downloads.CompareAndDelete(key, resp)
 	}
 
-	// Nobody takes the response if all clients have left, or if the flight's other attempt has answered first.
+	// Nobody takes the response if all clients have left, or if the flight's other run has answered first.
 	taken := publish(resp)
 	if !taken {
 		resp.Stream.Finish(fanout.ErrAbandoned)

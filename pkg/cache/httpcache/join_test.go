@@ -158,8 +158,8 @@ func TestMissReadsTheStoreOnce(t *testing.T) {
 	})
 }
 
-// The first attempt takes 10 s. A second one begins after 6 s, and ends first.
-func TestFailureOfASecondAttemptDoesNotEndTheFirst(t *testing.T) {
+// The first run takes 10 s. A second one begins after 6 s, and ends first.
+func TestFailureOfASecondRunDoesNotEndTheFirst(t *testing.T) {
 	type fetchFunc = func(context.Context, *httpcache.Request, httpcache.Lookup) (*httpcache.Response, error)
 
 	for name, c := range map[string]struct {
@@ -183,15 +183,15 @@ func TestFailureOfASecondAttemptDoesNotEndTheFirst(t *testing.T) {
 			r.AlwaysCollapse = true
 			r.fetch(r.edited(), reply(200, minute, "old"))
 
-			attempt := func(load fetchFunc) httpcache.Flight {
+			flight := func(load fetchFunc) httpcache.Flight {
 				return httpcache.Flight{Request: r.edited(), Stored: r.lookUp(), Fetch: load, Endpoint: "a",
 					Responds: func(time.Time) bool { return true }}
 			}
-			slow := attempt(func(_ context.Context, _ *httpcache.Request, s httpcache.Lookup) (*httpcache.Response, error) {
+			slow := flight(func(_ context.Context, _ *httpcache.Request, s httpcache.Lookup) (*httpcache.Response, error) {
 				time.Sleep(10 * time.Second)
 				return s.Hit(""), nil
 			})
-			quick := attempt(func(_ context.Context, p *httpcache.Request, s httpcache.Lookup) (*httpcache.Response, error) {
+			quick := flight(func(_ context.Context, p *httpcache.Request, s httpcache.Lookup) (*httpcache.Response, error) {
 				return c.second(p, s), nil
 			})
 

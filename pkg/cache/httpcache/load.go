@@ -124,7 +124,7 @@ func (c *Cache) Read(ctx context.Context, got Fetched, sources []fetch.Source, w
 		return nil, err
 	}
 
-	c.Report(fetch.Attempt{Source: got.Answer.Source, Err: err})
+	c.Report(fetch.Try{Source: got.Answer.Source, Err: err})
 	return nil, ErrTruncated
 }
 

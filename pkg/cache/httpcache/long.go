@@ -52,7 +52,7 @@ func (c *Cache) moveToFile(ctx context.Context, req *Request, resp *Response) {
 		return
 	}
 
-	// A download gets one attempt. After a refusal, it continues in a window.
+	// A download gets one try. After a refusal, it continues in a window.
 	if d.triedFile || !body.NeedsFile() {
 		return
 	}

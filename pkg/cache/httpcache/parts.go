@@ -59,7 +59,7 @@ func (c *Cache) mayStoreParts(req *Request) bool {
 		return false
 	}
 
-	// A recent attempt has shown that this file cannot be kept in parts.
+	// A recent try has shown that this file cannot be kept in parts.
 	return !c.passesRanges(req)
 }
 

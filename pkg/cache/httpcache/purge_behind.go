@@ -25,7 +25,7 @@ import (
 const NoFallbackDirective = "stale-if-error=0"
 
 // cachedFor returns an upper bound of the age of a response from another cache. transit is the time since the request
-// was sent. Age leaves that out, and it is long on a slow link or after a pause.
+// was sent. Age leaves that out, and it is long on a slow path or after a pause.
 func cachedFor(h http.Header, transit time.Duration) (age time.Duration, cached bool) {
 	if len(h["Age"]) == 0 {
 		return 0, false

@@ -34,7 +34,7 @@ func (c *Cache) resume(ctx context.Context, resp *Response, cause error) bool {
 
 	body.SetTimeout(nil, 0)
 	d.closeSource()
-	c.Report(fetch.Attempt{Source: d.Source, Err: cause})
+	c.Report(fetch.Try{Source: d.Source, Err: cause})
 
 	// The source may send the same corrupt gzip again, so the next clients get the body without compression.
 	if cause == ErrCorrupt {

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// Purges are frequent if busyPurges of them arrive within busyPeriod.
+// Purges are frequent if frequentPurges of them arrive within frequentPeriod.
 const (
-	busyPurges = 8
-	busyPeriod = 10 * time.Second
+	frequentPurges = 8
+	frequentPeriod = 10 * time.Second
 )
 
 // Group is equal for positions whose requests should share fetches. It changes with each purge, unless purges are

@@ -23,8 +23,8 @@ const (
 	maxRecent   = 64 << 10
 	// baseEvery is the number of refreshes between reads of the base, which memcached may have evicted.
 	baseEvery = 30
-	// openAttempts allows for memcached's short timeout on a busy machine.
-	openAttempts = 3
+	// openTries allows for memcached's short timeout on a busy machine.
+	openTries = 3
 )
 
 // errUnmarked means that the next process may use responses that an unsaved purge covers.
@@ -74,9 +74,9 @@ type savedLog struct {
 	recent    []byte            // as last read or written
 	baseSum   [sha256.Size]byte // of the base as last read or written
 	base, all version
-	tried     *Position // at the last attempt to save
-	err       error     // of that attempt
-	outdated  bool      // that attempt left a disk with a log that lacks purges
+	tried     *Position // at the last try to save
+	err       error     // of that try
+	outdated  bool      // that try left a disk with a log that lacks purges
 	node      string    // that wrote the log to a disk
 }
 
@@ -95,7 +95,7 @@ func OpenArchive(ctx context.Context, c ArchiveConfig) *Archive {
 
 	for _, s := range a.copies {
 		err := a.load(ctx, s, true)
-		for i := 1; i < openAttempts && err != nil; i++ {
+		for i := 1; i < openTries && err != nil; i++ {
 			err = a.load(ctx, s, true)
 		}
 		// Run tries again. Until then, Restored protects only against the purges in the cache's log.
@@ -181,7 +181,7 @@ func (n *Network) IsSaved() bool {
 	})
 }
 
-// Failures returns the number of failed attempts to save purges.
+// Failures returns the number of failed tries to save purges.
 func (a *Archive) Failures() uint64 { return a.failures.Load() }
 
 // Run saves new purges and repairs lost copies until ctx ends.

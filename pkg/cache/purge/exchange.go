@@ -16,7 +16,7 @@ const (
 	reconcileTimeout = 15 * time.Second
 	// pushTime is the time left to the issuer for delivering a large purge.
 	pushTime = 750 * time.Millisecond
-	// Limits for the records of a message. Attempts to reach a lost node overlap, so they carry only a few.
+	// Limits for the records of a message. Tries to reach a lost node overlap, so they carry only a few.
 	noRecords  = 0
 	fewRecords = 64 << 10
 	allRecords = math.MaxInt32
@@ -25,25 +25,25 @@ const (
 )
 
 // heartbeat compares logs with one node, and reconciles them if they differ.
-func (n *Network) heartbeat(ctx context.Context, l *link, lost bool) {
+func (n *Network) heartbeat(ctx context.Context, other *partner, lost bool) {
 	limit := noRecords
 	if lost {
 		limit = fewRecords
 	}
-	in, err := n.exchange(ctx, l, message{Limit: limit})
-	if err == nil && in.Stamp != n.log.Position().stamp && l.reconciling.CompareAndSwap(false, true) {
+	in, err := n.exchange(ctx, other, message{Limit: limit})
+	if err == nil && in.Stamp != n.log.Position().stamp && other.reconciling.CompareAndSwap(false, true) {
 		n.background(reconcileTimeout, func(ctx context.Context) {
-			defer l.reconciling.Store(false)
-			n.reconcile(ctx, l)
+			defer other.reconciling.Store(false)
+			n.reconcile(ctx, other)
 		})
 	}
 }
 
 // reconcile exchanges small purges at once. A large one is usually still on its way from the issuer, and copies from
 // all other nodes would delay it. After an error, the next heartbeat tries again.
-func (n *Network) reconcile(ctx context.Context, l *link) {
+func (n *Network) reconcile(ctx context.Context, other *partner) {
 	own := n.log.Position().version
-	first, err := n.exchange(ctx, l, message{Limit: fewRecords})
+	first, err := n.exchange(ctx, other, message{Limit: fewRecords})
 	done := func(in message, err error) bool {
 		return err != nil || in.Delta == nil ||
 			(in.Delta.Version.covers(own) && n.log.Position().version.covers(first.Delta.Version))
@@ -54,14 +54,14 @@ func (n *Network) reconcile(ctx context.Context, l *link) {
 	if !wake.After(ctx, pushTime) {
 		return
 	}
-	if !done(n.exchange(ctx, l, message{Limit: fewRecords})) {
-		_, _ = n.exchange(ctx, l, message{Limit: allRecords})
+	if !done(n.exchange(ctx, other, message{Limit: fewRecords})) {
+		_, _ = n.exchange(ctx, other, message{Limit: allRecords})
 	}
 }
 
 // exchange sends the purges that a node seems to lack, and applies those of its reply.
-func (n *Network) exchange(ctx context.Context, l *link, out message) (message, error) {
-	s, _ := n.state(l)
+func (n *Network) exchange(ctx context.Context, other *partner, out message) (message, error) {
+	s, _ := n.state(other)
 	own, began := n.log.Position(), time.Now()
 
 	out.From = n.config.Self
@@ -84,11 +84,11 @@ func (n *Network) exchange(ctx context.Context, l *link, out message) (message, 
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if !l.heard.After(began) {
-		l.failed = true
+	if !other.heard.After(began) {
+		other.failed = true
 	}
-	if !l.listed && processHasEnded(err) {
-		l.heard = time.Time{}
+	if !other.listed && processHasEnded(err) {
+		other.heard = time.Time{}
 	}
 	return in, err
 }
@@ -109,17 +109,17 @@ func (n *Network) receive(in message, own *Position) {
 		return
 	}
 	n.mu.Lock()
-	l := n.linkLocked(in.From)
-	wasLost := n.lostLocked(l)
+	other := n.partnerLocked(in.From)
+	wasLost := n.lostLocked(other)
 
-	l.heard = time.Now()
-	l.failed = false
+	other.heard = time.Now()
+	other.failed = false
 	if theirs != nil {
-		l.version = theirs
+		other.version = theirs
 	}
 	n.mu.Unlock()
 	if wasLost && (theirs == nil || !n.log.Position().version.covers(*theirs)) {
-		n.catchUpOnce(l)
+		n.catchUpOnce(other)
 	}
 }
 

@@ -111,9 +111,9 @@ func (g *gate) recoverFrom(pause time.Duration, now time.Time) {
 
 // catchUpWithAll holds requests until the other nodes have sent their purges.
 func (n *Network) catchUpWithAll(lastTick time.Time) {
-	for _, l := range n.currentLinks() {
+	for _, other := range n.currentPartners() {
 		// A node that was lost before the pause would only make requests wait for a timeout.
-		s, _ := n.state(l)
+		s, _ := n.state(other)
 		if s.failed && !s.heard.After(lastTick.Add(-beatTimeout)) {
 			continue
 		}
@@ -122,35 +122,35 @@ func (n *Network) catchUpWithAll(lastTick time.Time) {
 		if s.peer.Absence != "" {
 			hold = absentHold
 		}
-		n.catchUp(l, hold, func() {})
+		n.catchUp(other, hold, func() {})
 	}
 }
 
 // Observe takes the result of a health probe. If a lost node has become reachable, requests wait for its purges.
 func (n *Network) Observe(p rollout.Peer, reachable bool) {
 	n.mu.Lock()
-	l := n.linkLocked(p)
-	returned := reachable && !l.reachable && n.lostLocked(l)
-	l.reachable = reachable
+	other := n.partnerLocked(p)
+	returned := reachable && !other.reachable && n.lostLocked(other)
+	other.reachable = reachable
 	n.mu.Unlock()
 	if returned {
-		n.catchUpOnce(l)
+		n.catchUpOnce(other)
 	}
 }
 
-func (n *Network) catchUpOnce(l *link) {
-	if l.holding.CompareAndSwap(false, true) {
-		n.catchUp(l, maxHold, func() { l.holding.Store(false) })
+func (n *Network) catchUpOnce(other *partner) {
+	if other.holding.CompareAndSwap(false, true) {
+		n.catchUp(other, maxHold, func() { other.holding.Store(false) })
 	}
 }
 
 // catchUp holds requests until one node has sent its purges or has failed to. It then calls done.
-func (n *Network) catchUp(l *link, hold time.Duration, done func()) {
+func (n *Network) catchUp(other *partner, hold time.Duration, done func()) {
 	n.gate.hold()
 	started := n.background(hold, func(ctx context.Context) {
 		defer n.gate.release()
 		defer done()
-		_, _ = n.exchange(ctx, l, message{Limit: allRecords}) // a node that is cut off keeps serving
+		_, _ = n.exchange(ctx, other, message{Limit: allRecords}) // a node that is cut off keeps serving
 	})
 	if !started {
 		n.gate.release()
@@ -160,10 +160,10 @@ func (n *Network) catchUp(l *link, hold time.Duration, done func()) {
 // CatchUpWith returns nil once the log has the purges of the named node. Entries that are copied from that node
 // cannot be checked earlier. It ignores a name that is not a peer.
 func (n *Network) CatchUpWith(ctx context.Context, node string) error {
-	for _, l := range n.currentLinks() {
-		s, lost := n.state(l)
+	for _, other := range n.currentPartners() {
+		s, lost := n.state(other)
 		if s.peer.Node == node && (lost || s.version == nil || !n.log.Position().version.covers(*s.version)) {
-			_, err := n.exchange(ctx, l, message{Limit: allRecords})
+			_, err := n.exchange(ctx, other, message{Limit: allRecords})
 			return err
 		}
 	}

@@ -240,7 +240,7 @@ func (l *Log) publish() {
 	p.group = p.stamp
 	p.at = time.Now()
 
-	if n := len(l.records) - busyPurges; n >= 0 && p.at.Sub(l.records[n].at) < busyPeriod {
+	if n := len(l.records) - frequentPurges; n >= 0 && p.at.Sub(l.records[n].at) < frequentPeriod {
 		p.group = l.Position().group
 	}
 	p.halfFull = l.stats.Bytes > l.config.Bytes/2

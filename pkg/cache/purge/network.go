@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// tick is the interval between attempts to reach a lost node. Heartbeats are ticksPerBeat ticks apart.
+	// tick is the interval between tries to reach a lost node. Heartbeats are ticksPerBeat ticks apart.
 	tick         = 250 * time.Millisecond
 	ticksPerBeat = 4
 	// nodesPerTick stretches both intervals in a large network, to bound the number of messages.
@@ -60,21 +60,21 @@ type Network struct {
 
 	refused, unconfirmed atomic.Uint64
 
-	mu        sync.Mutex // guards links, their state and the start of exchanges
-	links     map[string]*link
+	mu        sync.Mutex // guards partners, their state and the start of exchanges
+	partners  map[string]*partner
 	exchanges sync.WaitGroup
 }
 
-// link is this node's knowledge of another.
-type link struct {
-	linkState
+// partner is this node's knowledge of another.
+type partner struct {
+	partnerState
 	pushes               chan struct{} // a semaphore
 	reconciling, holding atomic.Bool
 	lastBeat, lastSpares time.Time // used by Run only
 	process              string    // from the last probe; used by Run only
 }
 
-type linkState struct {
+type partnerState struct {
 	peer      rollout.Peer
 	listed    bool      // by Config.Peers
 	version   *version  // as last reported; nil if unknown
@@ -86,14 +86,14 @@ type linkState struct {
 }
 
 // absentAndFailing reports whether the node has a [rollout.Peer.Absence], and also fails to respond.
-func (s linkState) absentAndFailing() bool { return s.peer.Absence != "" && s.failed }
+func (s partnerState) absentAndFailing() bool { return s.peer.Absence != "" && s.failed }
 
 // New returns a Network. If it has peers, the caller must call Run.
 func New(c Config) *Network {
 	if c.Log == nil {
 		c.Log = NewLog(LogConfig{Node: c.Self.Node})
 	}
-	n := &Network{config: c, log: c.Log, process: rand.Text()[:8], links: map[string]*link{}}
+	n := &Network{config: c, log: c.Log, process: rand.Text()[:8], partners: map[string]*partner{}}
 	n.ctx, n.stop = context.WithCancel(context.Background())
 	if c.Peers == nil {
 		n.gate.awakeUntil.Store(math.MaxInt64)
@@ -114,8 +114,8 @@ type Stats struct {
 // Stats returns the current figures.
 func (n *Network) Stats() Stats {
 	s := Stats{Refused: n.refused.Load(), Unconfirmed: n.unconfirmed.Load()}
-	for _, l := range n.currentLinks() {
-		if _, lost := n.state(l); lost {
+	for _, other := range n.currentPartners() {
+		if _, lost := n.state(other); lost {
 			s.Lost++
 		}
 	}
@@ -128,9 +128,9 @@ func (n *Network) Run(ctx context.Context) error {
 	defer ticker.Stop()
 	for ctx.Err() == nil {
 		n.noteRunning()
-		links := n.currentLinks()
-		for _, l := range links {
-			n.heartbeatIfDue(l, retryInterval(len(links)))
+		partners := n.currentPartners()
+		for _, other := range partners {
+			n.heartbeatIfDue(other, retryInterval(len(partners)))
 		}
 		select {
 		case <-ticker.C:
@@ -147,10 +147,10 @@ func (n *Network) Run(ctx context.Context) error {
 func retryInterval(nodes int) time.Duration { return tick * time.Duration(1+nodes/nodesPerTick) }
 
 // heartbeatIfDue does not wait for earlier heartbeats. After a partition, their TCP retransmissions are seconds apart.
-func (n *Network) heartbeatIfDue(l *link, interval time.Duration) {
-	s, lost := n.state(l)
+func (n *Network) heartbeatIfDue(other *partner, interval time.Duration) {
+	s, lost := n.state(other)
 	if n.config.Probed != nil {
-		n.useProbe(l, n.config.Probed(s.peer.Node))
+		n.useProbe(other, n.config.Probed(s.peer.Node))
 	}
 
 	if !lost {
@@ -158,16 +158,16 @@ func (n *Network) heartbeatIfDue(l *link, interval time.Duration) {
 	}
 	count, now := 1, time.Now()
 	if lost {
-		l.lastSpares = time.Time{}
+		other.lastSpares = time.Time{}
 	}
-	if !lost && now.Sub(l.lastSpares) >= spareEvery {
-		count, l.lastSpares = spareConnections, now
-	} else if now.Sub(l.lastBeat) < interval-tick/2 {
+	if !lost && now.Sub(other.lastSpares) >= spareEvery {
+		count, other.lastSpares = spareConnections, now
+	} else if now.Sub(other.lastBeat) < interval-tick/2 {
 		return
 	}
-	l.lastBeat = now
+	other.lastBeat = now
 	for range count {
-		n.background(beatTimeout, func(ctx context.Context) { n.heartbeat(ctx, l, lost) })
+		n.background(beatTimeout, func(ctx context.Context) { n.heartbeat(ctx, other, lost) })
 	}
 }
 
@@ -186,48 +186,48 @@ func (n *Network) background(timeout time.Duration, f func(context.Context)) boo
 	return true
 }
 
-// currentLinks updates the links from Config.Peers and returns them.
-func (n *Network) currentLinks() []*link {
+// currentPartners updates the partners from Config.Peers and returns them.
+func (n *Network) currentPartners() []*partner {
 	var peers []rollout.Peer
 	if n.config.Peers != nil {
 		peers = n.config.Peers()
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, l := range n.links {
-		l.listed = false
+	for _, other := range n.partners {
+		other.listed = false
 	}
 	for _, p := range peers {
-		l := n.linkLocked(p)
-		l.peer, l.listed = p, true
+		other := n.partnerLocked(p)
+		other.peer, other.listed = p, true
 	}
-	maps.DeleteFunc(n.links, func(_ string, l *link) bool {
-		silentGuest := l.failed && time.Since(l.heard) > guestLife
+	maps.DeleteFunc(n.partners, func(_ string, other *partner) bool {
+		silentGuest := other.failed && time.Since(other.heard) > guestLife
 		// The last case is an absent node that was removed.
-		return !l.listed && (l.heard.IsZero() || silentGuest || l.absentAndFailing())
+		return !other.listed && (other.heard.IsZero() || silentGuest || other.absentAndFailing())
 	})
-	return slices.Collect(maps.Values(n.links))
+	return slices.Collect(maps.Values(n.partners))
 }
 
-func (n *Network) linkLocked(p rollout.Peer) *link {
-	l := n.links[p.Node]
-	if l == nil {
-		l = &link{pushes: make(chan struct{}, maxPushes)}
-		n.links[p.Node] = l
+func (n *Network) partnerLocked(p rollout.Peer) *partner {
+	other := n.partners[p.Node]
+	if other == nil {
+		other = &partner{pushes: make(chan struct{}, maxPushes)}
+		n.partners[p.Node] = other
 	}
-	if !l.listed {
-		l.peer = p
+	if !other.listed {
+		other.peer = p
 	}
-	return l
+	return other
 }
 
-// state returns a copy of the link's state. lost means that either node may have missed purges.
-func (n *Network) state(l *link) (s linkState, lost bool) {
+// state returns a copy of the partner's state. lost means that either node may have missed purges.
+func (n *Network) state(other *partner) (s partnerState, lost bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return l.linkState, n.lostLocked(l)
+	return other.partnerState, n.lostLocked(other)
 }
 
-func (n *Network) lostLocked(l *link) bool {
-	return l.failed || time.Since(l.heard) > (ticksPerBeat+2)*retryInterval(len(n.links))
+func (n *Network) lostLocked(other *partner) bool {
+	return other.failed || time.Since(other.heard) > (ticksPerBeat+2)*retryInterval(len(n.partners))
 }

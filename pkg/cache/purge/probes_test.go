@@ -76,7 +76,7 @@ func TestProbesReplaceHeartbeats(t *testing.T) {
 	}
 }
 
-func TestProbesHideNoLostLink(t *testing.T) {
+func TestProbesHideNoLostPartner(t *testing.T) {
 	for name, fail := range map[string]func(*probedPair){
 		"partition":                func(p *probedPair) { p.wires.cut.Store(true) },
 		"restart with another key": func(p *probedPair) { p.target.Store(newWires().add("b", "foreign")) },
@@ -88,7 +88,7 @@ func TestProbesHideNoLostLink(t *testing.T) {
 
 			for range 50 {
 				if p.prober.Stats().Lost != 1 {
-					t.Fatalf("%s: the link is not lost", name)
+					t.Fatalf("%s: the partner is not lost", name)
 				}
 				time.Sleep(oneWay)
 			}

@@ -110,7 +110,7 @@ func (n *Network) commit(ctx context.Context) (warning string, err error) {
 
 	// The next process can get the purge back from another node. Whether one has it is not checked here: the receipt
 	// has a line for each of them.
-	others := n.currentLinks()
+	others := n.currentPartners()
 	if len(others) > 0 {
 		return warning, nil
 	}
@@ -121,14 +121,14 @@ func (n *Network) commit(ctx context.Context) (warning string, err error) {
 
 // pushToAll pushes this node's purges to all other nodes at once, and returns their lines of the receipt.
 func (n *Network) pushToAll(ctx context.Context, began time.Time) []rollout.NodeResult {
-	wanted, links := n.log.Position().version, n.currentLinks()
+	wanted, partners := n.log.Position().version, n.currentPartners()
 
-	results := make([]rollout.NodeResult, len(links)) // a node that has left the network keeps the zero value
+	results := make([]rollout.NodeResult, len(partners)) // a node that has left the network keeps the zero value
 	var pushes sync.WaitGroup
-	for i, l := range links {
+	for i, other := range partners {
 		pushes.Go(func() {
-			err := n.getConfirmation(ctx, l, wanted)
-			after, _ := n.state(l)
+			err := n.getConfirmation(ctx, other, wanted)
+			after, _ := n.state(other)
 
 			// A node that has left serves no clients, so it must not make the receipt incomplete.
 			if after.hasLeft(err) {
@@ -148,7 +148,7 @@ func (n *Network) pushToAll(ctx context.Context, began time.Time) []rollout.Node
 }
 
 // hasLeft reports whether the node is no longer a part of the network. pushErr is the result of a push to it.
-func (s linkState) hasLeft(pushErr error) bool {
+func (s partnerState) hasLeft(pushErr error) bool {
 	// Config.Peers still lists the node. It may come back with its stored responses, so the operator must see that it
 	// has not confirmed.
 	if s.listed {
@@ -165,8 +165,8 @@ func (s linkState) hasLeft(pushErr error) bool {
 }
 
 // getConfirmation returns nil once the node has confirmed the wanted purges. It pushes them if necessary.
-func (n *Network) getConfirmation(ctx context.Context, l *link, wanted version) error {
-	before, _ := n.state(l)
+func (n *Network) getConfirmation(ctx context.Context, other *partner, wanted version) error {
+	before, _ := n.state(other)
 
 	// The operator need not wait for an absent node that has already failed to respond. A heartbeat delivers the purge
 	// when the node is back.
@@ -185,16 +185,16 @@ func (n *Network) getConfirmation(ctx context.Context, l *link, wanted version) 
 	// Wait until fewer than maxPushes are on their way to the node. If the time ends first, the node counts as
 	// unconfirmed, even if another purge's push has got the confirmation.
 	select {
-	case l.pushes <- struct{}{}:
-		defer func() { <-l.pushes }()
+	case other.pushes <- struct{}{}:
+		defer func() { <-other.pushes }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	return n.pushUntilConfirmed(ctx, l, wanted)
+	return n.pushUntilConfirmed(ctx, other, wanted)
 }
 
 // pushUntilConfirmed sends a node up to maxRounds pushes, until it has confirmed the wanted purges.
-func (n *Network) pushUntilConfirmed(ctx context.Context, l *link, wanted version) error {
+func (n *Network) pushUntilConfirmed(ctx context.Context, other *partner, wanted version) error {
 	var lastErr error // of the previous round
 
 	for round := 0; ; round++ {
@@ -205,7 +205,7 @@ func (n *Network) pushUntilConfirmed(ctx context.Context, l *link, wanted versio
 		}
 
 		// The node may have confirmed in the previous round, or in its reply to the push of any other purge.
-		s, _ := n.state(l)
+		s, _ := n.state(other)
 		if s.hasConfirmed(wanted) {
 			return nil
 		}
@@ -223,20 +223,20 @@ func (n *Network) pushUntilConfirmed(ctx context.Context, l *link, wanted versio
 		request := message{Limit: allRecords, Confirm: true}
 		request.omitLargeRelayed = round == 0
 
-		lastErr = n.pushOnce(ctx, l, request)
+		lastErr = n.pushOnce(ctx, other, request)
 	}
 }
 
 // hasConfirmed reports whether the node has confirmed the wanted purges. Each epoch numbers its purges anew, so only a
 // confirmation from the same epoch counts.
-func (s linkState) hasConfirmed(wanted version) bool {
+func (s partnerState) hasConfirmed(wanted version) bool {
 	return s.confirmed.Epoch == wanted.Epoch && s.confirmed.covers(wanted)
 }
 
 // pushOnce sends one push, and records which purges the node confirms in its reply. A nil error does not mean that
 // the wanted ones are among them.
-func (n *Network) pushOnce(ctx context.Context, l *link, request message) error {
-	reply, err := n.exchange(ctx, l, request)
+func (n *Network) pushOnce(ctx context.Context, other *partner, request message) error {
+	reply, err := n.exchange(ctx, other, request)
 	if err != nil {
 		return err
 	}
@@ -255,8 +255,8 @@ func (n *Network) pushOnce(ctx context.Context, l *link, request message) error 
 	defer n.mu.Unlock()
 
 	// Replies to concurrent pushes arrive in any order, and an older one must not take back a confirmation.
-	if !l.confirmed.covers(reply.Delta.Version) {
-		l.confirmed, l.warning = reply.Delta.Version, reply.Warning
+	if !other.confirmed.covers(reply.Delta.Version) {
+		other.confirmed, other.warning = reply.Delta.Version, reply.Warning
 	}
 	return nil
 }

@@ -59,11 +59,11 @@ func (rig *pushRig) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // know sets what the rig has learnt of b before.
-func (rig *pushRig) know(heardAgo time.Duration, failed bool) *link {
+func (rig *pushRig) know(heardAgo time.Duration, failed bool) *partner {
 	rig.mu.Lock()
 	defer rig.mu.Unlock()
 
-	l := rig.linkLocked(rig.b)
+	l := rig.partnerLocked(rig.b)
 	l.heard, l.failed = time.Now().Add(-heardAgo), failed
 	return l
 }
@@ -166,7 +166,7 @@ func TestPushFollowsANewEpoch(t *testing.T) {
 		}
 	})
 
-	if (linkState{confirmed: version{Epoch: 1}}).hasConfirmed(version{Counts: map[string]uint64{"a": 1}}) {
+	if (partnerState{confirmed: version{Epoch: 1}}).hasConfirmed(version{Counts: map[string]uint64{"a": 1}}) {
 		t.Error("a confirmation from a later epoch counts")
 	}
 }

@@ -56,8 +56,8 @@ func (r *Relatives) Processes() (self string, others []rollout.Peer) {
 		return r.log.issuer, nil
 	}
 
-	for _, l := range n.currentLinks() {
-		s, _ := n.state(l)
+	for _, other := range n.currentPartners() {
+		s, _ := n.state(other)
 		others = append(others, s.peer)
 	}
 	return r.log.issuer, others
@@ -92,7 +92,7 @@ func (r *Relatives) Join(ctx context.Context, invitation *Invitation) error {
 	ctx, cancel := context.WithTimeout(ctx, reconcileTimeout)
 	defer cancel()
 	for i, p := range invitation.Processes {
-		_, err := n.exchange(ctx, &link{linkState: linkState{peer: p}}, message{Limit: allRecords})
+		_, err := n.exchange(ctx, &partner{partnerState: partnerState{peer: p}}, message{Limit: allRecords})
 		if err != nil && i == 0 { // earlier processes may be exiting
 			return fmt.Errorf("cannot get the purge log of the old process: %w", err)
 		}

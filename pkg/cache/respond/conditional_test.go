@@ -24,7 +24,7 @@ func TestPreconditions_RFC9110_13(t *testing.T) {
 		{"INM another", stored(large), []string{`If-None-Match: "abd"`}, 200, ""},
 		{"INM unquoted", stored(large), []string{"If-None-Match: abc"}, 200, ""},
 		{"INM coded form", stored(large), []string{`If-None-Match: "abc-gzip"`}, 304, `"abc-gzip"`},
-		{"INM weak coded form, as some proxies send", stored(large), []string{`If-None-Match: W/"abc-zstd"`}, 304, `"abc-zstd"`},
+		{"INM weak coded form, as proxies send", stored(large), []string{`If-None-Match: W/"abc-zstd"`}, 304, `"abc-zstd"`},
 		{"INM all forms: the selected representation", stored(large),
 			[]string{`If-None-Match: "abc", "abc-gzip", "abc-zstd"`, "Accept-Encoding: zstd"}, 304, `"abc-zstd"`},
 		{"INM the identity form is kept", stored(large), []string{`If-None-Match: "abc"`, "Accept-Encoding: zstd"}, 304,

@@ -114,7 +114,7 @@ func (r *replicaFlags) checkAt(ctx context.Context, base string) (*invitedReplic
 
 // fetchManifest returns the published manifest, if key has signed it.
 func fetchManifest(ctx context.Context, offer string, key minisign.PublicKey) (*manifest.Manifest, error) {
-	// Edges store the 404 of an origin without --offer. It must meet neither the next attempt nor the replica.
+	// Edges store the 404 of an origin without --offer. It must meet neither the next try nor the replica.
 	signature, err := fetchPublic(ctx, offer+manifest.SignatureName+"?attempt="+rand.Text())
 	if errors.Is(err, errNotServed) {
 		return nil, errors.New("the leading origin does not offer its files; start it with --offer, " +

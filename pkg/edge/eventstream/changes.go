@@ -28,11 +28,12 @@ func Changes(prev, cur *status.Report) []status.Event {
 	return c.events
 }
 
-// stallEvent tells that the reporting node did not run between two times, as when its machine is suspended or swamped.
-func stallEvent(r *status.Report, from, to time.Time) status.Event {
+// standstillEvent tells that the reporting node did not run between two times, as when its machine is suspended or
+// swamped.
+func standstillEvent(r *status.Report, from, to time.Time) status.Event {
 	length := words.Duration(to.Sub(from).Round(time.Second))
 
-	return status.Event{Time: from.UTC(), Kind: status.Stalled, Region: r.Region, Node: r.Node, To: length,
+	return status.Event{Time: from.UTC(), Kind: status.StoodStill, Region: r.Region, Node: r.Node, To: length,
 		Text: r.Node + " stood still for " + length}
 }
 

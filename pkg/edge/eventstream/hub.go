@@ -26,9 +26,9 @@ const (
 	figuresEvery = 4 * time.Second
 	// settle is the time after start-up in which a node discovers the network. It produces no events.
 	settle = 3 * time.Second
-	// stall is the gap between two polls from which the node counts as having stood still. It is shorter than the age at
-	// which the node's probe results expire.
-	stall = 2500 * time.Millisecond
+	// standstill is the gap between two polls from which the node counts as having stood still. It is shorter than the
+	// age at which the node's probe results expire.
+	standstill = 2500 * time.Millisecond
 
 	fetchInterval   = 10 * time.Second
 	watchedInterval = 2 * time.Second       // replaces fetchInterval while a stream is open
@@ -185,7 +185,7 @@ func (h *Hub) Run(ctx context.Context) error {
 		workers.Go(func() { wake.Every(ctx, watchedInterval, func() { h.fetchDue(ctx, false) }) })
 	}
 	var before *snapshot
-	var beforeStall *status.Report // nil unless the node is settling after a stall
+	var beforeStandstill *status.Report // nil unless the node is settling after a standstill
 	begin, polled := time.Now(), time.Now()
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
@@ -195,17 +195,17 @@ func (h *Hub) Run(ctx context.Context) error {
 
 		// A node that wakes up has not heard from the others for long, and takes them all for down. So it settles as at
 		// its start, and then reports what has really changed.
-		if before != nil && polled.Sub(previous) >= stall {
-			h.record([]status.Event{stallEvent(&before.report, previous, polled)})
-			begin, beforeStall = polled, &before.report
+		if before != nil && polled.Sub(previous) >= standstill {
+			h.record([]status.Event{standstillEvent(&before.report, previous, polled)})
+			begin, beforeStandstill = polled, &before.report
 		}
 
 		isSettled := polled.Sub(begin) >= settle
 		before = h.poll(before, isSettled, false)
 		if isSettled {
-			beforeStall = nil
-		} else if beforeStall != nil {
-			before.report = *beforeStall
+			beforeStandstill = nil
+		} else if beforeStandstill != nil {
+			before.report = *beforeStandstill
 		}
 
 		select {

@@ -23,7 +23,7 @@ const (
 	patience = time.Minute
 	// patienceWithReserve is well below the 30 s after which an edge gives up a body.
 	patienceWithReserve = 10 * time.Second
-	// The pause before each further attempt grows by pauseStep.
+	// The pause before each further try grows by pauseStep.
 	pauseStep = 250 * time.Millisecond
 	// maxMismatches allows for a site whose machines have different validators.
 	maxMismatches = 3

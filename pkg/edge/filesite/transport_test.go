@@ -110,7 +110,7 @@ func (s *pacedSite) wantAllFree(t *testing.T) {
 	}
 }
 
-func TestStalledClientsStarveNobody(t *testing.T) {
+func TestStuckClientsStarveNobody(t *testing.T) {
 	for _, httpVersion := range []int{1, 2} {
 		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 			s := newPacedSite(n, 1<<20, 3, httpVersion)

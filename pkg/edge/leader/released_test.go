@@ -68,8 +68,8 @@ func TestStoredReportOfRealDataBarsTheSample(t *testing.T) {
 	}
 }
 
-// The sibling reports from a record that 0.3.0 has stored, which names no serials. The node has served the contents 0, 1
-// and 0 again.
+// The sibling reports from a record that 0.3.0 has stored, which names no serials. The node has served the contents 0,
+// 1 and 0 again.
 func TestSiblingWithARecordWithoutSerials(t *testing.T) {
 	books := library{}
 	first, second := books.get(publication{1, 0, 0}).version, books.get(publication{2, 1, 0}).version

@@ -59,7 +59,7 @@ func (m *miss) nodesWithOrigin() (nodes []fetch.Source) {
 
 	for _, node := range m.Snapshot.RegionSources(m.class, m.OwnerKey()) {
 		// No cache can answer the request, so a node without an origin is of no use.
-		if !m.Snapshot.Stalls(node) {
+		if !m.Snapshot.LacksOrigin(node) {
 			nodes = append(nodes, node)
 		}
 	}
@@ -79,7 +79,7 @@ func (m *miss) sendOnce(ctx context.Context, at attempt, out fetch.Request) (*fe
 		return nil, &fetch.Error{Unsent: true}
 	}
 
-	// A node gives its first sign of life only when it has the whole of a short body. That can take long on a slow link,
+	// A node gives its first sign of life only when it has the whole of a short body. That can take long on a slow path,
 	// and no other node could take over.
 	nodes := slices.Clone(m.withPatience(at.sources, out))
 	for i := range nodes {

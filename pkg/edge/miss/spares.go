@@ -9,8 +9,8 @@ import (
 	"mirrornet/pkg/util/wake"
 )
 
-// stallWait is the least time after which an attempt counts as stalled. A node whose origins are down fails sooner.
-const stallWait = time.Second
+// spareDelay is the least time after which an attempt gets spares. A node whose origins are down fails sooner.
+const spareDelay = time.Second
 
 // withSpares extends try for sites, at which a failed probe ends no attempt. While the probes fail, the client also
 // asks the spares among the steps, and takes the first response. If shared is true, the site's fetch then goes on.
@@ -31,7 +31,7 @@ func (m *miss) withSpares(steps []step, stored httpcache.Lookup, shared bool, tr
 		var decided atomic.Bool
 		spare := make(chan Reply, 1)
 
-		timer := time.AfterFunc(stallWait, func() {
+		timer := time.AfterFunc(spareDelay, func() {
 			got, ok := m.askSpares(atSpares, steps, at, try)
 			if !ok || decided.Swap(true) {
 				got.drop()
@@ -62,11 +62,11 @@ func (m *miss) withSpares(steps []step, stored httpcache.Lookup, shared bool, tr
 	}
 }
 
-// askSpares waits until an attempt stalls. It then returns a stale copy, or a response from other origins. Asking the
-// same site by another way would repeat its work.
+// askSpares waits until the sites behind an attempt fail their probes. It then returns a stale copy, or a response from
+// other origins. Asking the same site by another way would repeat its work.
 func (m *miss) askSpares(ctx context.Context, steps []step, at attempt, try tryFunc) (got Reply, ok bool) {
-	stalled := at.sources[0]
-	for !m.Topology.Snapshot().Stalls(stalled) {
+	waiting := at.sources[0]
+	for !m.Topology.Snapshot().LacksOrigin(waiting) {
 		if !wake.After(ctx, outagePoll) {
 			return Reply{}, false
 		}
@@ -77,9 +77,9 @@ func (m *miss) askSpares(ctx context.Context, steps []step, at attempt, try tryF
 
 	var spares []step
 	for _, st := range steps {
-		st.name += " beside " + stalled.Name // or it might join the stalled flight
+		st.name += " beside " + waiting.Name // or it might join the flight that waits
 		if !st.asksStores {
-			st.sources = m.Topology.Snapshot().Spares(st.sources, stalled)
+			st.sources = m.Topology.Snapshot().Spares(st.sources, waiting)
 		}
 		if st.usesOwnStore || len(st.sources) > 0 {
 			spares = append(spares, st)

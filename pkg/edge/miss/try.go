@@ -116,7 +116,7 @@ func (m *miss) asOutage(ctx context.Context, err error) error {
 // tryPassing makes an attempt for a request that bypasses the cache. Package fetch limits its time, because that
 // depends on the method and on the progress of an upload.
 func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (Reply, error) {
-	asksDeputy := at.name == sibling.name && !m.Snapshot.Stalls(at.sources[0])
+	asksDeputy := at.name == sibling.name && !m.Snapshot.LacksOrigin(at.sources[0])
 
 	switch {
 	case at.isRetry:

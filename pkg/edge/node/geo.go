@@ -69,7 +69,7 @@ func (g *geoDatabases) credits() (list []dashboard.Credit) {
 	return list
 }
 
-// prepareReload makes a reload look for a new database, so that an operator need not wait for the next attempt.
+// prepareReload makes a reload look for a new database, so that an operator need not wait for the next try.
 func (g *geoDatabases) prepareReload(settings.Config) (change, error) {
 	if g.updates == nil {
 		return change{}, nil

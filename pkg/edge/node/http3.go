@@ -22,14 +22,14 @@ type http3Listener struct {
 	passedOn bool  // a successor reads the socket
 }
 
-// newHTTP3Listener takes the links to older processes, and offers them to the next one.
+// newHTTP3Listener takes the pipes to older processes, and offers them to the next one.
 func newHTTP3Listener(set *sockets.Set, socket net.PacketConn, c h3.Config) *http3Listener {
 	l := &http3Listener{socket: socket}
 	c.Handler = l.requests.count(c.Handler)
 
-	kind := h3.LinkKind(socket.LocalAddr())
-	l.server = h3.NewServer(socket, c, set.TakeLinks(kind))
-	set.OfferLinks(kind, l.server.Links())
+	kind := h3.PipeKind(socket.LocalAddr())
+	l.server = h3.NewServer(socket, c, set.TakePipes(kind))
+	set.OfferPipes(kind, l.server.Pipes())
 	return l
 }
 
@@ -48,7 +48,7 @@ func (l *http3Listener) serve(t *tasks) {
 // handOver leaves the socket to a successor that forwards packets. Any other successor waits for the socket, or does
 // not use it, so the server then stops within shutdownTimeout.
 func (l *http3Listener) handOver(successor *sockets.Successor) {
-	l.passedOn = successor.TookLinks(h3.LinkKind(l.socket.LocalAddr()))
+	l.passedOn = successor.TookPipes(h3.PipeKind(l.socket.LocalAddr()))
 	if l.passedOn {
 		l.server.HandOver(handoverGrace)
 	}

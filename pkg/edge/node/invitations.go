@@ -173,7 +173,7 @@ type invitingNode struct {
 	edge       *edge.Edge
 }
 
-func (i invitingNode) Busy() error { return i.restarts.drainsFrozen() }
+func (i invitingNode) Frozen() error { return i.restarts.drainsFrozen() }
 
 func (i invitingNode) GossipKeys() [][]byte { return *i.keys.gossip.Load() }
 

@@ -29,7 +29,8 @@ func newKeyRotation(c settings.Config, logger *slog.Logger, keys *keyring, cl *c
 	k := &keyRotation{keys: keys, cluster: cl, logger: logger}
 	if cl.gossip != nil && keys.store != nil {
 		k.network = &keyrotation.Network{Self: rollout.Peer{Node: c.Node, Region: string(c.Region)}, Store: keys.store,
-			Peers: cl.knownPeers, Joining: inviter.joining, Busy: restarts.handingOver, Exchange: cl.gossip.Exchange}
+			Peers: cl.knownPeers, Joining: inviter.joining, HandingOver: restarts.handingOver,
+			Exchange: cl.gossip.Exchange}
 	}
 	return k
 }

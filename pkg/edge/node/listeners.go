@@ -200,7 +200,7 @@ func publicServer(n *node) *http.Server {
 		ErrorLog: slog.NewLogLogger(n.logger.Handler(), slog.LevelDebug),
 	}
 	s.RegisterOnShutdown(n.edge.EndStreams)
-	n.stalls.Watch(s)
+	n.stuckClients.Watch(s)
 	return s
 }
 

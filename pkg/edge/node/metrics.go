@@ -57,7 +57,7 @@ func (r *reporter) registerMetrics(m *observe.Metrics) {
 		return float64(len(n.drains.List()))
 	})
 	m.Counter("mirrornet_stalled_clients_total", "Connections and streams that were dropped after timeouts.send.", nil,
-		func() float64 { return float64(n.stalls.Dropped()) })
+		func() float64 { return float64(n.stuckClients.Dropped()) })
 	m.Gauge("mirrornet_spill_bytes", "Size of the temporary files that hold responses for slow clients.", nil,
 		func() float64 { return float64(n.edge.SpilledBytes()) })
 

@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/sockets"
-	"mirrornet/pkg/transport/stalledclient"
+	"mirrornet/pkg/transport/stuckclient"
 	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/observe"
 )
@@ -33,10 +33,10 @@ type node struct {
 	logger  *slog.Logger
 	metrics *observe.Metrics
 
-	sockets  *sockets.Set
-	restarts *restarts
-	stalls   *stalledclient.Watcher
-	changes  changes
+	sockets      *sockets.Set
+	restarts     *restarts
+	stuckClients *stuckclient.Watcher
+	changes      changes
 
 	regions   *region.Watcher    // the regions folder
 	revisions *revision.Store    // the region files in force: signed ones, or else the folder's
@@ -81,8 +81,8 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 	memory := newMemoryBudget(c.Memory)
 	changes := newChanges()
 	nameServer := new(atomic.Pointer[dns.Server])
-	stalls := new(stalledclient.Watcher)
-	stalls.SetTimeout(c.Timeouts.Send)
+	stuckClients := new(stuckclient.Watcher)
+	stuckClients.SetTimeout(c.Timeouts.Send)
 
 	sockets, restarts, err := inheritSockets()
 	if err != nil {
@@ -171,7 +171,8 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 	}
 
 	reloader := &reloader{
-		config: c, logger: logger, access: access, transport: transport, stalls: stalls, memory: memory, cache: cache,
+		config: c, logger: logger, access: access, transport: transport, stuckClients: stuckClients,
+		memory: memory, cache: cache,
 		regions: regions, revisions: revisions, geo: geo, keys: keys, originKeys: originKeys, cert: cert,
 		nameServer: nameServer, edge: edge, hub: hub,
 	}
@@ -183,7 +184,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 
 	*n = node{
 		config: c, version: version, logger: logger, metrics: metrics,
-		sockets: sockets, restarts: restarts, stalls: stalls, changes: changes,
+		sockets: sockets, restarts: restarts, stuckClients: stuckClients, changes: changes,
 		regions: regions, revisions: revisions, maps: maps,
 		geo: geo, keys: keys, originKeys: originKeys, cache: cache,
 		nameServer: nameServer, orders: orders, cert: cert, health: health,

@@ -23,7 +23,7 @@ import (
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/dns"
 	"mirrornet/pkg/transport/fetch"
-	"mirrornet/pkg/transport/stalledclient"
+	"mirrornet/pkg/transport/stuckclient"
 )
 
 // A reloader applies changed settings and files to a running node.
@@ -31,20 +31,20 @@ type reloader struct {
 	config settings.Config // as at the start
 	logger *slog.Logger
 
-	access     accessLog
-	transport  *fetch.Pool
-	stalls     *stalledclient.Watcher
-	memory     *memoryBudget
-	cache      *tiers
-	regions    *region.Watcher
-	revisions  *revision.Store
-	geo        *geoDatabases
-	keys       *keyring
-	originKeys *clientsig.File // nil without origin_key_file
-	cert       *certificates   // nil without HTTPS
-	nameServer *atomic.Pointer[dns.Server]
-	edge       *edge.Edge
-	hub        *eventstream.Hub
+	access       accessLog
+	transport    *fetch.Pool
+	stuckClients *stuckclient.Watcher
+	memory       *memoryBudget
+	cache        *tiers
+	regions      *region.Watcher
+	revisions    *revision.Store
+	geo          *geoDatabases
+	keys         *keyring
+	originKeys   *clientsig.File // nil without origin_key_file
+	cert         *certificates   // nil without HTTPS
+	nameServer   *atomic.Pointer[dns.Server]
+	edge         *edge.Edge
+	hub          *eventstream.Hub
 
 	running  sync.Mutex                      // held during a reload
 	count    atomic.Uint64                   // of started reloads

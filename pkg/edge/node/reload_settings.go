@@ -67,7 +67,7 @@ func (r *reloader) reloadEdge(next settings.Config) (change, error) {
 	}
 	return change{apply: func() {
 		r.transport.SetConnectTimeout(next.Timeouts.Connect)
-		r.stalls.SetTimeout(next.Timeouts.Send)
+		r.stuckClients.SetTimeout(next.Timeouts.Send)
 		_ = r.edge.Reconfigure(edgeSettings(next)) // cannot fail: valid settings have an origin
 	}}, nil
 }

@@ -64,7 +64,7 @@ func Run(ctx context.Context, c settings.Config, version string, logs *observe.L
 // start runs every part in the background. It returns a function that takes the node out of the network.
 func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func()) {
 	t.start("regions", n.regions.Run)
-	t.start("timeouts.send", n.stalls.Run)
+	t.start("timeouts.send", n.stuckClients.Run)
 	t.startExclusive("announcements", n.maps.Run)
 	t.startExclusive("revisions", n.revisions.Run)
 	t.startExclusive("drains", n.drains.Run)

@@ -29,7 +29,8 @@
 //   - A test request ([apispec.Canary]) probes one endpoint class of an origin. A class is lost if that fails while
 //     others work. A canary region ([region.Canary]) is unrelated: it gets only some clients, on trial.
 //   - Above its soft limit, a region sheds a fraction of its clients. Statuses and gossip call that percentage Spill.
-//     Above its hard limit, it is overloaded. An origin with too much work is called busy.
+//     Above its hard limit, it is overloaded.
+//   - An origin is busy if it fails its probes, but shows signs of life.
 //
 // # Decisions
 //

@@ -182,7 +182,7 @@ func (snap *Snapshot) nextFinding(e entrance, ownAddresses []netip.Addr) (next f
 		return snap.findingAfterFailure(e, probes, ownAddresses), true
 	}
 
-	// This node fails to reach both the entrance and a node behind it, so its own link may be broken. Its "works" must
+	// This node fails to reach both the entrance and a node behind it, so its own network may be broken. Its "works" must
 	// not keep the entrance open against the witnesses that can still judge it.
 	if e.own.state == works && isFailing(probes) {
 		if snap.hasUnreachableNodeBehind(e) {

@@ -114,16 +114,16 @@ func TestLostOriginIsALastResortUntilAllAreLost(t *testing.T) {
 	running := lastResort()
 	tr.Refresh()
 	if running.Err() != nil {
-		t.Error("the attempt has ended while another origin serves")
+		t.Error("the try has ended while another origin serves")
 	}
 
 	s.probe(unreachable, secondLookupProbe, secondVEPProbe)
 	tr.Refresh()
 	if running.Err() == nil {
-		t.Error("the attempt has outlived the last origin")
+		t.Error("the try has outlived the last origin")
 	}
 	if lastResort() != nil {
-		t.Error("a new attempt can be cancelled, although all origins are lost already")
+		t.Error("a new try can be cancelled, although all origins are lost already")
 	}
 }
 

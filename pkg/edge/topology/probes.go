@@ -16,7 +16,7 @@ import (
 const HealthPath = "/-/healthz"
 
 // MaxProbeAge is how recently a node must have responded to receive clients. That limit is reached only if this node's
-// own prober stalls. It is also the time that respondedDuring allows the votes to show that a node has died.
+// own prober is stuck. It is also the time that respondedDuring allows the votes to show that a node has died.
 const MaxProbeAge = 3 * time.Second
 
 func stateName(s health.State) string {
@@ -72,40 +72,40 @@ func (tr *Tracker) canariesOf(s fetch.Source) []apispec.Canary {
 }
 
 // Report passes the result of a real request to health checks and metrics.
-func (tr *Tracker) Report(a fetch.Attempt) {
-	id := NodeID(a.Source.Name)
-	if a.Source.Kind == fetch.Origin {
-		id = "origin " + a.Source.Name
+func (tr *Tracker) Report(try fetch.Try) {
+	id := NodeID(try.Source.Name)
+	if try.Source.Kind == fetch.Origin {
+		id = "origin " + try.Source.Name
 	}
-	foreign, isForeign := errors.AsType[*provenance.Foreign](a.Err)
+	foreign, isForeign := errors.AsType[*provenance.Foreign](try.Err)
 
 	result := "error"
 	switch {
 	case isForeign:
 		tr.Health.ReportFailure(id, foreign)
-		tr.logForeign(a.Source, foreign)
-	case a.Late() && a.Source.Kind == fetch.Origin: // it may be slow for this request only
-		late := fmt.Errorf("%w: %w", health.ErrLate, a.Err)
+		tr.logForeign(try.Source, foreign)
+	case try.Late() && try.Source.Kind == fetch.Origin: // it may be slow for this request only
+		late := fmt.Errorf("%w: %w", health.ErrLate, try.Err)
 		tr.Health.ReportFailure(id, late)
-		if errors.Is(a.Err, fetch.ErrWaiting) {
+		if errors.Is(try.Err, fetch.ErrWaiting) {
 			// The origin has sent no response at all. It becomes unreachable once all of its canaries fail too.
-			for _, c := range tr.canariesOf(a.Source) {
+			for _, c := range tr.canariesOf(try.Source) {
 				tr.Health.ReportFailure(id+" "+c.Class, late)
 			}
-			return // the attempt is counted when it ends
+			return // the try is counted when it ends
 		}
-	case a.Err != nil:
-		tr.Health.ReportFailure(id, a.Err)
+	case try.Err != nil:
+		tr.Health.ReportFailure(id, try.Err)
 	default:
-		result = fmt.Sprintf("%dxx", a.Status/100)
-		if a.Status < 500 {
+		result = fmt.Sprintf("%dxx", try.Status/100)
+		if try.Status < 500 {
 			tr.Health.ReportSuccess(id)
-		} else if canaries := tr.canariesOf(a.Source); a.Source.Kind == fetch.Origin && len(canaries) > 1 {
+		} else if canaries := tr.canariesOf(try.Source); try.Source.Kind == fetch.Origin && len(canaries) > 1 {
 			tr.Health.ReportFailure(ClassID(id, canaries[1].Class), health.ErrLate) // no failure, but wakes all classes
 		}
 	}
 
-	tr.Metrics.Fetch(string(a.Source.Kind), a.Source.Name, result)
+	tr.Metrics.Fetch(string(try.Source.Kind), try.Source.Name, result)
 }
 
 // logForeign logs another program's response, once a minute for each source. The probes may never meet that program.

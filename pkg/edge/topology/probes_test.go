@@ -84,7 +84,7 @@ func (r *reports) ReportSuccess(id string) { r.text += id + " responded" }
 func TestRequestsCountForTheHealthOfTheirSource(t *testing.T) {
 	origin, node := fetch.Source{Kind: fetch.Origin, Name: "a"}, fetch.Source{Kind: fetch.Parent, Name: "b"}
 
-	for want, attempt := range map[string]fetch.Attempt{
+	for want, try := range map[string]fetch.Try{
 		"origin a responded":       {Source: origin, Status: 499},
 		"node b responded":         {Source: node, Status: 200},
 		"origin a vep is in doubt": {Source: origin, Status: 500},
@@ -95,7 +95,7 @@ func TestRequestsCountForTheHealthOfTheirSource(t *testing.T) {
 		got := &reports{scene: newScene(t)}
 		got.config.Health = got
 
-		got.tracker().Report(attempt)
+		got.tracker().Report(try)
 		if got.text != want {
 			t.Errorf("%q, want %q", got.text, want)
 		}

@@ -19,12 +19,12 @@ func TestVotesDecideOnClientsAndOwnProbesOnRequests(t *testing.T) {
 		return use{clients: snap.Status["europe"].Serving, requests: len(snap.Nodes["europe"]) > 0}
 	}
 	othersReachIt := voting(health.Said{}, "africa-1", "useast-1")
-	proberStalls := probing(func(p *health.TargetStatus) { p.LastOK = secondsAgo(4) }, "node europe-1")
+	proberIsStuck := probing(func(p *health.TargetStatus) { p.LastOK = secondsAgo(4) }, "node europe-1")
 
 	checkSituations(t, start, useOfEurope, []situation[use]{
 		{"all reach it", othersReachIt, use{clients: true, requests: true}},
 		{"only the others do", together(othersReachIt, probing(unreachable, "node europe-1")), use{clients: true}},
-		{"this node's result is old", together(othersReachIt, proberStalls), use{clients: true}},
+		{"this node's result is old", together(othersReachIt, proberIsStuck), use{clients: true}},
 		{"only this node does", voting(against("europe-1"), "africa-1", "useast-1"), use{requests: true}},
 		{"it is drained, and its region's last node", drainingNode("europe-1"), use{requests: true}},
 		{"it is dead", membership("europe-1", "dead"), use{}},

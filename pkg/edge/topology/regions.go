@@ -85,7 +85,7 @@ func (snap *Snapshot) recordBestVerdict(n Member) {
 }
 
 // recordIfReachable lists a node as one that may get this node's requests. The votes play no part, because only the
-// link between the two nodes matters.
+// path between the two nodes matters.
 func (snap *Snapshot) recordIfReachable(n Member, now time.Time) {
 	// This node owns some of its region's keys, but sends no requests to itself.
 	if n.Self {
@@ -107,7 +107,7 @@ func (snap *Snapshot) recordIfReachable(n Member, now time.Time) {
 func (snap *Snapshot) passesProbes(n Member, now time.Time) bool {
 	probes := snap.health.Status[NodeID(n.Node)]
 
-	// This node's prober has stalled, so its last result proves nothing.
+	// This node's prober is stuck, so its last result proves nothing.
 	if now.Sub(probes.LastOK) > MaxProbeAge {
 		return false
 	}

@@ -37,17 +37,17 @@ func (snap *Snapshot) SitesBehind(s fetch.Source) uint32 {
 	return snap.announced[s.Name].Sites
 }
 
-// Stalls reports whether all origins of a node fail their probes. An origin stands for this node.
-func (snap *Snapshot) Stalls(s fetch.Source) bool {
+// LacksOrigin reports whether all origins of a node fail their probes. An origin stands for this node.
+func (snap *Snapshot) LacksOrigin(s fetch.Source) bool {
 	if s.Kind == fetch.Origin {
 		return snap.ownOrigins().None
 	}
 	return snap.noOrigin(Member{Node: s.Name})
 }
 
-// Spares returns the sources that have working origins, and other ones than a stalled source has.
-func (snap *Snapshot) Spares(sources []fetch.Source, stalled fetch.Source) []fetch.Source {
+// Spares returns the sources that have working origins, and other ones than a waiting source has.
+func (snap *Snapshot) Spares(sources []fetch.Source, waiting fetch.Source) []fetch.Source {
 	return slices.DeleteFunc(slices.Clone(sources), func(s fetch.Source) bool {
-		return snap.Stalls(s) || snap.SitesBehind(s) == snap.SitesBehind(stalled)
+		return snap.LacksOrigin(s) || snap.SitesBehind(s) == snap.SitesBehind(waiting)
 	})
 }

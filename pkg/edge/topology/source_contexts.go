@@ -46,9 +46,9 @@ func (c *sourceContexts) markOrigins(snap *Snapshot) {
 	for i, s := range snap.origins {
 		whileItIsUsable := c.track(s.source.Name, snap.keepsRequests(s))
 
-		// An unusable origin has no context of its own, but a miss may still try it as a last resort. That attempt ends
+		// An unusable origin has no context of its own, but a miss may still try it as a last resort. That try ends
 		// when no usable origin is left, because other regions are then the better choice. If none is left already, Up
-		// is nil, and only the attempt's timeout ends it.
+		// is nil, and only the try's timeout ends it.
 		snap.origins[i].source.Up = cmp.Or(whileItIsUsable, whileAnyIsUsable)
 	}
 }

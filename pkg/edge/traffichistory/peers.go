@@ -69,9 +69,9 @@ func (s *Store) Idle() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	busy := func(p sample) bool { return float64(p.Counts[requests]) >= sampleEvery.Seconds() }
+	hasTraffic := func(p sample) bool { return float64(p.Counts[requests]) >= sampleEvery.Seconds() }
 	for _, r := range s.runs {
-		if slices.ContainsFunc(after(r.Samples[0], time.Now().Add(-maxLag).UnixMilli()), busy) {
+		if slices.ContainsFunc(after(r.Samples[0], time.Now().Add(-maxLag).UnixMilli()), hasTraffic) {
 			return false
 		}
 	}

@@ -130,7 +130,7 @@ func testProgressOfDownloads(t *testing.T, network *simnet.Network) {
 		var last load.Progress
 		config := s.config(newFolder(t), "mouse", kinds)
 		config.From = server.URL + "/pub/"
-		config.Site = &sitefetch.Client{Attempts: 1, HTTP: network.Host("loader").Client()}
+		config.Site = &sitefetch.Client{Tries: 1, HTTP: network.Host("loader").Client()}
 
 		config.Progress = func(p load.Progress) {
 			if p.BytesDone < last.BytesDone || p.BytesDone > p.BytesTotal {

@@ -133,7 +133,7 @@ func (s *martSite) takeFetched() (paths []string, size int64) {
 
 func (s *martSite) config(db, species, kinds string) load.Config {
 	return load.Config{From: s.url, DB: db, Release: 115, Species: strings.Fields(species), Kinds: strings.Fields(kinds),
-		Site: &sitefetch.Client{Backoff: time.Millisecond, Attempts: 2}}
+		Site: &sitefetch.Client{Backoff: time.Millisecond, Tries: 2}}
 }
 
 const martKinds = "core ontology homologies"

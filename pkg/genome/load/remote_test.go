@@ -81,7 +81,7 @@ func TestSite(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := tt.config
 			c.From, c.DB = server.URL+tt.below, filepath.Join(t.TempDir(), "g.db")
-			c.Site = &sitefetch.Client{Backoff: time.Millisecond, Attempts: 2}
+			c.Site = &sitefetch.Client{Backoff: time.Millisecond, Tries: 2}
 			report, err := load.Run(t.Context(), c)
 			if want, ok := strings.CutPrefix(tt.want, "error: "); ok {
 				if err == nil || !strings.Contains(err.Error(), want) {

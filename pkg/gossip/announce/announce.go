@@ -31,7 +31,7 @@ import (
 
 const (
 	linger = 5 * time.Minute
-	// The first attempt has a shorter timeout, because a node that has just joined ignores nodes that it does not know
+	// The first try has a shorter timeout, because a node that has just joined ignores nodes that it does not know
 	// yet. The query and the reply each open a connection. That takes three round trips, which can exceed a second
 	// between continents.
 	firstFetchTimeout = 1500 * time.Millisecond

@@ -76,7 +76,7 @@ type Application struct {
 	Nonce string `json:"nonce,omitempty"`
 }
 
-// A Port is the result of the inviter's attempt to reach the newcomer.
+// A Port is the result of the inviter's try to reach the newcomer.
 type Port struct {
 	Protocol string `json:"protocol"` // TCP or UDP
 	Use      string `json:"use"`      // gossip or HTTP

@@ -153,7 +153,7 @@ func (s *Service) recentlyUsed(own string) []Invitation {
 
 // checkAdmission returns an error if the newcomer cannot join, or else the invitation's grant.
 func (s *Service) checkAdmission(c call) (grant []byte, err error) {
-	if err := s.config.Network.Busy(); err != nil {
+	if err := s.config.Network.Frozen(); err != nil {
 		return nil, err
 	}
 

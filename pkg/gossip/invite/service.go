@@ -53,8 +53,8 @@ type Network interface {
 	Removed(region.Name) bool
 	// Forgotten reports whether a node was forgotten or has left for good.
 	Forgotten(node string) bool
-	// Busy returns an error while the node cannot change anything.
-	Busy() error
+	// Frozen returns an error while the node cannot change anything.
+	Frozen() error
 }
 
 // Config configures [New].
@@ -237,7 +237,7 @@ func (s *Service) Issue(r Request) (Issued, error) {
 	if err := r.Check(); err != nil {
 		return Issued{}, err
 	}
-	if err := s.config.Network.Busy(); err != nil {
+	if err := s.config.Network.Frozen(); err != nil {
 		return Issued{}, err
 	}
 

@@ -52,7 +52,7 @@ func (*rig) Forgotten(string) bool                          { return false }
 
 func (r *rig) Removed(region.Name) bool { return r.removed.Load() }
 func (r *rig) GossipKeys() [][]byte     { return [][]byte{fmt.Append(nil, r.newKey.Load())} }
-func (r *rig) Busy() error              { return nil }
+func (r *rig) Frozen() error            { return nil }
 
 func (r *rig) Admit(_ context.Context, _ region.Name, grant []byte, _ Application) (Welcome, error) {
 	if r.failing.Load() {
@@ -209,14 +209,14 @@ func TestTokenWorksOnceAcrossProcesses(t *testing.T) {
 	defer second.port.close()
 
 	var wins atomic.Int32
-	var attempts sync.WaitGroup
+	var tries sync.WaitGroup
 	for i := range 12 {
 		token := token
 		if i%2 == 1 {
 			token.Address = second.port.listener.Addr().String()
 		}
 
-		attempts.Go(func() {
+		tries.Go(func() {
 			err := r.redeem(token)
 			if err == nil {
 				wins.Add(1)
@@ -226,7 +226,7 @@ func TestTokenWorksOnceAcrossProcesses(t *testing.T) {
 		})
 	}
 
-	attempts.Wait()
+	tries.Wait()
 	if wins.Load() != 1 || r.admits.Load() != 1 {
 		t.Errorf("%d newcomers got the keys, and %d were admitted", wins.Load(), r.admits.Load())
 	}

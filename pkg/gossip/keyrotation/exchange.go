@@ -20,8 +20,8 @@ const Topic = "gossip-keys"
 const Refused rollout.State = "refused"
 
 const (
-	attemptTimeout = 3 * time.Second // a node ignores a request until it knows the sender
-	retryPause     = 200 * time.Millisecond
+	tryTimeout = 3 * time.Second // a node ignores a request until it knows the sender
+	retryPause = 200 * time.Millisecond
 )
 
 // MemberTimeout limits the wait for one member. It outlasts a handover. Only tests change it.
@@ -34,11 +34,11 @@ type request struct {
 }
 
 type reply struct {
-	Keys    ring           `json:"keys,omitempty"`
-	Members []rollout.Peer `json:"members,omitempty"` // the asking node may not know them all
-	Joining []string       `json:"joining,omitempty"`
-	Refusal string         `json:"refusal,omitempty"`
-	Busy    bool           `json:"busy,omitempty"` // the refusal ends by itself
+	Keys      ring           `json:"keys,omitempty"`
+	Members   []rollout.Peer `json:"members,omitempty"` // the asking node may not know them all
+	Joining   []string       `json:"joining,omitempty"`
+	Refusal   string         `json:"refusal,omitempty"`
+	Temporary bool           `json:"busy,omitempty"` // the refusal ends by itself
 }
 
 // Respond handles the request of another node.
@@ -55,8 +55,8 @@ func (n *Network) Respond(data []byte) []byte {
 }
 
 func (n *Network) respond(in request) reply {
-	if err := n.Busy(); err != nil {
-		return reply{Refusal: err.Error(), Busy: true}
+	if err := n.HandingOver(); err != nil {
+		return reply{Refusal: err.Error(), Temporary: true}
 	}
 
 	keys, err := n.Store.take(in.Step, in.Key)
@@ -64,8 +64,8 @@ func (n *Network) respond(in request) reply {
 		return reply{Refusal: err.Error()}
 	}
 
-	if err := n.Busy(); err != nil { // a new process may have read the keys before they were saved
-		return reply{Refusal: err.Error(), Busy: true}
+	if err := n.HandingOver(); err != nil { // a new process may have read the keys before they were saved
+		return reply{Refusal: err.Error(), Temporary: true}
 	}
 	return reply{Keys: keys, Members: n.Peers(), Joining: n.Joining()}
 }
@@ -83,7 +83,7 @@ func unconfirmed(p rollout.Peer, detail string) outcome {
 		State: rollout.Unconfirmed, Detail: detail}}
 }
 
-// ask sends a request to a member, and repeats it while the member is busy or silent.
+// ask sends a request to a member, and repeats it while the member is handing over or silent.
 func (n *Network) ask(ctx context.Context, p rollout.Peer, out request) outcome {
 	o := unconfirmed(p, p.Absence)
 	if p.Absence != "" {
@@ -97,7 +97,7 @@ func (n *Network) ask(ctx context.Context, p rollout.Peer, out request) outcome 
 	var err error
 	for {
 		o.reply, err = n.exchange(ctx, p.Node, out)
-		if (err == nil && !o.Busy) || !wake.After(ctx, retryPause) {
+		if (err == nil && !o.Temporary) || !wake.After(ctx, retryPause) {
 			break
 		}
 	}
@@ -134,7 +134,7 @@ func (n *Network) exchange(ctx context.Context, node string, out request) (reply
 		return n.respond(out), nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
+	ctx, cancel := context.WithTimeout(ctx, tryTimeout)
 	defer cancel()
 
 	data, _ := json.Marshal(out) // these types cannot fail

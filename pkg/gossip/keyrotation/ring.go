@@ -81,7 +81,7 @@ func (r ring) after(step Step, target key) (ring, error) {
 	switch {
 	case step == Add && at < 0:
 		return append(next, target), nil
-	case step == Add: // the node has the key from its file, or from an earlier attempt
+	case step == Add: // the node has the key from its file, or from an earlier try
 		next[at].Generation = max(next[at].Generation, target.Generation)
 		return next, nil
 	case step == Use && slices.ContainsFunc(r, target.equal):

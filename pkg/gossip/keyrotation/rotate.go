@@ -19,12 +19,12 @@ const settleTime = time.Second
 
 // Network is a node's part in rotations. All fields are required.
 type Network struct {
-	Self     rollout.Peer
-	Store    *Store
-	Peers    func() []rollout.Peer // the other members, including absent ones
-	Joining  func() []string       // the nodes that have got the keys by an invitation, and have not started yet
-	Busy     func() error          // fails while two processes run as this node
-	Exchange func(ctx context.Context, node, topic string, request []byte) ([]byte, error)
+	Self        rollout.Peer
+	Store       *Store
+	Peers       func() []rollout.Peer // the other members, including absent ones
+	Joining     func() []string       // the nodes that have got the keys by an invitation, and have not started yet
+	HandingOver func() error          // fails while two processes run as this node
+	Exchange    func(ctx context.Context, node, topic string, request []byte) ([]byte, error)
 }
 
 // Order is the body of a request to advance a rotation.

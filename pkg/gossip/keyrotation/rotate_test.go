@@ -88,9 +88,9 @@ func newCluster(t *testing.T) *cluster {
 	for i, self := range all {
 		c.machines[self.Node] = newMachine(t, "a")
 		c.nodes[self.Node] = &Network{Self: self, Store: c.machines[self.Node].store, Exchange: c.exchange,
-			Peers:   func() []rollout.Peer { return slices.Concat(all[:i], all[i+1:]) },
-			Joining: func() []string { return nil },
-			Busy:    func() error { return nil }}
+			Peers:       func() []rollout.Peer { return slices.Concat(all[:i], all[i+1:]) },
+			Joining:     func() []string { return nil },
+			HandingOver: func() error { return nil }}
 	}
 	return c
 }
@@ -173,7 +173,7 @@ func TestWhoHoldsARotationUp(t *testing.T) {
 			c.fault = func(node string) error { return map[string]error{"n3": gossip.ErrNoAnswer}[node] }
 		}, rollout.Unconfirmed},
 		"a handover that does not end": {func(c *cluster) {
-			c.nodes["n3"].Busy = func() error { return fmt.Errorf("restarting\x1b[2J") }
+			c.nodes["n3"].HandingOver = func() error { return fmt.Errorf("restarting\x1b[2J") }
 		}, Refused},
 		"a member that only another node knows": {func(c *cluster) {
 			c.nodes["n1"].Peers = func() []rollout.Peer { return []rollout.Peer{{Node: "n2"}} }

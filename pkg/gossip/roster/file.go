@@ -97,7 +97,7 @@ func (r *Roster) Export() []byte {
 	return encode(r.records.list())
 }
 
-// save writes the file if the records have changed or the last attempt failed.
+// save writes the file if the records have changed or the last try failed.
 func (r *Roster) save() {
 	if r.config.State == "" {
 		return
@@ -140,7 +140,7 @@ func (r *Roster) Lost() bool {
 	return r.unreadable
 }
 
-// SaveError returns the error of the last attempt to write the file.
+// SaveError returns the error of the last try to write the file.
 func (r *Roster) SaveError() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -95,9 +95,9 @@ func (r *Run) list(e Edition, waits bool) ([]string, error) {
 	}
 
 	// A stored list stands in for a site that fails, so one attempt is enough.
-	client := &sitefetch.Client{HTTP: &http.Client{Transport: r.Transport}, Attempts: 1}
+	client := &sitefetch.Client{HTTP: &http.Client{Transport: r.Transport}, Tries: 1}
 	if !isStored {
-		client.Attempts = briefAttempts
+		client.Tries = briefAttempts
 	}
 
 	shown := &progress{run: r, patience: r.patienceWith(e)}

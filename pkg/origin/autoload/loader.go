@@ -279,7 +279,7 @@ func (l *loader) loadGroups(ctx context.Context, groups []string) error {
 	}
 	if l.IsOptional {
 		client.Patience = nil
-		client.Attempts = briefAttempts
+		client.Tries = briefAttempts
 	}
 
 	report, err := load.Run(ctx, load.Config{From: l.From, DB: l.Dir, Release: l.Release, Species: l.Owners,

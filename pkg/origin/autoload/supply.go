@@ -187,7 +187,7 @@ func (r *Run) checkSite(e Edition) error {
 	ctx, giveUp := context.WithCancelCause(r.ctx)
 	defer giveUp(nil)
 
-	client := sitefetch.Client{HTTP: &http.Client{Transport: r.Transport}, Attempts: briefAttempts, Idle: optionalWait}
+	client := sitefetch.Client{HTTP: &http.Client{Transport: r.Transport}, Tries: briefAttempts, Idle: optionalWait}
 	client.Retrying = func(_ string, err error, pause time.Duration) {
 		// One failure of a site that is there must not change an answer. Without internet, no request should wait.
 		isThere := sitefetch.StatusOf(err) != 0 || errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET)

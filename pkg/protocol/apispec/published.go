@@ -41,7 +41,7 @@ type Pull struct {
 	Serial  int64 `json:"serial"` // of the new state; 0 if it is not known yet
 	Done    int64 `json:"bytes_done"`
 	Total   int64 `json:"bytes_total"`
-	Failing bool  `json:"failing,omitempty"` // the last attempt failed
+	Failing bool  `json:"failing,omitempty"` // the last try failed
 }
 
 // pullFormat is a dictionary of RFC 9651. New members go at its end.

@@ -86,7 +86,7 @@ const (
 	// says that the list is cut, so the edge asks for the other elements again.
 	MoreElements = "Mirror-More-Elements"
 	// DeriveTags says that the asking edge can derive the results' ETags from their bodies. A hash does not compress, so
-	// it would take more of the link than a short result does.
+	// it would take more bandwidth than a short result does.
 	DeriveTags = "Mirror-Derive-Tags"
 )
 

@@ -73,7 +73,7 @@ const (
 	Revision      EventKind = "revision"       // a node runs another revision of the region map
 	Release       EventKind = "release"        // the data release or the catalogue changed
 	ConfigRefused EventKind = "config refused" // region files are invalid; the previous ones stay in use
-	Stalled       EventKind = "stalled"        // this node did not run for a while; To has the duration
+	StoodStill    EventKind = "stalled"        // this node did not run for a while; To has the duration
 	UpstreamState EventKind = "upstream"       // a mirrored server changed its state
 )
 

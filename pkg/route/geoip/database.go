@@ -62,7 +62,7 @@ type database struct {
 	reader *maxminddb.Reader
 	read   layout
 	cache  [slots]atomic.Pointer[cacheEntry]
-	// blocks has the records of whole /16 networks, which then need no walk through the tree.
+	// blocks has the records of whole /16 networks, which then need no search of the tree.
 	blocks [1 << blockBits]atomic.Pointer[cacheEntry]
 }
 

@@ -67,7 +67,7 @@ func (i Info) olderThan(old Info, now time.Time) bool {
 	return i.Built.Before(old.Built)
 }
 
-// readAll walks the whole search tree and decodes each record once.
+// readAll reads the whole search tree and decodes each record once.
 func (db *database) readAll(ctx context.Context) error {
 	const networksPerPoll = 1 << 12
 

@@ -2,7 +2,7 @@ package health
 
 import "time"
 
-// This file delays a target's recovery, so that a flapping link or a crash loop does not move clients back and forth.
+// This file delays a target's recovery, so that a flapping path or a crash loop does not move clients back and forth.
 
 // damping sets the hold time: how long an unreachable target must pass probes before it serves again. The zero
 // value delays nothing.
@@ -15,7 +15,7 @@ type damping struct {
 	steady            time.Duration // this long after a recovery, the earlier outages are forgotten
 }
 
-// damped is the damping of all targets. A link that fails more than once a minute stays unreachable.
+// damped is the damping of all targets. A path that fails more than once a minute stays unreachable.
 var damped = damping{
 	firstHold:         time.Minute,
 	secondHold:        2 * time.Minute,
@@ -68,7 +68,7 @@ func (m *machine) holdTime() time.Duration {
 		return 0
 	}
 
-	// A restart explains the outage, so there is no sign of a flapping link.
+	// A restart explains the outage, so there is no sign of a flapping path.
 	if m.progress.restarted {
 		return 0
 	}

@@ -14,7 +14,7 @@
 //
 //   - A probe is late after a little more than the usual round trip, and fails at its timeout. A client request that
 //     has waited too long is overdue ([ErrLate]).
-//   - An origin is busy for a second after a late response. A target is slow if it responds only after the timeout.
+//   - A target is slow if it responds only after the timeout.
 //   - A patient probe reports its timeout, and keeps waiting for up to Target.Patience. It thus has two results.
 //   - A recovery is a target's return to Serving.
 //   - A node is isolated if it reaches no origin and no node of another region. The caller decides that.
@@ -34,8 +34,8 @@
 // failure. It starts further probes every Config.Fast, each on its own connection. Recovery is probed every
 // Config.Interval.
 //
-// The probes of an origin that responds late do not overlap (busy.go). Otherwise each edge would multiply its probes
-// of every endpoint class, and keep a busy origin overloaded. When an origin responds to no probe at all, its first
+// The probes of an origin that responds late do not overlap (overlap.go). Otherwise each edge would multiply its probes
+// of every endpoint class, and keep the origin overloaded. When an origin responds to no probe at all, its first
 // timeout starts the probes of all its classes (hang.go).
 //
 // A slow origin and a hung one look alike until the slow one responds. Clients must not wait that long for a hung
@@ -44,7 +44,7 @@
 // waits; see TargetStatus.MayWork.
 //
 // Clients and other nodes use the damped State. This node's own requests use the undamped TargetStatus.Back,
-// because a wrong guess there costs one attempt and moves no client.
+// because a wrong guess there costs one try and moves no client.
 //
 // Nodes vote on nodes, and a region serves while one of its nodes does. Votes on regions would not add up in a
 // large network, where each observer probes only some nodes.

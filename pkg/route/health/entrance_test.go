@@ -103,18 +103,18 @@ func TestEntranceWithoutACertificateForTheName(t *testing.T) {
 }
 
 func TestReconnectAtAnEntrance(t *testing.T) {
-	for stall, want := range map[time.Duration]State{
+	for silence, want := range map[time.Duration]State{
 		2 * time.Second: Serving, 5 * time.Second: Serving, time.Hour: Unreachable,
 	} {
 		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 			n.Host("front").Serve(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 			reconnect := time.Now().Add(reconnectEvery)
-			stallEnds := sync.OnceValue(func() time.Time { return time.Now().Add(stall) })
+			silenceEnds := sync.OnceValue(func() time.Time { return time.Now().Add(silence) })
 
 			dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 				if time.Now().After(reconnect) {
 					select {
-					case <-time.After(time.Until(stallEnds())):
+					case <-time.After(time.Until(silenceEnds())):
 					case <-time.After(4 * time.Second): // the timeout of the default dialer
 						return nil, context.DeadlineExceeded
 					case <-t.Context().Done():
@@ -131,7 +131,7 @@ func TestReconnectAtAnEntrance(t *testing.T) {
 
 			time.Sleep(reconnectEvery + 10*time.Second)
 			if got := h.View().Status["front"]; got.State != want {
-				t.Errorf("after a stall of %s: %s with %q, want %s", stall, got.State, got.Err, want)
+				t.Errorf("after a silence of %s: %s with %q, want %s", silence, got.State, got.Err, want)
 			}
 		})
 	}

@@ -25,7 +25,7 @@ const maxProbes = 512
 const renewEvery = 20 * time.Second
 
 // An unreachable target keeps its history for goneTime after its removal. Gossip removes a node that is cut off
-// for half a minute, so a slowly flapping link would otherwise escape damping.
+// for half a minute, so a slowly flapping path would otherwise escape damping.
 const (
 	goneTime = 10 * time.Minute
 	maxGone  = 1024
@@ -224,7 +224,7 @@ type target struct {
 	datasets                datasetHealth
 	slowness                slowness
 	entrance                entranceState
-	busyUntil               time.Time     // no probes overlap before this time
+	noOverlapUntil          time.Time     // no probes overlap before this time
 	hurried                 bool          // another class has timed out, so the next probe is due
 	suspect                 bool          // a successful connect no longer proves health
 	connected               bool          // the last probe got a connection

@@ -217,7 +217,7 @@ func (m *machine) countSuccess(now time.Time) {
 		return
 	}
 
-	// This node may use the target again, because a wrong guess costs it one attempt and moves no client. The failed
+	// This node may use the target again, because a wrong guess costs it one try and moves no client. The failed
 	// requests of the outage must not count against that new start.
 	if m.state == Unreachable && !p.back {
 		p.back = true
@@ -250,7 +250,7 @@ func (m *machine) probeFailed(s sample, now time.Time) {
 	p.successes = 0
 	p.setbacks++
 
-	// The hold time begins again only after several failures. Otherwise a region whose link loses an occasional packet
+	// The hold time begins again only after several failures. Otherwise a region whose path loses an occasional packet
 	// would never get its clients back.
 	if p.setbacks >= m.failureLimit {
 		p.holdStart = time.Time{}

@@ -267,7 +267,7 @@ func TestChangesAreRare(t *testing.T) {
 	})
 }
 
-// A link that is never up for a minute stays unreachable. A slower cycle changes the state about once a minute
+// A path that is never up for a minute stays unreachable. A slower cycle changes the state about once a minute
 // at most.
 func TestPeriodicInput(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

@@ -147,7 +147,7 @@ func (h *Health) paceOf(t *target, interval time.Duration) pace {
 		state:          t.machine.state,
 		urgency:        t.urgency(),
 		slow:           t.slowness.slow(),
-		noOverlapUntil: t.busyUntil,
+		noOverlapUntil: t.noOverlapUntil,
 	}
 }
 
@@ -168,7 +168,7 @@ func (p pace) timeout() time.Duration {
 	}
 
 	// The probe may have to connect first, so it gets two round trips. The extra 600 ms keep a region in service if its
-	// link suddenly slows by half a second.
+	// path suddenly slows by half a second.
 	needed := 2*p.assumedRTT + 600*time.Millisecond
 	return min(p.maxTimeout, max(time.Second, needed))
 }

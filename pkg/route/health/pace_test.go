@@ -60,8 +60,8 @@ func TestNextProbe(t *testing.T) {
 		{"a probe becomes late in a drain", pace{state: Draining}, one, 300 * ms},
 		{"an older probe is late", pace{state: Serving}, []time.Time{t0.Add(-time.Second), t0}, 200 * ms},
 		{"urgent before a probe is late", pace{state: Serving, urgency: urgent}, one, 200 * ms},
-		{"busy", pace{state: Serving, noOverlapUntil: t0.Add(time.Second)}, one, time.Second},
-		{"busy, without a probe", pace{state: Serving, noOverlapUntil: t0.Add(time.Second)}, nil, 500 * ms},
+		{"late", pace{state: Serving, noOverlapUntil: t0.Add(time.Second)}, one, time.Second},
+		{"late, without a probe", pace{state: Serving, noOverlapUntil: t0.Add(time.Second)}, nil, 500 * ms},
 		{"slow", pace{state: Serving, slow: true}, one, never},
 		{"no clients", pace{state: Unreachable}, one, never},
 		{"too many probes", pace{state: Serving}, make([]time.Time, maxInFlight), never},
@@ -103,19 +103,19 @@ func withWatcher(t *testing.T, spec Target, test func(*testing.T, *watcher)) {
 func TestDueProbeIsDropped(t *testing.T) {
 	for _, test := range []struct {
 		name           string
-		onDemand, busy bool
+		onDemand, late bool
 		inFlight       int
 		starts         bool
 	}{
 		{name: "nothing has changed", inFlight: 1, starts: true},
 		{name: "the target has begun to rest", onDemand: true},
-		{name: "it would overlap at a busy origin", busy: true, inFlight: 1},
-		{name: "it is the only one at a busy origin", busy: true, starts: true},
+		{name: "it would overlap at a late origin", late: true, inFlight: 1},
+		{name: "it is the only one at a late origin", late: true, starts: true},
 	} {
 		withWatcher(t, Target{Kind: Origin, OnDemand: test.onDemand}, func(t *testing.T, w *watcher) {
 			w.inFlight = make([]time.Time, test.inFlight)
-			if test.busy {
-				w.target.busyUntil = time.Now().Add(busyFor)
+			if test.late {
+				w.target.noOverlapUntil = time.Now().Add(noOverlapFor)
 			}
 
 			w.probeIfNeeded(t.Context())

@@ -26,7 +26,7 @@ import (
 const maxBody = 64 << 10
 
 // maxIdlePerHost lets all probes of a server keep their connections. An origin has a target for each endpoint class,
-// and those probes overlap most when it is busy.
+// and those probes overlap most when it is loaded.
 const maxIdlePerHost = 32
 
 // result is one probe's sample and response data.

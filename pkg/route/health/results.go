@@ -38,7 +38,7 @@ func (h *Health) recordProbe(t *target, got result, now time.Time) {
 		return
 	}
 
-	// The target has responded to another probe meanwhile, so clients can stay. On a link that suddenly slows, the
+	// The target has responded to another probe meanwhile, so clients can stay. On a path that suddenly slows, the
 	// extra probes can time out only because they need a second round trip to connect.
 	if got.outcome == failed && t.hasRespondedDuring(got) {
 		return
@@ -68,7 +68,7 @@ func (h *Health) noteForServer(t *target, got result, now time.Time) {
 		h.noteTrouble(t, now)
 	}
 
-	h.noteBusy(t, got, now)
+	h.noteLateResponse(t, got, now)
 	h.noteSilence(t, got)
 }
 
@@ -84,7 +84,7 @@ func (t *target) hasRestarted(got result) bool {
 		return false
 	}
 
-	// Without both names, nothing shows that the outage was a restart and not a broken link.
+	// Without both names, nothing shows that the outage was a restart and not a broken path.
 	if t.process == "" || got.body.Process == "" {
 		return false
 	}

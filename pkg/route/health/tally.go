@@ -114,7 +114,7 @@ func (t *tally) state() State {
 		return Draining
 	}
 
-	// One broken link must not take the clients away from a node that most others reach.
+	// One broken path must not take the clients away from a node that most others reach.
 	if 2*t.serving > t.votes {
 		return Serving
 	}

@@ -43,8 +43,8 @@ const maxRounds = 8
 // Self's vote always counts. Another node's vote counts if that node is reachable, not isolated, and in a
 // different region from the node it votes on. A missing vote is an abstention.
 //
-// The majority decides, and Self breaks ties. So two nodes that lose their link keep sending clients to each other if
-// at least two other observers reach them. With only one, the vote is a tie, and they stop.
+// The majority decides, and Self breaks ties. So two nodes that lose the path between them keep sending clients to each
+// other if at least two other observers reach them. With only one, the vote is a tie, and they stop.
 //
 // If Self probes a node and finds it Unknown or Draining, that state overrides the votes.
 //
@@ -55,7 +55,7 @@ func Verdicts(e Electorate) map[string]Verdict {
 	observers := e.observers(func(name string) bool { return e.Own[name] != Unreachable })
 	verdicts := e.count(observers)
 
-	// Self may probe only some nodes, or its own link to one may be broken. So the verdicts tell better which observers
+	// Self may probe only some nodes, or its own path to one may be broken. So the verdicts tell better which observers
 	// are alive. The count is repeated with those, until they stay the same.
 	for range maxRounds {
 		alive := e.observers(func(name string) bool { return e.isAlive(name, verdicts[name]) })
@@ -109,7 +109,7 @@ func (e *Electorate) observers(isAlive func(name string) bool) (list []Node) {
 			continue
 		}
 
-		// An isolated node finds all other regions unreachable, although the fault is in its own link.
+		// An isolated node finds all other regions unreachable, although the fault is in its own network.
 		if said.Isolated {
 			continue
 		}

@@ -109,7 +109,7 @@ func TestHold(t *testing.T) {
 	}, edge("a"))
 }
 
-// A link that suddenly slows by half a second keeps serving.
+// A path that suddenly slows by half a second keeps serving.
 func TestSlowIsServing(t *testing.T) {
 	for _, rtt := range []time.Duration{time.Millisecond, 100 * time.Millisecond, 300 * time.Millisecond} {
 		run(t, Config{}, func(f *fixture) {
@@ -134,7 +134,7 @@ func TestSlowIsServing(t *testing.T) {
 	}
 }
 
-// A link that flaps every few seconds changes the state at most once.
+// A path that flaps every few seconds changes the state at most once.
 func TestFlappingLink(t *testing.T) {
 	for _, half := range []time.Duration{time.Second, 3 * time.Second, 10 * time.Second, 50 * time.Second} {
 		run(t, Config{}, func(f *fixture) {

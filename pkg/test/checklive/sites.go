@@ -83,7 +83,7 @@ type visit struct {
 
 func (s knownSite) visit(ctx context.Context, at *url.URL, release int, sender *courtesy, report reporter) {
 	ranges := &rangeWatcher{next: sender}
-	client := &sitefetch.Client{HTTP: &http.Client{Transport: ranges}, Attempts: 1}
+	client := &sitefetch.Client{HTTP: &http.Client{Transport: ranges}, Tries: 1}
 
 	s.check(ctx, visit{at, release, client, report})
 

@@ -18,7 +18,7 @@
 // validations, and some accept an external account binding only once.
 //
 // One sound node is enough to renew. Any other error delays only the node that met it, so a CA that is down gets
-// attempts from each node. After a shared failure, another node tries first, whatever the nodes' clocks say.
+// requests from each node. After a shared failure, another node tries first, whatever the nodes' clocks say.
 //
 // There is no leader. A node marks itself as ordering, then queries every peer, and gives way if a peer has the mark
 // too. The mark disappears with a dead node. Each side of a partition may order: a duplicate is better than an expiry.

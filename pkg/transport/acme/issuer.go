@@ -103,7 +103,7 @@ func (i *issuer) issue(ctx context.Context, name string) (record, error) {
 // orderWithAccount returns the chain of a new certificate. It replaces an account that the CA has lost.
 func (i *issuer) orderWithAccount(ctx context.Context, client *acme.Client, name string,
 	request *x509.CertificateRequest) ([]byte, error) {
-	for attempt := 1; ; attempt++ {
+	for try := 1; ; try++ {
 		account, err := i.registrar.account(ctx, client)
 		if err != nil {
 			return nil, err
@@ -116,7 +116,7 @@ func (i *issuer) orderWithAccount(ctx context.Context, client *acme.Client, name
 
 		chain, err := i.order(ctx, client, name, params)
 		problem, _ := errors.AsType[acme.Problem](err)
-		if problem.Type != acme.ProblemTypeAccountDoesNotExist || attempt > 1 {
+		if problem.Type != acme.ProblemTypeAccountDoesNotExist || try > 1 {
 			return chain, err
 		}
 
@@ -185,9 +185,9 @@ func (t withoutRenewalInfo) RoundTrip(r *http.Request) (*http.Response, error) {
 // that it does not know or that another account ordered, and RFC 9773 defines no problem type for either.
 func mayWorkWithoutReplaces(err error) bool {
 	problem, ok := errors.AsType[acme.Problem](err)
-	busy := problem.Status == http.StatusTooManyRequests || problem.Status == http.StatusServiceUnavailable
+	isTemporary := problem.Status == http.StatusTooManyRequests || problem.Status == http.StatusServiceUnavailable
 
-	return ok && !busy && problem.Type != acme.ProblemTypeAccountDoesNotExist
+	return ok && !isTemporary && problem.Type != acme.ProblemTypeAccountDoesNotExist
 }
 
 // certificateRecord validates a new certificate and sets its renewal time.

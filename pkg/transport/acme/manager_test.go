@@ -59,8 +59,8 @@ func TestNodesShareRetryTimes(t *testing.T) {
 
 func TestRetryDelays(t *testing.T) {
 	for err, want := range map[error]string{
-		refusal{errBusy}: "[1m0s 4m0s 16m0s 1h0m0s 1h0m0s 1h0m0s 1h0m0s 1h0m0s 1h0m0s]",
-		errBusy:          "[5s 10s 20s 40s 1m20s 2m40s 5m20s 10m0s 10m0s]",
+		refusal{errOtherOrders}: "[1m0s 4m0s 16m0s 1h0m0s 1h0m0s 1h0m0s 1h0m0s 1h0m0s 1h0m0s]",
+		errOtherOrders:          "[5s 10s 20s 40s 1m20s 2m40s 5m20s 10m0s 10m0s]",
 	} {
 		var r record
 		var delays []time.Duration
@@ -181,7 +181,7 @@ func FuzzRecord(f *testing.F) {
 		if path := (&disk{dir: "state"}).path(r); filepath.Dir(path) != "state" {
 			t.Errorf("the record would be saved as %s", path)
 		}
-		if now := time.Now(); !r.failedAgain(errBusy, now).Due.After(now) {
+		if now := time.Now(); !r.failedAgain(errOtherOrders, now).Due.After(now) {
 			t.Error("the retry has no delay")
 		}
 

@@ -10,7 +10,7 @@ import (
 
 const orderTimeout = 3 * time.Minute
 
-var errBusy = errors.New("another node is ordering")
+var errOtherOrders = errors.New("another node is ordering")
 
 // An orderer decides when this node orders a certificate.
 type orderer struct {
@@ -80,11 +80,11 @@ func (o *orderer) exclusive(ctx context.Context) bool {
 	err := errors.Join(eachPeer(o.config.Network.Peers(), func(peer string) error {
 		ordering, err := o.pull(ctx, peer)
 		if ordering {
-			return errBusy
+			return errOtherOrders
 		}
 		return err
 	})...)
-	if err == nil || errors.Is(err, errBusy) {
+	if err == nil || errors.Is(err, errOtherOrders) {
 		o.silentSince = time.Time{}
 		return err == nil
 	}

@@ -43,7 +43,7 @@ func (c *conn) openLink(begun []byte) error {
 	c.tls = tls.Server(c.socket, c.l.Link)
 	c.cleartext = c.tls
 
-	// The attempt to serve the first bytes has tied these to the plain socket.
+	// The try to serve the first bytes has tied these to the plain socket.
 	c.platform, c.http1 = platform{}, nil
 
 	err := c.tls.Handshake()

@@ -8,7 +8,7 @@ import (
 
 // checkAuthor refuses a response that another program has sent in the source's place.
 func (c *call) checkAuthor(resp *http.Response) error {
-	source := c.attempt.source
+	source := c.try.source
 	x := provenance.Exchange{Transport: c.transport, Request: c.out, Response: resp, Prefix: source.URL.EscapedPath(),
 		ForData: c.req.ForData, HasLogin: provenance.HasCredentials(c.req.Header)}
 

@@ -6,13 +6,13 @@ import (
 	"sync/atomic"
 )
 
-// body holds a request body for several attempts. A body of up to maxReplay bytes is buffered. A longer body can
+// body holds a request body for several tries. A body of up to maxReplay bytes is buffered. A longer body can
 // be sent only once.
 type body struct {
 	buffered []byte
 	once     io.Reader
 	used     *watchedReader
-	begun    bool  // an earlier attempt read from once
+	begun    bool  // an earlier try read from once
 	broken   error // buffering failed
 }
 
@@ -32,7 +32,7 @@ func newBody(req Request) *body {
 	return &body{once: req.Body}
 }
 
-// reader returns the body for one attempt. For an unbuffered body, more is called after each read.
+// reader returns the body for one try. For an unbuffered body, more is called after each read.
 func (b *body) reader(more func()) io.Reader {
 	switch {
 	case b.buffered != nil:

@@ -14,11 +14,11 @@ import (
 	"mirrornet/pkg/util/observe/tracing"
 )
 
-// call sends the request of one attempt, and follows it until the response header. outgoing.go builds the request, and
+// call sends the request of one try, and follows it until the response header. outgoing.go builds the request, and
 // response.go checks the response.
 type call struct {
 	*Client
-	attempt  *attempt
+	try      *try
 	req      Request
 	body     *body
 	ctx      context.Context // also covers the response body
@@ -42,28 +42,28 @@ type outcome struct {
 	idleClosed bool           // the source had closed the idle connection that was picked, so nothing was sent
 }
 
-// newCall starts an attempt's timeout and builds its request. It copies the caller's header at once, because a hedged
+// newCall starts a try's timeout and builds its request. It copies the caller's header at once, because a hedged
 // call can outlive Do.
-func (c *Client) newCall(ctx context.Context, a *attempt, req Request, body *body) *call {
-	next := &call{Client: c, attempt: a, req: req, body: body}
+func (c *Client) newCall(ctx context.Context, t *try, req Request, body *body) *call {
+	next := &call{Client: c, try: t, req: req, body: body}
 
-	next.timer = newHeaderTimer(a.source.Life, a.timeout, a.cancel)
-	if a.source.Kind == Origin {
+	next.timer = newHeaderTimer(t.source.Life, t.timeout, t.cancel)
+	if t.source.Kind == Origin {
 		next.timer.setAlarm(next.noteWaiting)
 	}
 
-	next.http1 = req.Long || c.withoutHTTP2.Has(a.source.Name, a.began)
-	routed := c.withLinkTo(withRoute(ctx, a.source, next.http1), a.source)
+	next.http1 = req.Long || c.withoutHTTP2.Has(t.source.Name, t.began)
+	routed := c.withLinkTo(withRoute(ctx, t.source, next.http1), t.source)
 	next.ctx = httptrace.WithClientTrace(routed, next.trace())
 	next.out, next.buildErr = next.buildRequest()
 	return next
 }
 
-// noteWaiting is the alarm of an attempt that waits for an origin; see [headerTimer.setAlarm]. It may mark the origin
+// noteWaiting is the alarm of a try that waits for an origin; see [headerTimer.setAlarm]. It may mark the origin
 // as unresponsive. If the origin may hang, health checks are told at once, so that its clients need not wait for the
 // whole timeout.
 func (c *call) noteWaiting(waited time.Duration) {
-	source := c.attempt.source
+	source := c.try.source
 	start := time.Now().Add(-waited)
 
 	var mayHang bool
@@ -78,14 +78,14 @@ func (c *call) noteWaiting(waited time.Duration) {
 	}
 
 	if mayHang {
-		c.report(Attempt{Source: source, Err: ErrWaiting, Duration: time.Since(c.attempt.began)})
+		c.report(Try{Source: source, Err: ErrWaiting, Duration: time.Since(c.try.began)})
 	}
 }
 
 // send sends the request, and waits for the response header.
 func (c *call) send() (outcome, error) {
 	if c.buildErr != nil {
-		c.attempt.cancel(nil)
+		c.try.cancel(nil)
 		c.timer.end()
 		return outcome{}, c.buildErr
 	}
@@ -97,9 +97,9 @@ func (c *call) send() (outcome, error) {
 	}
 
 	// Any response shows that an origin is responsive, even one that is refused below.
-	if source := c.attempt.source; source.Kind == Origin {
+	if source := c.try.source; source.Kind == Origin {
 		c.origins.noteResponse(source.Name)
-		c.origins.noteResponseTime(source.Name, time.Since(c.attempt.began))
+		c.origins.noteResponseTime(source.Name, time.Since(c.try.began))
 	}
 
 	c.noteProtocol(resp)
@@ -107,7 +107,7 @@ func (c *call) send() (outcome, error) {
 	trimNames(resp.Header)
 	if err := c.checkResponse(resp); err != nil {
 		resp.Body.Close()
-		c.attempt.cancel(nil)
+		c.try.cancel(nil)
 		return outcome{alive: c.timer.alive.Load(), sent: true}, err
 	}
 
@@ -118,7 +118,7 @@ func (c *call) send() (outcome, error) {
 // noteProtocol remembers a download site that has declined HTTP/2. A [Pool] keeps separate connections for long and for
 // other requests, so the idle ones of one kind would add to the limited number that such a site gets.
 func (c *call) noteProtocol(resp *http.Response) {
-	source := c.attempt.source
+	source := c.try.source
 	if c.http1 || resp.TLS == nil || resp.ProtoMajor != 1 {
 		return
 	}
@@ -131,7 +131,7 @@ func (c *call) noteProtocol(resp *http.Response) {
 
 // roundTrip passes the request to the source's transport.
 func (c *call) roundTrip() (*http.Response, error) {
-	source := c.attempt.source
+	source := c.try.source
 	stopCancelling := c.cancelIfUnreachable()
 
 	transport := c.transportFor(source)
@@ -150,10 +150,10 @@ func (c *call) roundTrip() (*http.Response, error) {
 	return resp, err
 }
 
-// cancelIfUnreachable makes health checks cancel the attempt when they find its source unreachable, until stop is
+// cancelIfUnreachable makes health checks cancel the try when they find its source unreachable, until stop is
 // called. The client then need not wait for the timeout.
 func (c *call) cancelIfUnreachable() (stop func() bool) {
-	source := c.attempt.source
+	source := c.try.source
 	nothingToStop := func() bool { return true }
 	if source.Up == nil {
 		return nothingToStop
@@ -164,15 +164,15 @@ func (c *call) cancelIfUnreachable() (stop func() bool) {
 	if !c.req.Repeatable && source.Patience <= 0 {
 		return nothingToStop
 	}
-	return context.AfterFunc(source.Up, func() { c.attempt.cancel(errUnreachable) })
+	return context.AfterFunc(source.Up, func() { c.try.cancel(errUnreachable) })
 }
 
 // failure ends a call whose transport has returned err.
 func (c *call) failure(err error) (outcome, error) {
-	defer c.attempt.cancel(nil)
+	defer c.try.cancel(nil)
 	got := outcome{alive: c.timer.alive.Load(), sent: c.mayHaveSent(err)}
 
-	// The attempt was cancelled. Its cause tells whether a timeout, health checks or the caller did that.
+	// The try was cancelled. Its cause tells whether a timeout, health checks or the caller did that.
 	if cause := context.Cause(c.ctx); cause != nil {
 		return got, cause
 	}
@@ -185,7 +185,7 @@ func (c *call) failure(err error) (outcome, error) {
 // because a request that is not repeatable must never be carried out twice.
 func (c *call) mayHaveSent(err error) bool {
 	// The transport never got a connection, for example because the TLS handshake failed.
-	if c.askedForConn.Load() && !c.attempt.connected.Load() {
+	if c.askedForConn.Load() && !c.try.connected.Load() {
 		return false
 	}
 
@@ -218,7 +218,7 @@ func (c *call) trace() *httptrace.ClientTrace {
 // gotConn records the request's connection and sets the Connection header. The transport calls it before it writes the
 // header, and again if it retries on another connection.
 func (c *call) gotConn(info httptrace.GotConnInfo) {
-	c.attempt.connected.Store(true)
+	c.try.connected.Store(true)
 	conn, http2 := connectionOf(info.Conn)
 	c.conn.Store(conn)
 	c.multiplexed.Store(http2)
@@ -272,17 +272,17 @@ func (c *call) wantsInterim() bool {
 	}
 
 	// They are the sign of life that the source must give.
-	if c.attempt.source.Life > 0 {
+	if c.try.source.Life > 0 {
 		return true
 	}
 
 	// They show that an origin is responsive.
-	return c.attempt.source.Kind == Origin
+	return c.try.source.Kind == Origin
 }
 
 // gotInterim handles an interim response.
 func (c *call) gotInterim(status int, h textproto.MIMEHeader) error {
-	source := c.attempt.source
+	source := c.try.source
 	c.timer.noteAlive()
 	if source.Kind == Origin {
 		c.origins.noteResponse(source.Name)

@@ -52,7 +52,7 @@ func TestUnreachableSourceIsGivenUp(t *testing.T) {
 
 // testCall returns a call that is never sent, so that a test can act as its transport.
 func testCall(t *testing.T, header http.Header) *call {
-	a := &attempt{source: madeUpOrigin("a"), timeout: never, cancel: func(error) {}}
+	a := &try{source: madeUpOrigin("a"), timeout: never, cancel: func(error) {}}
 	a.source.Kind = Sibling
 
 	c := New(Config{}).newCall(t.Context(), a, Request{Method: "GET", Target: "/", Header: header}, &body{})

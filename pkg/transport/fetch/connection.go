@@ -141,7 +141,7 @@ func (d *dialer) connect(ctx context.Context, network, address string) (*connect
 	return c, nil
 }
 
-// check looks the host up again. It closes idle connections to addresses that are gone; busy ones end with
+// check looks the host up again. It closes idle connections to addresses that are gone; those in use end with
 // their request.
 func (d *dialer) check(host string) {
 	d.mu.Lock()

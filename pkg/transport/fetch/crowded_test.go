@@ -15,7 +15,7 @@ import (
 
 // crowded is an origin that sends a long answer, and lets some connections time out meanwhile.
 type crowded struct {
-	full  int // number of connection attempts that will time out
+	full  int // number of connection tries that will time out
 	tried int
 }
 
@@ -55,8 +55,8 @@ func TestBusyOriginIsRetried(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				o := &crowded{full: c.full}
 				var mu sync.Mutex
-				var lastReport []Attempt
-				report := func(a Attempt) {
+				var lastReport []Try
+				report := func(a Try) {
 					mu.Lock()
 					defer mu.Unlock()
 					lastReport = append(lastReport, a)
@@ -89,7 +89,7 @@ func TestBusyOriginIsRetried(t *testing.T) {
 					answer.Response.Body.Close()
 				}
 				if (err != nil) != c.err || o.tried != c.tried {
-					t.Errorf("%d attempts, %v; want %d", o.tried, err, c.tried)
+					t.Errorf("%d tries, %v; want %d", o.tried, err, c.tried)
 				}
 				if client.Works("a") != c.works {
 					t.Errorf("the origin works: %v", client.Works("a"))

@@ -13,7 +13,7 @@ var ErrTime = errors.New("fetch: no source answered in time")
 // ErrRequestBody means that reading the client's request body failed. No source is at fault.
 var ErrRequestBody = errors.New("fetch: the request's body broke off")
 
-// ErrWaiting marks an [Attempt] that is still running while its origin responds to no other request.
+// ErrWaiting marks a [Try] that is still running while its origin responds to no other request.
 var ErrWaiting = errors.New("fetch: still waiting for a response")
 
 var (
@@ -24,20 +24,20 @@ var (
 	errBusy          = errors.New("fetch: timeout connecting to a busy origin")
 )
 
-// Late reports whether the source may be merely slow, so that the attempt does not prove that it is down. That holds
+// Late reports whether the source may be merely slow, so that the try does not prove that it is down. That holds
 // for [ErrWaiting], for the response header timeout, and for a timeout in connecting to an active origin. It does not
 // hold for any other timeout in connecting, nor for a source that gave no sign of life within [Source.Life].
-func (a Attempt) Late() bool {
+func (t Try) Late() bool {
 	// The source has the request, and may be slow for this one only.
-	if errors.Is(a.Err, ErrWaiting) || errors.Is(a.Err, errHeaderTimeout) {
+	if errors.Is(t.Err, ErrWaiting) || errors.Is(t.Err, errHeaderTimeout) {
 		return true
 	}
 
 	// The origin accepted no connection in time, but it serves other requests.
-	return errors.Is(a.Err, errBusy)
+	return errors.Is(t.Err, errBusy)
 }
 
-// isMissingResponse reports whether an attempt's error means that no response arrived. After any other error, the
+// isMissingResponse reports whether a try's error means that no response arrived. After any other error, the
 // client is told that the response was invalid; see [Error.Unusable].
 func isMissingResponse(err error) bool {
 	// This node has stopped waiting.

@@ -1,20 +1,21 @@
 // Package fetch sends a request to a list of sources until one responds: origins, sibling nodes and other
 // regions. The caller chooses the sources and their order. The package hedges slow origins, guards against loops
-// (CDN-Loop, RFC 8586) and reports each attempt, so that health checks learn from real requests.
+// (CDN-Loop, RFC 8586) and reports each try, so that health checks learn from real requests.
 //
-// do.go starts the attempts at the sources, and result.go decides what each result means. hedge.go decides when a slow
-// origin is hedged, and unresponsive.go when an origin is asked last. call.go sends one attempt.
+// One call of Do is an operation. It carries out one attempt of a miss, or the like for another caller.
+// do.go starts its tries at the sources, and result.go decides what each result means. hedge.go decides when a slow
+// origin is hedged, and unresponsive.go when an origin is asked last. call.go sends one try.
 //
 // # Terms
 //
 // The caller is the code that calls [Client.Do]. The client, in lower case, is the end user whom the caller serves.
 //
-// An attempt is the request to one source. A hedge is an attempt that starts beside a slow one. A timeout ends an
-// attempt, whereas a delay only postpones its hedge.
+// A try is the request to one source. A hedge is a try that starts beside a slow one. A timeout ends a try,
+// whereas a delay only postpones its hedge.
 //
 // Three words say what a source has shown:
 //
-//	alive       it has sent a sign of life for this attempt: a response header or an interim response
+//	alive       it has sent a sign of life for this try: a response header or an interim response
 //	active      the origin has sent anything since a given time, for any request, if only a part of a body
 //	responsive  the origin keeps its place among the sources; an unresponsive one is asked last
 //
@@ -24,7 +25,7 @@
 // response is returned, because the API's own error is more useful than ours. The same holds for a 421, by which a
 // partial replica declines a request (RFC 9110 §15.5.20).
 //
-// A response that another program has sent in a source's place, such as a maintenance page, is a failed attempt.
+// A response that another program has sent in a source's place, such as a maintenance page, is a failed try.
 //
 // A hop signature covers the Mirror-Hop header, the method, the target and the authority. It does not cover the
 // body, which streams, or other headers, which a proxy may change. Replays within [HopWindow] are not detected.
@@ -142,8 +143,8 @@ type Request struct {
 	Interim func(status int, h http.Header)
 }
 
-// Attempt is the result of trying one source. With [ErrWaiting], it tells of an attempt that has no result yet.
-type Attempt struct {
+// Try is the result of trying one source. With [ErrWaiting], it tells of a try that has no result yet.
+type Try struct {
 	Source   Source
 	Err      error // nil if the source responded
 	Status   int
@@ -154,8 +155,8 @@ type Attempt struct {
 type Answer struct {
 	Response    *http.Response
 	Source      Source
-	RequestTime time.Time // start of the successful attempt (RFC 9111 §4.2.3)
-	Attempts    []Attempt
+	RequestTime time.Time // start of the successful try (RFC 9111 §4.2.3)
+	Tries       []Try
 	// TimedOut marks a 504 for which the source took most of [Source.Patience]. Another source would only start the
 	// slow server's work again, with less time.
 	TimedOut bool
@@ -163,8 +164,8 @@ type Answer struct {
 
 // Error means that no source responded.
 type Error struct {
-	Attempts []Attempt
-	// Unusable means that an attempt failed for another reason than a missing response: invalid HTTP, a response for
+	Tries []Try
+	// Unusable means that a try failed for another reason than a missing response: invalid HTTP, a response for
 	// another dataset or from another program, or a target that cannot be sent. [Client.Resume] also sets it for a
 	// response that does not continue the body.
 	Unusable bool
@@ -172,18 +173,18 @@ type Error struct {
 	Unsent bool
 	// Unsafe means that a source may have acted on the request, so a retry may do harm.
 	Unsafe bool
-	// Late means that the client should be told of a timeout, and not of unreachable sources. [Attempt.Late] answers
+	// Late means that the client should be told of a timeout, and not of unreachable sources. [Try.Late] answers
 	// another question, for health checks.
 	Late  bool
 	cause error
 }
 
 func (e *Error) Error() string {
-	if len(e.Attempts) == 0 {
+	if len(e.Tries) == 0 {
 		return "fetch: no source available"
 	}
-	last := e.Attempts[len(e.Attempts)-1]
-	return fmt.Sprintf("fetch: no answer from %d source(s), last %s: %v", len(e.Attempts), last.Source.Name, last.Err)
+	last := e.Tries[len(e.Tries)-1]
+	return fmt.Sprintf("fetch: no answer from %d source(s), last %s: %v", len(e.Tries), last.Source.Name, last.Err)
 }
 
 func (e *Error) Unwrap() error { return e.cause }
@@ -206,12 +207,12 @@ type Config struct {
 	// Mirror-Client header is sent.
 	ClientKeys func() *clientsig.Keys
 	Now        func() time.Time // defaults to time.Now
-	// Report, if not nil, is called for each attempt that the caller did not cancel. It is also called with
+	// Report, if not nil, is called for each try that the caller did not cancel. It is also called with
 	// [ErrWaiting] while an origin seems to hang. It must not block.
-	Report func(Attempt)
+	Report func(Try)
 	// Hedged, if not nil, is called once per hedged request and learns whether the hedge won. It must not block.
 	Hedged func(won bool)
-	// Sending, if not nil, is called at the start of each attempt. It must not block.
+	// Sending, if not nil, is called at the start of each try. It must not block.
 	Sending func(kind Kind, target string)
 	// TransportFor, if not nil, returns the transport that replaces Transport for a source, or nil.
 	TransportFor func(Source) http.RoundTripper
@@ -228,7 +229,7 @@ type Client struct {
 	hopKeys       func() *HopKeys
 	clientKeys    func() *clientsig.Keys
 	now           func() time.Time
-	report        func(Attempt)
+	report        func(Try)
 	hedged        func(won bool)
 	sending       func(kind Kind, target string)
 	origins       originTracker
@@ -245,7 +246,7 @@ func New(c Config) *Client {
 	c.HeaderTimeout = cmp.Or(c.HeaderTimeout, 30*time.Second)
 	c.UnsafeTimeout = cmp.Or(c.UnsafeTimeout, 60*time.Second)
 	if c.Report == nil {
-		c.Report = func(Attempt) {}
+		c.Report = func(Try) {}
 	}
 	if c.Hedged == nil {
 		c.Hedged = func(bool) {}

@@ -28,28 +28,28 @@ func TestDo(t *testing.T) {
 		status     int
 		text       string
 		unusable   bool
-		attempts   int
+		tries      int
 	}{
-		{name: "first answers", sources: []Source{good, bad}, repeatable: true, status: 200, text: "good", attempts: 1},
-		{name: "dead, then good", sources: []Source{dead, good}, repeatable: true, status: 200, text: "good", attempts: 2},
-		{name: "5xx, then good", sources: []Source{bad, good}, repeatable: true, status: 200, text: "good", attempts: 2},
+		{name: "first answers", sources: []Source{good, bad}, repeatable: true, status: 200, text: "good", tries: 1},
+		{name: "dead, then good", sources: []Source{dead, good}, repeatable: true, status: 200, text: "good", tries: 2},
+		{name: "5xx, then good", sources: []Source{bad, good}, repeatable: true, status: 200, text: "good", tries: 2},
 		{name: "5xx, then dead: the 5xx", sources: []Source{bad, dead}, repeatable: true, status: 503, text: "bad",
-			attempts: 2},
+			tries: 2},
 		{name: "5xx is retried only if repeatable", sources: []Source{bad, good}, status: 503, text: "bad",
-			attempts: 1},
+			tries: 1},
 		{name: "a refused connection is always passed over", sources: []Source{dead, good}, body: "x", status: 200,
-			text: "good", attempts: 2},
+			text: "good", tries: 2},
 		{name: "421, then good", sources: []Source{lacking, good}, repeatable: true, status: 200, text: "good",
-			attempts: 2},
+			tries: 2},
 		{name: "421, then dead: the 421", sources: []Source{lacking, dead}, repeatable: true, status: 421,
-			text: "lacking", attempts: 2},
+			text: "lacking", tries: 2},
 		{name: "a 5xx outranks a 421", sources: []Source{lacking, bad, lacking}, repeatable: true, status: 503,
-			text: "bad", attempts: 3},
-		{name: "all dead", sources: []Source{dead, dead}, repeatable: true, attempts: 2},
-		{name: "nobody", attempts: 0},
-		{name: "garbage", sources: []Source{noise}, repeatable: true, unusable: true, attempts: 1},
+			text: "bad", tries: 3},
+		{name: "all dead", sources: []Source{dead, dead}, repeatable: true, tries: 2},
+		{name: "nobody", tries: 0},
+		{name: "garbage", sources: []Source{noise}, repeatable: true, unusable: true, tries: 1},
 		{name: "garbage, then good", sources: []Source{noise, good}, repeatable: true, status: 200, text: "good",
-			attempts: 2},
+			tries: 2},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			simnet.Run(t, func(t *testing.T, n *simnet.Network) {
@@ -59,14 +59,14 @@ func TestDo(t *testing.T) {
 				serveText(n, "noise", "not http at all\r\n\r\n")
 
 				var reported int
-				c := clientOn(n, Config{Node: "a-1", Report: func(Attempt) { reported++ }})
+				c := clientOn(n, Config{Node: "a-1", Report: func(Try) { reported++ }})
 				req := Request{Method: "GET", Target: "/x", Repeatable: tc.repeatable}
 				if tc.body != "" {
 					req.Method, req.Body, req.ContentLength = "POST", strings.NewReader(tc.body), int64(len(tc.body))
 				}
 				a, err := c.Do(t.Context(), tc.sources, req)
-				if reported != tc.attempts {
-					t.Errorf("%d attempts reported, want %d", reported, tc.attempts)
+				if reported != tc.tries {
+					t.Errorf("%d tries reported, want %d", reported, tc.tries)
 				}
 				if tc.status == 0 {
 					var fe *Error
@@ -107,7 +107,7 @@ func TestCancellationIsNotReported(t *testing.T) {
 		hang := make(chan struct{})
 		slow := serve(n, "a", func(w http.ResponseWriter, r *http.Request) { cancel(); <-hang })
 		defer close(hang)
-		c := clientOn(n, Config{Report: func(Attempt) { reports.Add(1) }})
+		c := clientOn(n, Config{Report: func(Try) { reports.Add(1) }})
 		_, err := c.Do(ctx, []Source{slow, slow}, Request{Method: "GET", Target: "/", Repeatable: true})
 		if !errors.Is(err, context.Canceled) || reports.Load() != 0 {
 			t.Errorf("%v, %d reports; a client disconnect must not count as a source failure", err, reports.Load())
@@ -190,7 +190,7 @@ func TestTotal(t *testing.T) {
 		}
 
 		var blamed []string
-		c := clientOn(n, Config{HeaderTimeout: 20 * time.Second, Report: func(a Attempt) {
+		c := clientOn(n, Config{HeaderTimeout: 20 * time.Second, Report: func(a Try) {
 			if !errors.Is(a.Err, ErrWaiting) {
 				blamed = append(blamed, a.Source.Name)
 			}

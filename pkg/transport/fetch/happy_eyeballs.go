@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// attemptDelay is the delay before the next address is also tried (RFC 8305 §5).
-const attemptDelay = 250 * time.Millisecond
+// nextAddressDelay is the delay before the next address is also tried (RFC 8305 §5).
+const nextAddressDelay = 250 * time.Millisecond
 
 // race connects to whichever address of a host accepts first. net.Dialer races only one address per family, so a
 // dead address would cost each new connection two seconds.
@@ -22,7 +22,7 @@ func (d *dialer) race(ctx context.Context, network string, addresses []netip.Add
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	results := make(chan result, len(addresses)) // no attempt blocks
+	results := make(chan result, len(addresses)) // no try blocks
 	next := time.NewTimer(0)
 	defer next.Stop()
 
@@ -40,7 +40,7 @@ func (d *dialer) race(ctx context.Context, network string, addresses []netip.Add
 				conn, err := d.dial(ctx, network, address)
 				results <- result{conn, err}
 			}()
-			next.Reset(attemptDelay)
+			next.Reset(nextAddressDelay)
 		case r := <-results:
 			ended++
 			if r.err == nil {

@@ -23,10 +23,10 @@ func TestSeveralAddresses(t *testing.T) {
 		after     time.Duration
 	}{
 		{"one", answers, answers, 0},
-		{"the first is silent", silent + " " + answers, answers, attemptDelay},
+		{"the first is silent", silent + " " + answers, answers, nextAddressDelay},
 		{"the first refuses", refuses + " " + answers, answers, 0},
-		{"no way for IPv6", silent6 + " " + silent6 + " " + silent6 + " " + answers, answers, attemptDelay},
-		{"no way for IPv4", silent + " " + silent + " " + answers6, answers6, attemptDelay},
+		{"no way for IPv6", silent6 + " " + silent6 + " " + silent6 + " " + answers, answers, nextAddressDelay},
+		{"no way for IPv4", silent + " " + silent + " " + answers6, answers6, nextAddressDelay},
 		{"all are silent", silent + " " + silent, "", time.Second},
 		{"all refuse", refuses + " " + refuses, "", 0},
 		{"none", "", "", 0},

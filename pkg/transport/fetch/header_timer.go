@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// headerTimer enforces the timeout for one source's response header. The timeout counts from the start of the attempt,
+// headerTimer enforces the timeout for one source's response header. The timeout counts from the start of the try,
 // or from the last read of an unbuffered request body.
 type headerTimer struct {
 	timeout time.Duration

@@ -5,10 +5,10 @@ import "time"
 // This file decides when a request is hedged: when the next source is started beside a slow origin. latency.go keeps
 // each origin's usual response time and its hedge budget.
 //
-// A trial is hedged at once. Any other attempt is hedged at the first of these times:
+// A trial is hedged at once. Any other try is hedged at the first of these times:
 //   - after its hedge delay, if the origin's budget pays for the hedge;
 //   - after its free hedge delay, without budget. That delay is halved if the origin has not accepted the connection,
-//     and extended if it responds to other requests. It never exceeds half of the attempt's time.
+//     and extended if it responds to other requests. It never exceeds half of the try's time.
 
 const (
 	// budgetCheckEvery is how often a request that was refused a hedge asks for one again.
@@ -19,17 +19,19 @@ const (
 	maxExtraRequests = 100
 )
 
-// mayHedgeLatest reports whether the latest attempt may be hedged.
-func (w *walk) mayHedgeLatest() bool { return w.latest().source.isPromptOrigin() && w.maySendTwice() }
+// mayHedgeLatest reports whether the latest try may be hedged.
+func (op *operation) mayHedgeLatest() bool {
+	return op.latest().source.isPromptOrigin() && op.maySendTwice()
+}
 
-// hasHedge reports whether there is a next source, and it may start beside the attempts that run.
-func (w *walk) hasHedge() bool { return w.hasUntried() && !w.sources[len(w.attempts)].NoHedge }
+// hasHedge reports whether there is a next source, and it may start beside the tries that run.
+func (op *operation) hasHedge() bool { return op.hasUntried() && !op.sources[len(op.tries)].NoHedge }
 
-// prepareHedge sets the time after which an attempt counts as slow. The attempt also adds to its origin's hedge budget.
-func (w *walk) prepareHedge(a *attempt) {
-	byRequests := w.origins.beginRequest(a.source.Name)
-	byHealthChecks := a.source.Latency + a.source.Latency/4
-	a.hedgeDelay = allowForBody(max(byRequests, byHealthChecks), w.req.ContentLength)
+// prepareHedge sets the time after which a try counts as slow. The try also adds to its origin's hedge budget.
+func (op *operation) prepareHedge(t *try) {
+	byRequests := op.origins.beginRequest(t.source.Name)
+	byHealthChecks := t.source.Latency + t.source.Latency/4
+	t.hedgeDelay = allowForBody(max(byRequests, byHealthChecks), op.req.ContentLength)
 }
 
 // allowForBody lengthens the hedge delay for a large batch. Such batches always take longer than most requests, and
@@ -45,78 +47,78 @@ func allowForBody(delay time.Duration, length int64) time.Duration {
 	return max(delay, forBatch)
 }
 
-// scheduleHedge sets the time at which run considers hedging the latest attempt.
-func (w *walk) scheduleHedge() {
-	w.hedgeCheck = nil
-	if !w.mayHedgeLatest() {
+// scheduleHedge sets the time at which run considers hedging the latest try.
+func (op *operation) scheduleHedge() {
+	op.hedgeCheck = nil
+	if !op.mayHedgeLatest() {
 		return
 	}
 
-	// The only attempt has its result already, as when startNext has blocked for it. If it was slow, askForHedge would
+	// The only try has its result already, as when startNext has blocked for it. If it was slow, askForHedge would
 	// spend the budget for nothing.
-	if w.running == 1 && len(w.results) == 1 {
+	if op.running == 1 && len(op.results) == 1 {
 		return
 	}
 
-	// The attempt has only just begun, so askForHedge charges nothing yet.
-	w.hedgeCheck = time.After(w.askForHedge())
+	// The try has only just begun, so askForHedge charges nothing yet.
+	op.hedgeCheck = time.After(op.askForHedge())
 }
 
-// hedgeIfDue starts the next source beside the latest attempt, or schedules another check.
-func (w *walk) hedgeIfDue() {
+// hedgeIfDue starts the next source beside the latest try, or schedules another check.
+func (op *operation) hedgeIfDue() {
 	// No source is left to hedge with, so the budget must not be spent.
-	if !w.hasHedge() {
+	if !op.hasHedge() {
 		return
 	}
 
-	askAgainIn := w.askForHedge()
+	askAgainIn := op.askForHedge()
 	if askAgainIn > 0 {
-		w.hedgeCheck = time.After(askAgainIn)
+		op.hedgeCheck = time.After(askAgainIn)
 		return
 	}
 
-	hedgesTrial := w.trialAwaitsHedge
-	w.trialAwaitsHedge = false
-	w.hedges++
+	hedgesTrial := op.trialAwaitsHedge
+	op.trialAwaitsHedge = false
+	op.hedges++
 
-	started := w.startNext()
+	started := op.startNext()
 	if !started {
 		return
 	}
 
-	// The operator's metrics count a request as hedged once. They leave out a trial, which always has a second attempt.
-	if w.firstHedge == nil && !hedgesTrial {
-		w.firstHedge = w.latest()
+	// The operator's metrics count a request as hedged once. They leave out a trial, which always has a second try.
+	if op.firstHedge == nil && !hedgesTrial {
+		op.firstHedge = op.latest()
 	}
-	w.scheduleHedge()
+	op.scheduleHedge()
 }
 
-// askForHedge asks whether the latest attempt may be hedged, and charges the origin's budget if the hedge needs it. It
+// askForHedge asks whether the latest try may be hedged, and charges the origin's budget if the hedge needs it. It
 // returns zero if the hedge is to start at once, and else the time after which to ask again.
-func (w *walk) askForHedge() (askAgainIn time.Duration) {
+func (op *operation) askForHedge() (askAgainIn time.Duration) {
 	// The origin of a trial is known to be unresponsive, so the client must not wait for it.
-	if w.trialAwaitsHedge {
+	if op.trialAwaitsHedge {
 		return 0
 	}
 
-	a := w.latest()
-	waited := time.Since(a.began)
-	freeDelay := min(w.freeHedgeDelay(a), w.halfTimeout(a))
+	t := op.latest()
+	waited := time.Since(t.began)
+	freeDelay := min(op.freeHedgeDelay(t), op.halfTimeout(t))
 
-	// The attempt is not slow yet.
-	delay := min(a.hedgeDelay, freeDelay)
+	// The try is not slow yet.
+	delay := min(t.hedgeDelay, freeDelay)
 	if waited < delay {
 		return delay - waited
 	}
 
 	// An origin that has not even accepted the connection has no work that a hedge would repeat. So its hedge is free
 	// in half the time, which by default still leaves it a second to connect.
-	if !a.connected.Load() && waited >= freeDelay/2 {
+	if !t.connected.Load() && waited >= freeDelay/2 {
 		return 0
 	}
 
 	// The budget keeps hedges from doubling the load of origins that are all slow.
-	granted := w.origins.grantHedge(a.source.Name, a.began)
+	granted := op.origins.grantHedge(t.source.Name, t.began)
 	if granted {
 		return 0
 	}
@@ -125,33 +127,33 @@ func (w *walk) askForHedge() (askAgainIn time.Duration) {
 	if waited < freeDelay {
 		return min(budgetCheckEvery, freeDelay-waited)
 	}
-	return w.extraDelay(a, waited)
+	return op.extraDelay(t, waited)
 }
 
-// extraDelay returns how much longer an attempt runs alone after its free hedge delay, if the budget is spent.
-func (w *walk) extraDelay(a *attempt, waited time.Duration) time.Duration {
+// extraDelay returns how much longer a try runs alone after its free hedge delay, if the budget is spent.
+func (op *operation) extraDelay(t *try, waited time.Duration) time.Duration {
 	// The origin responds to nothing, so the client gets its hedge.
-	lastResponse := w.origins.lastResponse(a.source.Name)
-	if !lastResponse.After(a.began) {
+	lastResponse := op.origins.lastResponse(t.source.Name)
+	if !lastResponse.After(t.began) {
 		return 0
 	}
 
 	// The origin has responded to other requests meanwhile, so it is slow and not hung. It gets half of the time,
 	// unless those responses stop too.
-	untilHalfTimeout := w.halfTimeout(a) - waited
+	untilHalfTimeout := op.halfTimeout(t) - waited
 	untilUnresponsive := unresponsiveAfter - time.Since(lastResponse)
 	return max(0, min(untilHalfTimeout, untilUnresponsive))
 }
 
-// freeHedgeDelay returns the time after which an attempt is hedged even without budget, if its origin has responded to
-// nothing since the attempt began.
-func (w *walk) freeHedgeDelay(a *attempt) time.Duration {
-	base := w.timeouts.baseFreeHedgeDelay()
+// freeHedgeDelay returns the time after which a try is hedged even without budget, if its origin has responded to
+// nothing since the try began.
+func (op *operation) freeHedgeDelay(t *try) time.Duration {
+	base := op.timeouts.baseFreeHedgeDelay()
 
 	// The delay is halved for each hedge so far. However many origins hang, they then hold the client up for less than
 	// twice the first delay.
-	if w.hedges > 0 {
-		return base >> w.hedges
+	if op.hedges > 0 {
+		return base >> op.hedges
 	}
 
 	// A timeout below 8 s has lowered the base. That leaves no time to allow for an origin that is always slow.
@@ -160,40 +162,40 @@ func (w *walk) freeHedgeDelay(a *attempt) time.Duration {
 	}
 
 	// An origin that is always slow gets its usual time.
-	return max(base, a.hedgeDelay)
+	return max(base, t.hedgeDelay)
 }
 
-// halfTimeout returns the longest time for which an attempt runs alone. The other half is for its hedge, also if
+// halfTimeout returns the longest time for which a try runs alone. The other half is for its hedge, also if
 // earlier sources have used much of the request's time.
-func (w *walk) halfTimeout(a *attempt) time.Duration {
-	if a.hasAllTime {
-		return a.timeout / 2
+func (op *operation) halfTimeout(t *try) time.Duration {
+	if t.hasAllTime {
+		return t.timeout / 2
 	}
-	return w.timeouts.perSource / 2
+	return op.timeouts.perSource / 2
 }
 
 // recordWinner takes the result whose response the caller gets. It records whether the first hedge has won, and which
-// origins have lost to a later attempt.
-func (w *walk) recordWinner(winner result) {
+// origins have lost to a later try.
+func (op *operation) recordWinner(winner result) {
 	// A server error is no success, so nobody has lost to it.
 	if winner.resp.StatusCode >= 500 {
 		return
 	}
-	w.hedgeWon = winner.attempt == w.firstHedge
+	op.hedgeWon = winner.try == op.firstHedge
 
-	for _, a := range w.attempts {
-		// An attempt has lost if it still runs, although it had a head start.
-		if a.resultRead || !a.began.Before(winner.began) {
+	for _, t := range op.tries {
+		// A try has lost if it still runs, although it had a head start.
+		if t.resultRead || !t.began.Before(winner.began) {
 			continue
 		}
 
 		// A trial goes on, and may yet show that its origin has recovered.
-		if a.isTrial {
+		if t.isTrial {
 			continue
 		}
 
-		if a.source.isPromptOrigin() {
-			w.origins.noteLostHedge(a.source.Name, a.began, time.Now())
+		if t.source.isPromptOrigin() {
+			op.origins.noteLostHedge(t.source.Name, t.began, time.Now())
 		}
 	}
 }

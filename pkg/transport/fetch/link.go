@@ -105,7 +105,7 @@ type links struct {
 	dialer        *dialer
 	keys          []link.PublicKey // of this node, when the links were created
 
-	firstIsBusy atomic.Bool
+	firstInUse  atomic.Bool
 	firstUsedAt atomic.Pointer[time.Time] // when its last response ended; nil before that
 	declined    atomic.Pointer[time.Time] // the last offer to an origin that gets plain requests; otherwise nil
 
@@ -125,14 +125,14 @@ func (l *links) roundTrip(r *http.Request) (*http.Response, error) {
 		return l.others.RoundTrip(r)
 	}
 
-	wasBusy := l.firstIsBusy.Swap(true)
-	if wasBusy {
+	wasInUse := l.firstInUse.Swap(true)
+	if wasInUse {
 		return l.others.RoundTrip(r)
 	}
 
 	resp, err := l.first.RoundTrip(r)
 	if err != nil {
-		l.firstIsBusy.Store(false)
+		l.firstInUse.Store(false)
 		return nil, err
 	}
 
@@ -152,7 +152,7 @@ func (b *firstLinkBody) Close() error {
 
 	b.freed.Do(func() {
 		b.links.firstUsedAt.Store(new(time.Now()))
-		b.links.firstIsBusy.Store(false)
+		b.links.firstInUse.Store(false)
 	})
 	return err
 }

@@ -15,7 +15,7 @@ const (
 	reopenEvery = 5 * time.Second
 )
 
-// spares is the outcome of the last attempt to keep a set's links open.
+// spares is the outcome of the last try to keep a set's links open.
 type spares struct {
 	keptAt time.Time
 	asked  int   // the number of links that was asked for
@@ -76,11 +76,11 @@ func (l *links) keepFirst(ctx context.Context, server *url.URL) {
 		return
 	}
 
-	wasBusy := l.firstIsBusy.Swap(true)
-	if wasBusy {
+	wasInUse := l.firstInUse.Swap(true)
+	if wasInUse {
 		return
 	}
-	defer l.firstIsBusy.Store(false)
+	defer l.firstInUse.Store(false)
 
 	_ = l.first.openSpares(ctx, server, 1) // the other links meet the same error, and report it
 }

@@ -17,7 +17,7 @@ func (c *call) buildRequest() (*http.Request, error) {
 		return nil, err
 	}
 
-	out.Host = c.attempt.source.Host
+	out.Host = c.try.source.Host
 	if c.req.Body != nil {
 		out.ContentLength, out.Trailer = c.req.ContentLength, c.req.Trailer
 	}
@@ -29,7 +29,7 @@ func (c *call) buildRequest() (*http.Request, error) {
 
 // requestForTarget returns a request without header fields, for the client's target at the call's source.
 func (c *call) requestForTarget() (*http.Request, error) {
-	base := c.attempt.source.URL
+	base := c.try.source.URL
 
 	// A request target has no fragment, so # is data.
 	target := base.EscapedPath() + strings.ReplaceAll(c.req.Target, "#", "%23")
@@ -88,7 +88,7 @@ func (c *call) copyHeader(h http.Header) {
 
 // addNetworkFields adds the header fields by which this network's nodes and origins talk to each other.
 func (c *call) addNetworkFields(out *http.Request) {
-	source := c.attempt.source
+	source := c.try.source
 	out.Header.Add("Cdn-Loop", c.loop)
 
 	// These two fields name the client. The source must get only this node's word on that.

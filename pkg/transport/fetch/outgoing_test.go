@@ -112,7 +112,7 @@ func TestSourcesOwnTimeoutMakesARequestLate(t *testing.T) {
 	})
 
 	for err, want := range map[error]bool{ErrWaiting: true, errHeaderTimeout: true, errBusy: true, errNoLife: false} {
-		if (Attempt{Err: err}).Late() != want {
+		if (Try{Err: err}).Late() != want {
 			t.Errorf("%v: want %t", err, want)
 		}
 	}

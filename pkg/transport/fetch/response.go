@@ -21,7 +21,7 @@ func (c *call) checkResponse(resp *http.Response) error {
 	if err := c.checkAuthor(resp); err != nil {
 		return err
 	}
-	return c.attempt.source.takeDataset(resp.Header)
+	return c.try.source.takeDataset(resp.Header)
 }
 
 // trimNames removes the space that some servers write between a field's name and its colon (RFC 9112 §5.1). net/http
@@ -42,11 +42,11 @@ func trimNames(h http.Header) {
 	}
 }
 
-// responseBody is the body of every [Answer]. Closing it ends the attempt.
+// responseBody is the body of every [Answer]. Closing it ends the try.
 type responseBody struct {
 	io.ReadCloser
 	cancel context.CancelCauseFunc
-	timer  *time.Timer // cancels the attempt; stopped unless [Answer.Within] has set it
+	timer  *time.Timer // cancels the try; stopped unless [Answer.Within] has set it
 
 	// These are set only for the body of an origin.
 	noteData  func()
@@ -60,9 +60,9 @@ const noteDataEvery = 200 * time.Millisecond
 
 // wrapBody returns the body that the caller gets. timer is the call's stopped header timer.
 func (c *call) wrapBody(body io.ReadCloser, timer *time.Timer) *responseBody {
-	wrapped := &responseBody{ReadCloser: body, cancel: c.attempt.cancel, timer: timer}
-	if c.attempt.source.Kind == Origin {
-		wrapped.noteData = func() { c.origins.noteBodyData(c.attempt.source.Name) }
+	wrapped := &responseBody{ReadCloser: body, cancel: c.try.cancel, timer: timer}
+	if c.try.source.Kind == Origin {
+		wrapped.noteData = func() { c.origins.noteBodyData(c.try.source.Name) }
 		wrapped.noteStall = c.noteStall
 	}
 	return wrapped

@@ -16,7 +16,7 @@ import (
 // and header.
 //
 // If req.Total is set, it also limits the time for reading the returned body, until the caller calls [Answer.Within].
-// If no source sends the rest, the [*Error] lists no attempts, and wraps the last source's reason.
+// If no source sends the rest, the [*Error] lists no tries, and wraps the last source's reason.
 func (c *Client) Resume(ctx context.Context, sources []Source, req Request, offset int64, etag string,
 	length int64) (*Answer, error) {
 	req.Header = headerForRest(req.Header, offset, etag)

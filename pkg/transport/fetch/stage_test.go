@@ -29,7 +29,7 @@ type stage struct {
 	mu         sync.Mutex // guards the fields below
 	behaviours map[string]transportFunc
 	starts     map[string][]time.Time
-	reports    []Attempt
+	reports    []Try
 	hedges     []bool
 	openBodies int
 }
@@ -41,7 +41,7 @@ func onStage(t *testing.T, name string, test func(t *testing.T, s *stage)) {
 			s := &stage{t: t, behaviours: map[string]transportFunc{}, starts: map[string][]time.Time{}}
 			s.Client = New(Config{
 				Transport: transportFunc(s.roundTrip),
-				Report:    func(a Attempt) { s.locked(func() { s.reports = append(s.reports, a) }) },
+				Report:    func(a Try) { s.locked(func() { s.reports = append(s.reports, a) }) },
 				Hedged:    func(won bool) { s.locked(func() { s.hedges = append(s.hedges, won) }) },
 			})
 
@@ -110,7 +110,7 @@ func (s *stage) asked(name string) (count int) {
 	return count
 }
 
-// reported returns how many attempts were reported to health checks with the given error.
+// reported returns how many tries were reported to health checks with the given error.
 func (s *stage) reported(err error) (count int) {
 	synctest.Wait()
 	s.locked(func() {
@@ -273,7 +273,7 @@ type readerFunc func([]byte) (int, error)
 
 func (f readerFunc) Read(p []byte) (int, error) { return f(p) }
 
-// bodyUntil returns an endless body, which fails once its attempt is cancelled.
+// bodyUntil returns an endless body, which fails once its try is cancelled.
 func bodyUntil(ctx context.Context) io.ReadCloser {
 	return io.NopCloser(readerFunc(func(p []byte) (int, error) {
 		if ctx.Err() != nil {

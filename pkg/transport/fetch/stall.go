@@ -17,7 +17,7 @@ func (a *Answer) NoteStall() {
 }
 
 func (c *call) noteStall() {
-	c.stalled.Add(c.attempt.source.Name+" "+c.req.Target, stallLasts, time.Now())
+	c.stalled.Add(c.try.source.Name+" "+c.req.Target, stallLasts, time.Now())
 }
 
 // stalledLast moves the origins that have stalled a body of target to the end.

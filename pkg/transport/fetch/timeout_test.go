@@ -14,13 +14,13 @@ import (
 	"mirrornet/pkg/test/sim/simnet"
 )
 
-// reports collects reported attempts.
+// reports collects reported tries.
 type reports struct {
 	mu   sync.Mutex // guards list
 	list []string
 }
 
-func (r *reports) add(a Attempt) {
+func (r *reports) add(a Try) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.list = append(r.list, fmt.Sprint(a.Source.Name, " ", a.Status, " ", a.Err))

@@ -34,7 +34,7 @@ func (c *Client) timeoutsFor(req Request, sources []Source) timeouts {
 	return timeouts{perSource: perSource, total: total}
 }
 
-// forSource returns the timeout of an attempt that starts when the request has run for elapsed. isAllTime means that
+// forSource returns the timeout of a try that starts when the request has run for elapsed. isAllTime means that
 // the timeout is all the time that is left to the request. It is not positive if none is left.
 func (t timeouts) forSource(s Source, elapsed time.Duration) (timeout time.Duration, isAllTime bool) {
 	timeout = t.perSource
@@ -56,8 +56,8 @@ func (t timeouts) forSource(s Source, elapsed time.Duration) (timeout time.Durat
 	return timeout, false
 }
 
-// baseFreeHedgeDelay returns the value from which [walk.freeHedgeDelay] starts: unresponsiveAfter, or a quarter of the
-// shorter timeout if that is less. A hedge that the budget pays for usually starts sooner.
+// baseFreeHedgeDelay returns the value from which [operation.freeHedgeDelay] starts: unresponsiveAfter, or a quarter of
+// the shorter timeout if that is less. A hedge that the budget pays for usually starts sooner.
 func (t timeouts) baseFreeHedgeDelay() time.Duration {
 	delay := min(unresponsiveAfter, t.perSource/4)
 	if t.total > 0 {

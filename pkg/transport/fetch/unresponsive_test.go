@@ -151,7 +151,7 @@ func TestTrial(t *testing.T) {
 
 		leave()
 		if _, err := answer.Response.Body.Read(make([]byte, 1)); err == nil {
-			t.Error("the second attempt outlasts the client's request too")
+			t.Error("the second try outlasts the client's request too")
 		}
 		answer.Response.Body.Close()
 
@@ -162,7 +162,7 @@ func TestTrial(t *testing.T) {
 		s.expectHedges()
 	})
 
-	onStage(t, "it does not lose to a later attempt", func(t *testing.T, s *stage) {
+	onStage(t, "it does not lose to a later try", func(t *testing.T, s *stage) {
 		s.expect("c", 200*ms, repeatable(), dueForTrial(s, neverResponds()), s.origin("b", respondsAfter(100*ms, 503)),
 			s.origin("c", respondsAfter(100*ms, 200)))
 

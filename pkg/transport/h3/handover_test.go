@@ -23,7 +23,7 @@ import (
 	"mirrornet/pkg/transport/sockets"
 )
 
-// A process is a server with its own descriptors of the socket and the links.
+// A process is a server with its own descriptors of the socket and the pipes.
 type process struct {
 	*Server
 	stop  func()
@@ -65,14 +65,14 @@ func (f *fixture) duplicateSocket() net.PacketConn {
 
 // start runs a process that takes over from old, which may be nil.
 func (f *fixture) start(name string, old *process) *process {
-	var links []sockets.Link
+	var pipes []sockets.Pipe
 	if old != nil {
-		for _, link := range old.Links() {
-			file, err := inherit(link.Conn)
+		for _, pipe := range old.Pipes() {
+			file, err := inherit(pipe.Conn)
 			if err != nil {
 				continue // its process has ended
 			}
-			links = append(links, sockets.Link{Name: link.Name, Conn: must(net.FileConn(file)).(*net.UnixConn)})
+			pipes = append(pipes, sockets.Pipe{Name: pipe.Name, Conn: must(net.FileConn(file)).(*net.UnixConn)})
 			file.Close()
 		}
 	}
@@ -80,13 +80,13 @@ func (f *fixture) start(name string, old *process) *process {
 	c := f.config
 	c.Handler = named(name)
 	ctx, stop := context.WithCancel(f.Context())
-	p := &process{Server: NewServer(f.duplicateSocket(), c, links), stop: stop, ended: make(chan error, 1)}
+	p := &process{Server: NewServer(f.duplicateSocket(), c, pipes), stop: stop, ended: make(chan error, 1)}
 	go func() { p.ended <- p.Run(ctx) }()
 	f.Cleanup(p.Abort)
 
 	if old != nil {
 		old.HandOver(time.Minute)
-		<-p.relay.predecessors[len(links)-1].released.Done()
+		<-p.relay.predecessors[len(pipes)-1].released.Done()
 	}
 	return p
 }
@@ -134,14 +134,14 @@ func (f *fixture) check(err error) {
 	}
 }
 
-func skipWithoutLinks(t *testing.T) {
+func skipWithoutPipes(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs the sockets of Linux")
 	}
 }
 
 func TestRequestsOutliveHandovers(t *testing.T) {
-	skipWithoutLinks(t)
+	skipWithoutPipes(t)
 	f := newFixture(t)
 	f.config.ShutdownTimeout = time.Nanosecond // does not apply to a handover
 
@@ -187,7 +187,7 @@ func (s *lateSource) ReadBatch([]ipv4.Message, int) (int, error) {
 }
 
 func TestSocketIsReleasedAfterTheLastRead(t *testing.T) {
-	skipWithoutLinks(t)
+	skipWithoutPipes(t)
 	r := must(newRelay(newFixture(t).socket.(*net.UDPConn), nil))
 	defer r.close()
 
@@ -203,7 +203,7 @@ func TestSocketIsReleasedAfterTheLastRead(t *testing.T) {
 }
 
 func TestRequestsEndAfterHandover(t *testing.T) {
-	skipWithoutLinks(t)
+	skipWithoutPipes(t)
 	for name, end := range map[string]func(old, next *process){
 		"the time is up":      func(old, _ *process) { old.Abort() },
 		"the successor stops": func(_, next *process) { next.stop() },
@@ -224,23 +224,23 @@ func TestRequestsEndAfterHandover(t *testing.T) {
 	}
 }
 
-func TestStalledPredecessorDelaysNobody(t *testing.T) {
-	skipWithoutLinks(t)
-	own, link, err := sockets.NewLink("01020304")
+func TestStuckPredecessorDelaysNobody(t *testing.T) {
+	skipWithoutPipes(t)
+	own, pipe, err := sockets.NewPipe("01020304")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	p, message := watchPredecessor(link), make([]byte, initialPacketSize)
+	p, message := watchPredecessor(pipe), make([]byte, initialPacketSize)
 	for range 10_000 {
 		if !p.send(message) {
-			t.Fatal("a full link counts as ended")
+			t.Fatal("a full pipe counts as ended")
 		}
 	}
 
 	own.Close()
 	if p.send(message) {
-		t.Error("a closed link counts as open")
+		t.Error("a closed pipe counts as open")
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 
 // tryLock takes the right to read address, unless another process has it. The lock is an abstract Unix socket, which
 // has the scope of a port and ends with its process. Only Linux has such sockets.
-func tryLock(address net.Addr) (unlock func(), busy bool) {
+func tryLock(address net.Addr) (unlock func(), isHeld bool) {
 	if runtime.GOOS != "linux" {
 		return func() {}, false
 	}
@@ -29,8 +29,8 @@ func lock(ctx context.Context, address net.Addr, timeout time.Duration) (unlock 
 	defer cancel()
 
 	for {
-		unlock, busy := tryLock(address)
-		if !busy || ctx.Err() != nil {
+		unlock, isHeld := tryLock(address)
+		if !isHeld || ctx.Err() != nil {
 			return unlock
 		}
 		time.Sleep(pollInterval)

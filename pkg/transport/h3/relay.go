@@ -33,7 +33,7 @@ type relay struct {
 	tag          tag
 	predecessors []*predecessor // oldest first
 	inbox        *inbox
-	link         sockets.Link // the other end of inbox, for successors
+	pipe         sockets.Pipe // the other end of inbox, for successors
 	refusing     atomic.Bool  // new clients are ignored, so they try again
 	message      []byte       // buffer of forward
 	stopReading  func()       // returns when the relay has left the UDP socket
@@ -44,19 +44,19 @@ type relay struct {
 }
 
 // newRelay returns a relay that reads its inbox. That stays empty until a handover.
-func newRelay(socket *net.UDPConn, older []sockets.Link) (*relay, error) {
+func newRelay(socket *net.UDPConn, older []sockets.Pipe) (*relay, error) {
 	r := &relay{UDPConn: socket, stopReading: func() {}}
 	rand.Read(r.tag[:])
 
-	own, link, err := sockets.NewLink(hex.EncodeToString(r.tag[:]))
+	own, pipe, err := sockets.NewPipe(hex.EncodeToString(r.tag[:]))
 	if err != nil {
 		return nil, err
 	}
-	_ = link.Conn.SetWriteBuffer(linkBuffer) // best effort
-	r.inbox, r.link = newInbox(own), link
+	_ = pipe.Conn.SetWriteBuffer(pipeBuffer) // best effort
+	r.inbox, r.pipe = newInbox(own), pipe
 
-	for _, link := range older {
-		r.predecessors = append(r.predecessors, watchPredecessor(link))
+	for _, pipe := range older {
+		r.predecessors = append(r.predecessors, watchPredecessor(pipe))
 	}
 	r.input.Store(&input{source: r.inbox})
 	return r, nil
@@ -155,7 +155,7 @@ func (r *relay) start(patience time.Duration) {
 }
 
 // readSocket makes the UDP socket the source, from the time when no other process reads it until ctx is done. It waits
-// for a process without a link for at most patience.
+// for a process without a pipe for at most patience.
 func (r *relay) readSocket(ctx context.Context, patience time.Duration) {
 	if len(r.predecessors) > 0 {
 		select {
@@ -175,20 +175,20 @@ func (r *relay) readSocket(ctx context.Context, patience time.Duration) {
 	}
 }
 
-// links returns the links that a successor needs, oldest first.
-func (r *relay) links() (all []sockets.Link) {
+// pipes returns the pipes that a successor needs, oldest first.
+func (r *relay) pipes() (all []sockets.Pipe) {
 	for _, p := range r.predecessors {
-		all = append(all, p.link)
+		all = append(all, p.pipe)
 	}
-	return append(all, r.link)
+	return append(all, r.pipe)
 }
 
-// release tells the successor to read the UDP socket. Only newer processes then hold the links, so an inbox ends with
+// release tells the successor to read the UDP socket. Only newer processes then hold the pipes, so an inbox ends with
 // the last of them.
 func (r *relay) release() {
 	r.stopReading()
 	_, _ = r.inbox.Write([]byte{0}) // fails only if the successor has ended
-	r.closeLinks()
+	r.closePipes()
 }
 
 // close releases all but the UDP socket.
@@ -197,11 +197,11 @@ func (r *relay) close() {
 	_ = r.UDPConn.SetReadDeadline(time.Time{}) // the caller may use the socket again
 	r.inbox.orphan()
 	r.inbox.Close()
-	r.closeLinks()
+	r.closePipes()
 }
 
-func (r *relay) closeLinks() {
-	for _, link := range r.links() {
-		link.Conn.Close()
+func (r *relay) closePipes() {
+	for _, pipe := range r.pipes() {
+		pipe.Conn.Close()
 	}
 }

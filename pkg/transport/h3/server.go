@@ -6,7 +6,7 @@
 //
 // Only one process reads a socket at a time, because the kernel would give each packet to any of them. After a
 // handover, that is the newest process. Connection IDs name their process, and the reader forwards the packets of older
-// processes over links that it inherited. All processes write to the socket directly.
+// processes over pipes that it inherited. All processes write to the socket directly.
 package h3
 
 import (
@@ -57,7 +57,7 @@ type server struct {
 type Server struct {
 	requests   server
 	socket     net.PacketConn
-	relay      *relay       // nil if the socket or the system does not support links
+	relay      *relay       // nil if the socket or the system does not support pipes
 	handshakes atomic.Int64 // in progress
 
 	handovers chan time.Duration // capacity 1: the argument of HandOver
@@ -65,9 +65,9 @@ type Server struct {
 	abort     context.CancelFunc
 }
 
-// NewServer returns a server that forwards packets to older processes. older is the result of [Server.Links] in the
-// predecessor, or nil. The caller must call [Server.Run], which closes the links.
-func NewServer(socket net.PacketConn, c Config, older []sockets.Link) *Server {
+// NewServer returns a server that forwards packets to older processes. older is the result of [Server.Pipes] in the
+// predecessor, or nil. The caller must call [Server.Run], which closes the pipes.
+func NewServer(socket net.PacketConn, c Config, older []sockets.Pipe) *Server {
 	s := &Server{requests: server{Config: c}, socket: socket, handovers: make(chan time.Duration, 1)}
 	s.aborted, s.abort = context.WithCancel(context.Background())
 
@@ -77,15 +77,15 @@ func NewServer(socket net.PacketConn, c Config, older []sockets.Link) *Server {
 	return s
 }
 
-// Links returns the links that a successor passes to [NewServer]. If there are none, a handover is impossible.
-func (s *Server) Links() []sockets.Link {
+// Pipes returns the pipes that a successor passes to [NewServer]. If there are none, a handover is impossible.
+func (s *Server) Pipes() []sockets.Pipe {
 	if s.relay == nil {
 		return nil
 	}
-	return s.relay.links()
+	return s.relay.pipes()
 }
 
-// HandOver leaves the socket to a successor that has the links. Run then sends GOAWAY and waits for requests in flight,
+// HandOver leaves the socket to a successor that has the pipes. Run then sends GOAWAY and waits for requests in flight,
 // until [Server.Abort] is called or no newer process is left. Without such requests, clients have the grace time to
 // disconnect. HandOver may be called once.
 func (s *Server) HandOver(grace time.Duration) { s.handovers <- grace }

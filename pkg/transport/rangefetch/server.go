@@ -16,10 +16,10 @@ type Server struct {
 	connections int64
 	free        *semaphore.Weighted
 
-	busy      atomic.Bool
-	noRanges  atomic.Bool
-	splitting atomic.Bool  // one of its files is split
-	failures  atomic.Int32 // splits in a row that have failed early
+	oneAtATime atomic.Bool
+	noRanges   atomic.Bool
+	splitting  atomic.Bool  // one of its files is split
+	failures   atomic.Int32 // splits in a row that have failed early
 }
 
 // NewServer returns a Server that allows a number of requests at once.
@@ -31,16 +31,16 @@ func NewServer(connections int) *Server {
 // StopRanges keeps all later downloads in one piece.
 func (s *Server) StopRanges() { s.noRanges.Store(true) }
 
-// NoteBusy limits the server to one request at a time.
-func (s *Server) NoteBusy() {
-	s.busy.Store(true)
+// NoteRefusal limits the server to one request at a time.
+func (s *Server) NoteRefusal() {
+	s.oneAtATime.Store(true)
 	s.StopRanges()
 }
 
 // Connect waits until a request may be sent. The caller calls release when the response has ended.
 func (s *Server) Connect(ctx context.Context) (release func(), err error) {
 	share := int64(1)
-	if s.busy.Load() {
+	if s.oneAtATime.Load() {
 		share = s.connections
 	}
 

@@ -77,7 +77,7 @@ func (p *Patience) Raise(waited time.Duration) {
 	p.waited = max(p.waited, waited)
 }
 
-// grant counts a refused attempt and the next pause. It returns the part of the pause that fits into MaxWait.
+// grant counts a refused try and the next pause. It returns the part of the pause that fits into MaxWait.
 func (p *Patience) grant(began time.Time, pause time.Duration) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()

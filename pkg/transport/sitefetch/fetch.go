@@ -27,17 +27,17 @@ type Client struct {
 	// HTTP sends the requests. The default is http.DefaultClient. It should have no timeout, which would abort long
 	// downloads.
 	HTTP *http.Client
-	// Idle aborts an attempt that receives no data for this long. The default is one minute.
+	// Idle aborts a try that receives no data for this long. The default is one minute.
 	Idle time.Duration
 	// IdleBytes, if not 0, is the least data that counts against Idle.
 	IdleBytes int
-	// Attempts limits consecutive attempts without progress. The default is 8.
-	Attempts int
-	// Backoff is the first delay between attempts. The default is 500 ms. The delay doubles up to 60 times this value,
+	// Tries limits consecutive tries without progress. The default is 8.
+	Tries int
+	// Backoff is the first delay between tries. The default is 500 ms. The delay doubles up to 60 times this value,
 	// and Retry-After can extend it.
 	Backoff time.Duration
-	// Patience, if not nil, replaces Attempts while the site refuses requests. Such a site then gets one connection. A
-	// name that has never resolved gets one attempt.
+	// Patience, if not nil, replaces Tries while the site refuses requests. Such a site then gets one connection. A
+	// name that has never resolved gets one try.
 	Patience *Patience
 	// Retrying, if not nil, is called before each retry.
 	Retrying func(url string, err error, wait time.Duration)
@@ -132,11 +132,11 @@ func (c *Client) Get(ctx context.Context, at *url.URL, limit int64) (content []b
 }
 
 // beginFunc is called before the body of a response is read. It gets the file's size, or -1, and the bytes that are on
-// disk. Its error ends the attempt.
+// disk. Its error ends the try.
 type beginFunc func(size, onDisk int64) error
 
-// fetch downloads a file to path. After an error, the partial data stays in path.part, and the next attempt or call
-// resumes if the file is unchanged. progress receives the size of each chunk, including those of failed attempts.
+// fetch downloads a file to path. After an error, the partial data stays in path.part, and the next try or call
+// resumes if the file is unchanged. progress receives the size of each chunk, including those of failed tries.
 func (c *Client) fetch(ctx context.Context, at *url.URL, path string, begin beginFunc,
 	progress func(n int64)) (Validator, error) {
 	var v Validator
@@ -183,7 +183,7 @@ func (c *Client) transfer(ctx context.Context, at *url.URL, path string, begin b
 		f, err = nil, errors.Join(f.Close(), os.Rename(part, path), os.Remove(note))
 		return v, err
 	case isPastEnd, errors.Is(err, errOtherRange), errors.Is(err, errOtherVersion):
-		os.Remove(note) // the next attempt requests the whole file
+		os.Remove(note) // the next try requests the whole file
 		return v, err
 	case err != nil:
 		return v, err
@@ -241,17 +241,17 @@ func copyTo(f *os.File, r io.Reader, received func(int64)) (n int64, err error) 
 	}
 }
 
-// retry calls attempt until it succeeds, and adds the URL to its errors. An attempt that makes progress resets the
+// retry calls try until it succeeds, and adds the URL to its errors. A try that makes progress resets the
 // failure count.
-func (c *Client) retry(ctx context.Context, at *url.URL, attempt func() (progressed bool, err error)) error {
-	attempts := cmp.Or(c.Attempts, 8)
+func (c *Client) retry(ctx context.Context, at *url.URL, try func() (progressed bool, err error)) error {
+	tries := cmp.Or(c.Tries, 8)
 	firstWait := cmp.Or(c.Backoff, time.Second/2)
 
 	wait := firstWait
 	failed := 0
 	for {
 		began := time.Now()
-		progressed, err := attempt()
+		progressed, err := try()
 		if err == nil {
 			return nil
 		}
@@ -272,7 +272,7 @@ func (c *Client) retry(ctx context.Context, at *url.URL, attempt func() (progres
 		}
 
 		if isRefusalByStatus(err) {
-			c.Connections.to(at.Host).NoteBusy()
+			c.Connections.to(at.Host).NoteRefusal()
 		} else if permanent(err) {
 			return err
 		}
@@ -283,9 +283,9 @@ func (c *Client) retry(ctx context.Context, at *url.URL, attempt func() (progres
 		}
 
 		_, isUnresolved := errors.AsType[*net.DNSError](err)
-		isLast := failed >= attempts || (isUnresolved && c.Patience != nil && !c.Patience.isReached.Load())
+		isLast := failed >= tries || (isUnresolved && c.Patience != nil && !c.Patience.isReached.Load())
 		if c.Patience != nil && !isUnresolved && isRefusal(err) {
-			c.Connections.to(at.Host).NoteBusy()
+			c.Connections.to(at.Host).NoteRefusal()
 			pause = c.Patience.grant(began, pause)
 			isLast = pause <= 0
 		}

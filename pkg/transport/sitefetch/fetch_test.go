@@ -115,14 +115,14 @@ func TestFetch(t *testing.T) {
 	}
 }
 
-// TestFetchChanged has the file change between two attempts, and two processes.
+// TestFetchChanged has the file change between two tries, and two processes.
 func TestFetchChanged(t *testing.T) {
 	old, fresh := bytes.Repeat([]byte("old "), 50_000), bytes.Repeat([]byte("fresh"), 30_000)
 	for _, etags := range [][2]string{{`"1"`, `"2"`}, {"", `"2"`}} {
 		m := &flakyServer{data: old, etag: etags[0], answers: []string{"cut"}}
 		at := serve(t, m)
 		path := filepath.Join(t.TempDir(), "f")
-		c := &Client{Backoff: time.Millisecond, Attempts: 1}
+		c := &Client{Backoff: time.Millisecond, Tries: 1}
 		if _, err := c.Fetch(t.Context(), at, path, nil); err == nil ||
 			!strings.Contains(err.Error(), "run the same command again") {
 			t.Fatalf("cut off: %v", err)
@@ -144,7 +144,7 @@ func TestFetchResumesInAnotherProcess(t *testing.T) {
 	m := &flakyServer{data: data, etag: `"1"`, answers: []string{"cut"}}
 	at := serve(t, m)
 	path := filepath.Join(t.TempDir(), "f")
-	if _, err := (&Client{Backoff: time.Millisecond, Attempts: 1}).Fetch(t.Context(), at, path, nil); err == nil {
+	if _, err := (&Client{Backoff: time.Millisecond, Tries: 1}).Fetch(t.Context(), at, path, nil); err == nil {
 		t.Fatal("no error")
 	}
 	if _, err := new(Client).Fetch(t.Context(), at, path, nil); err != nil {
@@ -170,7 +170,7 @@ func TestRefusals(t *testing.T) { synctest.Test(t, testRefusals) }
 
 func testRefusals(t *testing.T) {
 	m := &flakyServer{data: []byte("x"), answers: []string{"404"}}
-	c := &Client{HTTP: serveInMemory(t, m), Attempts: 3}
+	c := &Client{HTTP: serveInMemory(t, m), Tries: 3}
 	if _, _, err := c.Get(t.Context(), somewhere, 10); err == nil || len(m.asked) != 1 ||
 		!strings.Contains(err.Error(), somewhere.String()+": the server returned 404") {
 		t.Errorf("404: %v after %d requests", err, len(m.asked))

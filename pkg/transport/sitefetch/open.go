@@ -39,7 +39,7 @@ var (
 	errOtherVersion = errors.New("the server sent another version of the file")
 )
 
-// Open makes one attempt at a download. It fetches a long file in as many ranges at once as [Client.Connections]
+// Open makes one try at a download. It fetches a long file in as many ranges at once as [Client.Connections]
 // allows. The error for a response without the file is a [*StatusError]. No error has a part of the URL's path or
 // query.
 func (c *Client) Open(ctx context.Context, r Request) (*Body, error) {
@@ -169,7 +169,7 @@ func (f furtherRanges) fetch(ctx context.Context, start, end int64) (io.ReadClos
 
 	res, err := f.client.send(ctx, f.server, req, func() {})
 	if refusal, isRefused := errors.AsType[*StatusError](err); isRefused && !refusal.Temporary() {
-		// A redirect's signature may have expired, so this status must not keep the caller from a new attempt.
+		// A redirect's signature may have expired, so this status must not keep the caller from a new try.
 		return nil, fmt.Errorf("%v for a range", refusal)
 	}
 	if err != nil {

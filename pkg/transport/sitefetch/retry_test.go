@@ -55,8 +55,8 @@ func TestStatusesThatAreRetried(t *testing.T) {
 	}
 }
 
-func TestPausesBetweenAttempts(t *testing.T) {
-	waits, _ := pauses(t, Client{Attempts: 30}, 503, "")
+func TestPausesBetweenTries(t *testing.T) {
+	waits, _ := pauses(t, Client{Tries: 30}, 503, "")
 	for i, wait := range waits {
 		if most := min(time.Second/2<<i, 30*time.Second); wait < most/2 || wait > most {
 			t.Errorf("pause %d is %v, want from half of %v to all of it", i, wait, most)
@@ -64,7 +64,7 @@ func TestPausesBetweenAttempts(t *testing.T) {
 	}
 
 	for header, want := range map[string]time.Duration{"40": 40 * time.Second, "3600": 5 * time.Minute} {
-		if waits, _ := pauses(t, Client{Attempts: 2}, 429, header); !slices.Equal(waits, []time.Duration{want}) {
+		if waits, _ := pauses(t, Client{Tries: 2}, 429, header); !slices.Equal(waits, []time.Duration{want}) {
 			t.Errorf("Retry-After %s: got %v, want %v", header, waits, want)
 		}
 	}
@@ -78,14 +78,14 @@ func TestSilentServerIsLeftAfterAMinute(t *testing.T) {
 		})
 		start := time.Now()
 
-		_, err := (&Client{Attempts: 1, HTTP: &http.Client{Transport: silent}}).Head(t.Context(), somewhere)
+		_, err := (&Client{Tries: 1, HTTP: &http.Client{Transport: silent}}).Head(t.Context(), somewhere)
 		if err == nil || time.Since(start) != time.Minute {
 			t.Errorf("got %v after %v", err, time.Since(start))
 		}
 	})
 }
 
-// Each step is the expected Range, and the response. Steps that bring bytes do not use up the two attempts.
+// Each step is the expected Range, and the response. Steps that bring bytes do not use up the two tries.
 func TestFetchFromAServerThatErrs(t *testing.T) {
 	type step struct {
 		asked              string
@@ -100,9 +100,9 @@ func TestFetchFromAServerThatErrs(t *testing.T) {
 		"another range": {start, {"bytes=2-", 206, "bcd", "bytes 1-3/4"}, {"", 200, "abcd", ""}},
 		"no such range": {start, {"bytes=2-", 416, "", ""}, {"", 200, "abcd", ""}},
 	} {
-		c := &Client{Backoff: 1, Attempts: 3}
+		c := &Client{Backoff: 1, Tries: 3}
 		if name == "short parts" {
-			c.Attempts = 2
+			c.Tries = 2
 		}
 
 		c.HTTP = &http.Client{Transport: answering(func(r *http.Request) (*http.Response, error) {

@@ -28,7 +28,7 @@ func TestSecretsOfAURLStayWithItsServer(t *testing.T) {
 		at, _ := url.Parse(first.URL + "/file?key=hush")
 		at.User = url.UserPassword("hush", "hush")
 
-		_, err := (&Client{Attempts: 1}).Head(t.Context(), at)
+		_, err := (&Client{Tries: 1}).Head(t.Context(), at)
 		if err == nil || strings.Contains(fmt.Sprint(err), "hush") {
 			t.Errorf("after a redirect to %s: %v", target, err)
 		}

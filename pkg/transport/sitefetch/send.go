@@ -105,7 +105,7 @@ func (c *Client) send(
 	// A 403 also stands for an expired link, or for a file that an object store lacks. So it costs the site's further
 	// connections only when a request waits it out.
 	if failure.isRefusal && failure.Temporary() {
-		to.NoteBusy()
+		to.NoteRefusal()
 	}
 
 	// Reading the error page keeps the connection, which is worth a second.

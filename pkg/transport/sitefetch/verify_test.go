@@ -42,7 +42,7 @@ func (v *versions) RoundTrip(*http.Request) (*http.Response, error) {
 }
 
 func (v *versions) fetch(t *testing.T, name, local string, want Checksum, accept bool) (bool, error) {
-	client := Client{HTTP: &http.Client{Transport: v}, AcceptStale: accept, Attempts: 1}
+	client := Client{HTTP: &http.Client{Transport: v}, AcceptStale: accept, Tries: 1}
 	return client.FetchVerified(t.Context(), base.JoinPath(name), local, want, func(string, int64) {})
 }
 

@@ -17,8 +17,8 @@ const (
 	ExitGrace = time.Second
 	// firstRequestTime is the time in which a client that connected for a request sends it.
 	firstRequestTime = 2 * time.Second
-	// stallTime is a gap between polls after which a connection may hold a request that the process has not read yet.
-	stallTime = 500 * time.Millisecond
+	// longGap is a gap between polls after which a connection may hold a request that the process has not read yet.
+	longGap = 500 * time.Millisecond
 )
 
 // Connections ends the connections of HTTP servers without losing a request. The zero value is ready to use.
@@ -46,14 +46,14 @@ type connection struct {
 
 	// Only drain uses these fields.
 	seen      uint64
-	lastBusy  time.Time
+	lastInUse time.Time
 	checked   time.Time // of the last call of closeIdle
 	announced time.Time // when GOAWAY became due
 	insisted  bool
 }
 
-// busy reports whether a request is in flight. A connection that responds below net/http has a Responding method.
-func (c *connection) busy() bool {
+// inUse reports whether a request is in flight. A connection that responds below net/http has a Responding method.
+func (c *connection) inUse() bool {
 	if h2 := c.http2.Load(); h2 != nil && h2.writing.Load() {
 		return true
 	}
@@ -188,14 +188,14 @@ func (c *connection) announce(now time.Time, delay time.Duration) {
 
 // closeIdle closes the connection if it was idle in all calls during the grace time.
 func (c *connection) closeIdle(now time.Time, grace time.Duration) {
-	unwatched := now.Sub(c.checked) > stallTime // also at the first call
+	unwatched := now.Sub(c.checked) > longGap // also at the first call
 	c.checked = now
 
 	changes := c.changes.Load()
-	if c.busy() || changes != c.seen || unwatched {
-		c.seen, c.lastBusy = changes, now
-	} else if now.Sub(c.lastBusy) >= grace {
-		c.lastBusy = now
+	if c.inUse() || changes != c.seen || unwatched {
+		c.seen, c.lastInUse = changes, now
+	} else if now.Sub(c.lastInUse) >= grace {
+		c.lastInUse = now
 		go c.Close() // TLS writes an alert, which can block
 	}
 }

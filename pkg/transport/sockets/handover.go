@@ -17,24 +17,26 @@ import (
 	"mirrornet/pkg/util/words"
 )
 
-// A successor starts with handoverVariable set. Descriptor linkFD is a Unix socket to its predecessor, and the
-// listening sockets and the links follow. The predecessor writes an offer. The successor writes a result, and later a
-// report. The two may be different versions, so fields can only be added.
+// A successor starts with handoverVariable set. Descriptor controlFD is the control socket, a Unix socket to its
+// predecessor. The listening sockets and the pipes follow. The predecessor writes an offer. The successor writes a
+// result, and later a report. The two may be different versions, so fields can only be added.
 const (
 	handoverVariable = "MIRRORNET_HANDOVER"
-	linkFD           = 3
+	controlFD        = 3
 )
 
 type offer struct {
 	Sockets []socket
 	State   []byte
-	Links   []offeredLink
+	Pipes   []offeredPipe `json:"Links"`
 }
 
 type result struct {
-	Error   string   // empty if the successor serves
-	Links   []string // the kinds of links that it has taken
-	Reports bool     // always true: it keeps linkFD open until it exits; the predecessor may be 0.11.0, which asks
+	Error string   // empty if the successor serves
+	Pipes []string `json:"Links"` // the kinds of pipes that it has taken
+
+	// Reports is always true. It tells a predecessor of 0.11.0 that controlFD stays open until the successor exits.
+	Reports bool
 }
 
 // A report tells the predecessor why its successor will exit.
@@ -57,7 +59,7 @@ func (s *Set) HandOver(ctx context.Context, state []byte) (pid int, err error) {
 	}
 
 	passed := offer{State: state}
-	cmd, link, err := s.startSuccessor(&passed)
+	cmd, control, err := s.startSuccessor(&passed)
 	if err != nil {
 		return 0, fmt.Errorf("cannot start the new process: %w", err)
 	}
@@ -65,22 +67,22 @@ func (s *Set) HandOver(ctx context.Context, state []byte) (pid int, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, StartTimeout,
 		fmt.Errorf("it was not ready after %s", words.Duration(StartTimeout)))
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { link.SetDeadline(time.Now()) })()
+	defer context.AfterFunc(ctx, func() { control.SetDeadline(time.Now()) })()
 
 	var r result
-	messages := json.NewDecoder(link)
-	_ = json.NewEncoder(link).Encode(passed) // if this fails, so does the read
+	messages := json.NewDecoder(control)
+	_ = json.NewEncoder(control).Encode(passed) // if this fails, so does the read
 	if messages.Decode(&r) == nil && r.Error == "" {
 		err := notify("MAINPID=" + strconv.Itoa(cmd.Process.Pid))
 		if err == nil {
-			s.successor = watchSuccessor(cmd, link, messages, r)
+			s.successor = watchSuccessor(cmd, control, messages, r)
 			s.predecessor.tell(report{Replaced: true})
 			return cmd.Process.Pid, nil
 		}
 		r.Error = "systemd cannot be notified: " + err.Error()
 	}
 
-	link.Close()
+	control.Close()
 	cmd.Process.Kill()
 	cmd.Wait()
 	switch {
@@ -114,7 +116,7 @@ func underContainerInit() bool {
 
 // startSuccessor starts the new process, and lists its descriptors in passed.
 func (s *Set) startSuccessor(passed *offer) (*exec.Cmd, net.Conn, error) {
-	link, remote, err := socketPair(syscall.SOCK_STREAM)
+	control, remote, err := socketPair(syscall.SOCK_STREAM)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -134,13 +136,13 @@ func (s *Set) startSuccessor(passed *offer) (*exec.Cmd, net.Conn, error) {
 		err = cmd.Start()
 	}
 	if err != nil {
-		link.Close()
+		control.Close()
 		return nil, nil, err
 	}
-	return cmd, link, nil
+	return cmd, control, nil
 }
 
-// addFiles adds the open sockets and links to cmd and to passed.
+// addFiles adds the open sockets and pipes to cmd and to passed.
 func (s *Set) addFiles(cmd *exec.Cmd, passed *offer) (failure error) {
 	add := func(c syscall.Conn) bool {
 		f, err := duplicate(c)
@@ -160,9 +162,9 @@ func (s *Set) addFiles(cmd *exec.Cmd, passed *offer) (failure error) {
 			passed.Sockets = append(passed.Sockets, sock)
 		}
 	}
-	for _, l := range s.links.offered {
+	for _, l := range s.pipes.offered {
 		if add(l.conn) {
-			passed.Links = append(passed.Links, l)
+			passed.Pipes = append(passed.Pipes, l)
 		}
 	}
 	return failure

@@ -11,7 +11,7 @@ import (
 // predecessor is the process that started this one with HandOver.
 type predecessor struct {
 	offer
-	link net.Conn
+	control net.Conn
 }
 
 // findPredecessor returns nil if this process has no predecessor.
@@ -20,11 +20,11 @@ var findPredecessor = sync.OnceValues(func() (p *predecessor, err error) {
 		return nil, nil
 	}
 	os.Unsetenv(handoverVariable)
-	f := os.NewFile(linkFD, "handover")
+	f := os.NewFile(controlFD, "handover")
 	defer f.Close()
 	p = new(predecessor)
-	if p.link, err = net.FileConn(f); err == nil {
-		err = json.NewDecoder(p.link).Decode(&p.offer)
+	if p.control, err = net.FileConn(f); err == nil {
+		err = json.NewDecoder(p.control).Decode(&p.offer)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s is set, but no process hands over its sockets: %w", handoverVariable, err)
@@ -32,15 +32,15 @@ var findPredecessor = sync.OnceValues(func() (p *predecessor, err error) {
 	return p, nil
 })
 
-// ready leaves the link open. Its end tells the predecessor that this process has ended.
-func (p *predecessor) ready(linkKinds []string) error {
-	return json.NewEncoder(p.link).Encode(result{Links: linkKinds, Reports: true})
+// ready leaves the control socket open. Its end tells the predecessor that this process has ended.
+func (p *predecessor) ready(pipeKinds []string) error {
+	return json.NewEncoder(p.control).Encode(result{Pipes: pipeKinds, Reports: true})
 }
 
 // tell does nothing if p is nil.
 func (p *predecessor) tell(r report) {
 	if p != nil {
-		_ = json.NewEncoder(p.link).Encode(r) // the predecessor may be gone
+		_ = json.NewEncoder(p.control).Encode(r) // the predecessor may be gone
 	}
 }
 
@@ -55,6 +55,6 @@ func (s *Set) Predecessor() (state []byte, ok bool) {
 // ReportFailure tells the predecessor, if any, why this process cannot start. It does nothing if err is nil.
 func ReportFailure(err error) {
 	if p, _ := findPredecessor(); p != nil && err != nil {
-		_ = json.NewEncoder(p.link).Encode(result{Error: err.Error()}) // the predecessor may be gone
+		_ = json.NewEncoder(p.control).Encode(result{Error: err.Error()}) // the predecessor may be gone
 	}
 }

@@ -19,7 +19,7 @@ type Set struct {
 	mu     sync.Mutex
 	unused []socket // inherited and not yet requested
 	used   []socket
-	links  links
+	pipes  pipes
 }
 
 // A socket is one member of a Set. A successor receives the exported fields.
@@ -43,11 +43,11 @@ func (s *Set) Inherit() (err error) {
 		return s.inheritFromSystemd()
 	}
 	for i, sock := range s.predecessor.Sockets {
-		if err := s.add(sock, os.NewFile(uintptr(linkFD+1+i), sock.Requested)); err != nil {
+		if err := s.add(sock, os.NewFile(uintptr(controlFD+1+i), sock.Requested)); err != nil {
 			return err
 		}
 	}
-	return s.links.inherit(s.predecessor.Links, linkFD+1+len(s.predecessor.Sockets))
+	return s.pipes.inherit(s.predecessor.Pipes, controlFD+1+len(s.predecessor.Sockets))
 }
 
 // add takes over an inherited socket and closes f.
@@ -152,7 +152,7 @@ func (s *Set) explain(err error, network, address string) error {
 	return err
 }
 
-// CloseUnused closes the inherited sockets and links that were not requested. It warns of sockets from systemd that do
+// CloseUnused closes the inherited sockets and pipes that were not requested. It warns of sockets from systemd that do
 // not fit the settings.
 func (s *Set) CloseUnused(logger *slog.Logger) {
 	s.mu.Lock()
@@ -166,7 +166,7 @@ func (s *Set) CloseUnused(logger *slog.Logger) {
 		sock.conn.Close()
 	}
 	s.unused = nil
-	s.links.closeUnused()
+	s.pipes.closeUnused()
 
 	for _, sock := range s.used {
 		sock.warnOfMissingFamily(logger)

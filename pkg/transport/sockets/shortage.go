@@ -53,7 +53,7 @@ type shortage struct {
 }
 
 // Limit makes room when connections run short. It closes the oldest idle connection of the client that has the most
-// idle ones, until the rest fit. It closes no busy connection, and refuses no new one. A [Connections.Pausable]
+// idle ones, until the rest fit. It closes no connection in use, and refuses no new one. A [Connections.Pausable]
 // listener also makes room when other files have used up the process's limit. Call Limit before any server is serving.
 func (cs *Connections) Limit(limits Limits) {
 	limits.Logger = cmp.Or(limits.Logger, slog.New(slog.DiscardHandler))
@@ -140,7 +140,7 @@ func (cs *Connections) survey() (idle []idleConnection, open int) {
 		}
 
 		open++
-		if c.busy() {
+		if c.inUse() {
 			continue
 		}
 
@@ -166,7 +166,7 @@ func surplusOf(idle []idleConnection, open int, limits Limits) []idleConnection 
 
 	sortForClosing(idle)
 
-	// If busy connections alone fill the limit, each new one would otherwise close the one before it.
+	// If connections in use alone fill the limit, each new one would otherwise close the one before it.
 	spared := max(fewestIdle, limits.Open/8)
 
 	for closed, c := range idle {
@@ -211,7 +211,7 @@ func sortForClosing(idle []idleConnection) {
 
 // dismiss closes the connection, unless a request has come since the survey.
 func (c idleConnection) dismiss() {
-	if hasInput(c.Conn) || c.busy() || c.lastUsed() != c.since {
+	if hasInput(c.Conn) || c.inUse() || c.lastUsed() != c.since {
 		c.dismissed.Store(false)
 		return
 	}

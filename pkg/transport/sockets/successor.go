@@ -13,7 +13,7 @@ import (
 
 // A Successor is the process that [Set.HandOver] started.
 type Successor struct {
-	linkKinds []string
+	pipeKinds []string
 	ended     chan struct{}
 	mustExit  bool  // set before ended closes
 	failure   error // likewise
@@ -22,8 +22,8 @@ type Successor struct {
 // Successor returns nil unless [Set.HandOver] has succeeded.
 func (s *Set) Successor() *Successor { return s.successor }
 
-// TookLinks reports whether the process has called [Set.TakeLinks] for a kind.
-func (s *Successor) TookLinks(kind string) bool { return slices.Contains(s.linkKinds, kind) }
+// TookPipes reports whether the process has called [Set.TakePipes] for a kind.
+func (s *Successor) TookPipes(kind string) bool { return slices.Contains(s.pipeKinds, kind) }
 
 // Wait waits until the process ends or ctx is done. The error is nil unless the process ended unexpectedly. If mustExit
 // is true, systemd learns of the end only when this process exits.
@@ -36,14 +36,14 @@ func (s *Successor) Wait(ctx context.Context) (mustExit bool, err error) {
 	}
 }
 
-func watchSuccessor(cmd *exec.Cmd, link net.Conn, reports *json.Decoder, r result) *Successor {
-	s := &Successor{linkKinds: r.Links, ended: make(chan struct{})}
+func watchSuccessor(cmd *exec.Cmd, control net.Conn, reports *json.Decoder, r result) *Successor {
+	s := &Successor{pipeKinds: r.Pipes, ended: make(chan struct{})}
 
 	go func() {
 		defer close(s.ended)
 
 		last, exited := readReports(reports)
-		link.Close()
+		control.Close()
 
 		isMain := exited && !last.Replaced
 		s.mustExit = isMain && os.Getenv("NOTIFY_SOCKET") != ""
@@ -60,7 +60,7 @@ func watchSuccessor(cmd *exec.Cmd, link net.Conn, reports *json.Decoder, r resul
 	return s
 }
 
-// readReports returns the sum of all reports, and whether the other side has closed the link.
+// readReports returns the sum of all reports, and whether the other side has closed the control socket.
 func readReports(reports *json.Decoder) (sum report, closed bool) {
 	for {
 		if err := reports.Decode(&sum); err != nil {

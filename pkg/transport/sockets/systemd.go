@@ -73,7 +73,7 @@ func (s *Set) Activated() bool {
 // Ready tells the predecessor or systemd that this process serves.
 func (s *Set) Ready() error {
 	if s.predecessor != nil {
-		return s.predecessor.ready(s.links.taken)
+		return s.predecessor.ready(s.pipes.taken)
 	}
 	return notify(daemon.SdNotifyReady)
 }

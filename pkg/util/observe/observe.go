@@ -200,7 +200,7 @@ func (s *Series) Add(d time.Duration, bytes int64) {
 	}
 }
 
-// Fetch counts one fetch attempt. result is a status class or an error category.
+// Fetch counts one fetch try. result is a status class or an error category.
 func (m *Metrics) Fetch(kind, source, result string) {
 	m.fetches.WithLabelValues(kind, source, result).Inc()
 }

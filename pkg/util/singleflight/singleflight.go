@@ -1,12 +1,12 @@
-// Package singleflight merges concurrent calls for the same key into one flight. A flight usually has one attempt,
+// Package singleflight merges concurrent calls for the same key into one flight. A flight usually has one run,
 // which is the first caller's function on its own goroutine. Each caller waits under its own context. When the last
-// caller leaves, the attempt is cancelled, unless it has called [Outlast].
+// caller leaves, the run is cancelled, unless it has called [Outlast].
 //
-// A caller that joins an overdue flight starts a second attempt, and the first answer wins (overdue.go).
+// A caller that joins an overdue flight starts a second run, and the first answer wins (overdue.go).
 //
 // # Decisions
 //
-// An attempt inherits the values of its caller's context, but not its deadline or cancellation. That caller may leave
+// A run inherits the values of its caller's context, but not its deadline or cancellation. That caller may leave
 // while others still wait. The function must set its own timeout.
 //
 // A panic becomes an error. It would otherwise crash the process, because net/http recovers only its own goroutines.
@@ -27,12 +27,12 @@ import (
 var (
 	// ErrGoexit is returned if the function called [runtime.Goexit].
 	ErrGoexit = errors.New("singleflight: the function called runtime.Goexit")
-	// ErrAbandoned is the cancellation cause of an attempt when all callers have left.
+	// ErrAbandoned is the cancellation cause of a run when all callers have left.
 	ErrAbandoned = errors.New("singleflight: all callers have left")
-	// ErrOvertaken is the cancellation cause of an attempt that another has beaten or replaced.
-	ErrOvertaken = errors.New("singleflight: another attempt has taken over")
+	// ErrOvertaken is the cancellation cause of a run that another has beaten or replaced.
+	ErrOvertaken = errors.New("singleflight: another run has taken over")
 	// ErrLate is returned at [Work.Deadline].
-	ErrLate = fmt.Errorf("singleflight: no attempt has answered in time: %w", context.DeadlineExceeded)
+	ErrLate = fmt.Errorf("singleflight: no run has answered in time: %w", context.DeadlineExceeded)
 )
 
 // PanicError is returned if the function panicked. All waiters share it and must not modify it.
@@ -66,36 +66,36 @@ type Work[V any] struct {
 	// Anew keeps the caller from taking over a flight that has lost its callers.
 	Anew bool
 
-	// The remaining fields allow a second attempt.
+	// The remaining fields allow a second run.
 
 	// Kind, if not zero, lets the caller start one.
 	Kind Kind
-	// Responds, if not nil, reports whether the source has shown since a time that a new attempt may do better.
+	// Responds, if not nil, reports whether the source has shown since a time that a new run may do better.
 	Responds func(since time.Time) bool
-	// Failed, if not nil, reports whether a result is no answer, so that it does not beat another attempt.
+	// Failed, if not nil, reports whether a result is no answer, so that it does not beat another run.
 	Failed func(V) bool
-	// Deadline, if not zero, ends the wait for a flight that further attempts have prolonged.
+	// Deadline, if not zero, ends the wait for a flight that further runs have prolonged.
 	Deadline time.Time
 }
 
 // Group is a set of flights. The zero Group is ready, and safe for concurrent use.
 type Group[K comparable, V any] struct {
-	mu       sync.Mutex // also guards the flights and their attempts
+	mu       sync.Mutex // also guards the flights and their runs
 	flights  map[K]*flight[V]
-	answered map[Kind]time.Time // the latest start of an attempt that was answered promptly
+	answered map[Kind]time.Time // the latest start of a run that was answered promptly
 }
 
 type flight[V any] struct {
-	attempts []*attempt[V] // that may still answer, the older first
-	callers  int           // that have ever joined; each has its number as a ticket
-	waiters  int
-	retries  int
+	runs    []*run[V] // that may still answer, the older first
+	callers int       // that have ever joined; each has its number as a ticket
+	waiters int
+	retries int
 
 	changed chan struct{} // is closed when the waiters must look again
-	result  *attempt[V]
+	result  *run[V]
 
-	first attempt[V] // it and room save allocations
-	room  [2]*attempt[V]
+	first run[V] // it and room save allocations
+	room  [2]*run[V]
 }
 
 // wake makes the waiters look again.
@@ -106,13 +106,13 @@ func (f *flight[V]) wake() {
 	}
 }
 
-type attempt[V any] struct {
+type run[V any] struct {
 	progress
 	work   Work[V]
 	owner  int // the ticket of the caller for which it runs
 	cancel context.CancelCauseFunc
 
-	failed bool // while another attempt goes on
+	failed bool // while another run goes on
 	value  V
 	err    error
 }
@@ -164,11 +164,11 @@ func (g *Group[K, V]) Do(ctx context.Context, key K, work Work[V]) (v V, shared 
 	}
 }
 
-// deadlineMargin lets an attempt's own timeout come first.
+// deadlineMargin lets a run's own timeout come first.
 const deadlineMargin = 100 * time.Millisecond
 
-// join adds a waiter to the flight of a key. own is the attempt that it has started, or nil.
-func (g *Group[K, V]) join(ctx context.Context, key K, work Work[V]) (f *flight[V], ticket int, own *attempt[V]) {
+// join adds a waiter to the flight of a key. own is the run that it has started, or nil.
+func (g *Group[K, V]) join(ctx context.Context, key K, work Work[V]) (f *flight[V], ticket int, own *run[V]) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
@@ -180,7 +180,7 @@ func (g *Group[K, V]) join(ctx context.Context, key K, work Work[V]) (f *flight[
 			g.flights = map[K]*flight[V]{}
 		}
 		f = &flight[V]{changed: make(chan struct{})}
-		f.attempts = f.room[:0]
+		f.runs = f.room[:0]
 		g.flights[key] = f
 	}
 
@@ -189,9 +189,9 @@ func (g *Group[K, V]) join(ctx context.Context, key K, work Work[V]) (f *flight[
 	ticket = f.callers
 
 	if abandoned {
-		for _, a := range f.attempts {
-			a.owner = ticket
-			a.attend(true)
+		for _, r := range f.runs {
+			r.owner = ticket
+			r.attend(true)
 		}
 	}
 
@@ -201,19 +201,19 @@ func (g *Group[K, V]) join(ctx context.Context, key K, work Work[V]) (f *flight[
 
 	own = &f.first
 	if ticket > 1 {
-		own = new(attempt[V])
+		own = new(run[V])
 	}
 
 	own.work, own.owner = work, ticket
 	own.progress = progress{caller: ctx, lock: &g.mu, sent: time.Now(), attended: true}
-	f.attempts = append(f.attempts, own)
+	f.runs = append(f.runs, own)
 
 	ctx, own.cancel = context.WithCancelCause(&own.progress)
-	go g.run(ctx, key, f, own)
+	go g.carryOut(ctx, key, f, own)
 	return f, ticket, own
 }
 
-// leave removes a waiter. After the last one, only the attempts go on that outlast their callers.
+// leave removes a waiter. After the last one, only the runs go on that outlast their callers.
 func (g *Group[K, V]) leave(key K, f *flight[V]) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -223,21 +223,21 @@ func (g *Group[K, V]) leave(key K, f *flight[V]) {
 		return
 	}
 
-	for _, a := range slices.Clone(f.attempts) {
-		a.attend(false)
-		if a.notify == nil {
-			f.drop(a, ErrAbandoned)
+	for _, r := range slices.Clone(f.runs) {
+		r.attend(false)
+		if r.notify == nil {
+			f.drop(r, ErrAbandoned)
 		}
 	}
-	if len(f.attempts) == 0 {
+	if len(f.runs) == 0 {
 		g.forget(key, f)
 	}
 }
 
-// drop ends an attempt that may no longer answer.
-func (f *flight[V]) drop(a *attempt[V], cause error) {
-	f.attempts = slices.DeleteFunc(f.attempts, func(other *attempt[V]) bool { return other == a })
-	a.cancel(cause)
+// drop ends a run that may no longer answer.
+func (f *flight[V]) drop(r *run[V], cause error) {
+	f.runs = slices.DeleteFunc(f.runs, func(other *run[V]) bool { return other == r })
+	r.cancel(cause)
 }
 
 // forget releases a key, unless a later flight has taken it.
@@ -247,8 +247,8 @@ func (g *Group[K, V]) forget(key K, f *flight[V]) {
 	}
 }
 
-// run calls the function of an attempt, and delivers its result.
-func (g *Group[K, V]) run(ctx context.Context, key K, f *flight[V], a *attempt[V]) {
+// carryOut calls the function of a run, and delivers its result.
+func (g *Group[K, V]) carryOut(ctx context.Context, key K, f *flight[V], r *run[V]) {
 	var v V
 	err := ErrGoexit // it stays if the function neither returns nor panics
 
@@ -257,69 +257,69 @@ func (g *Group[K, V]) run(ctx context.Context, key K, f *flight[V], a *attempt[V
 			err = &PanicError{Value: p, Stack: debug.Stack()}
 		}
 
-		g.finish(key, f, a, v, err)
-		a.cancel(context.Canceled)
+		g.finish(key, f, r, v, err)
+		r.cancel(context.Canceled)
 	}()
 
 	growStack(0)
-	v, err = a.work.Run(ctx, func(v V) bool { return g.publish(f, a, v) })
+	v, err = r.work.Run(ctx, func(v V) bool { return g.publish(f, r, v) })
 }
 
-func (g *Group[K, V]) publish(f *flight[V], a *attempt[V], v V) bool {
+func (g *Group[K, V]) publish(f *flight[V], r *run[V], v V) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
-	if f.result == a {
+	if f.result == r {
 		panic("singleflight: published twice")
 	}
-	if f.waiters == 0 || !slices.Contains(f.attempts, a) {
+	if f.waiters == 0 || !slices.Contains(f.runs, r) {
 		return false
 	}
 
-	a.value = v
-	g.noteAnswer(a)
-	f.deliver(a)
+	r.value = v
+	g.noteAnswer(r)
+	f.deliver(r)
 	return true
 }
 
-// finish takes the result of an attempt whose function has ended.
-func (g *Group[K, V]) finish(key K, f *flight[V], a *attempt[V], v V, err error) {
+// finish takes the result of a run whose function has ended.
+func (g *Group[K, V]) finish(key K, f *flight[V], r *run[V], v V, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
-	if f.result == a { // it has published
+	if f.result == r { // it has published
 		g.forget(key, f)
 	}
-	if !slices.Contains(f.attempts, a) {
+	if !slices.Contains(f.runs, r) {
 		return
 	}
 
-	a.value, a.err = v, err
-	failed := err != nil || (a.work.Failed != nil && a.work.Failed(v))
+	r.value, r.err = v, err
+	failed := err != nil || (r.work.Failed != nil && r.work.Failed(v))
 
-	if failed && len(f.attempts) > 1 {
-		f.drop(a, context.Canceled)
-		a.failed = true
+	if failed && len(f.runs) > 1 {
+		f.drop(r, context.Canceled)
+		r.failed = true
 		f.wake()
 		return
 	}
 
 	if !failed {
-		g.noteAnswer(a)
+		g.noteAnswer(r)
 	}
 	g.forget(key, f)
-	f.deliver(a)
+	f.deliver(r)
 }
 
-// deliver gives the waiters the result of an attempt, and ends the other one.
-func (f *flight[V]) deliver(winner *attempt[V]) {
-	for _, a := range f.attempts {
-		if a != winner {
-			a.cancel(ErrOvertaken)
+// deliver gives the waiters the result of a run, and ends the other one.
+func (f *flight[V]) deliver(winner *run[V]) {
+	for _, r := range f.runs {
+		if r != winner {
+			r.cancel(ErrOvertaken)
 		}
 	}
 
-	f.attempts = nil
+	f.runs = nil
 	f.result = winner
 	f.wake()
 }

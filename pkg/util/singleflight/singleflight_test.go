@@ -15,7 +15,7 @@ const never = time.Hour
 
 var errRefused = errors.New("refused")
 
-// caller arrives at a second. Its own attempt would take some time, and then return the caller's name or an error.
+// caller arrives at a second. Its own run would take some time, and then return the caller's name or an error.
 type caller struct {
 	name         string
 	at           int
@@ -24,7 +24,7 @@ type caller struct {
 	leaves       int  // at this second, if not zero
 }
 
-// play returns what each caller gets and when, and which attempts were overtaken.
+// play returns what each caller gets and when, and which runs were overtaken.
 func play(callers []caller, adjust func(*singleflight.Work[string])) string {
 	var group singleflight.Group[bool, string]
 	began := time.Now()
@@ -80,13 +80,13 @@ func play(callers []caller, adjust func(*singleflight.Work[string])) string {
 		story += <-result
 	}
 	story += "| "
-	for attempt := range overtaken {
-		story += attempt
+	for run := range overtaken {
+		story += run
 	}
 	return story
 }
 
-func TestSecondAttempt(t *testing.T) {
+func TestSecondRun(t *testing.T) {
 	responds := func(w *singleflight.Work[string]) { w.Responds = func(time.Time) bool { return true } }
 	silent := func(*singleflight.Work[string]) {}
 	lost := caller{name: "a", takes: never}
@@ -96,7 +96,7 @@ func TestSecondAttempt(t *testing.T) {
 		adjust  func(*singleflight.Work[string])
 		want    string
 	}{
-		"a young attempt is shared": {[]caller{{name: "a", takes: 9 * time.Second}, {name: "b", at: 4}}, responds,
+		"a young run is shared": {[]caller{{name: "a", takes: 9 * time.Second}, {name: "b", at: 4}}, responds,
 			"a@9 a(shared)@9 | "},
 		"a source that answers nothing gets no second request": {[]caller{lost, {name: "b", at: 60}}, silent,
 			"a@3600 a(shared)@3600 | "},
@@ -112,7 +112,7 @@ func TestSecondAttempt(t *testing.T) {
 		"the newer gives way": {
 			[]caller{lost, {name: "b", at: 6, takes: never}, {name: "c", at: 16, takes: time.Second}}, responds,
 			"c(shared)@17 c(shared)@17 c@17 | b@16 a@17 "},
-		"a second attempt gets twice the time": {
+		"a second run gets twice the time": {
 			[]caller{lost, {name: "b", at: 6, takes: 10 * time.Second}, {name: "c", at: 15}}, responds,
 			"b(shared)@16 b@16 b(shared)@16 | a@16 "},
 		"retries do not prolong a wait": {
@@ -131,7 +131,7 @@ func TestSecondAttempt(t *testing.T) {
 	}
 }
 
-func TestAttemptThatOutlastsItsCallers(t *testing.T) {
+func TestRunThatOutlastsItsCallers(t *testing.T) {
 	for _, c := range []struct {
 		anew, sends bool
 		want        string

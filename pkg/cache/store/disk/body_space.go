@@ -57,7 +57,7 @@ func (w *diskWriter) runJobs(jobs []*diskJob, prepareErr error) {
 			job.err = job.do(w)
 		}
 		job.finished.Store(true)
-		w.queue.markBusy()
+		w.queue.markWorking()
 	}
 }
 
@@ -208,7 +208,7 @@ func (w *diskWriter) longBodies() (long longFiles) {
 		if !ok || !name.isBody() {
 			continue
 		}
-		w.queue.markBusy()
+		w.queue.markWorking()
 
 		path := w.folder.recordPath(name)
 		if name.isUnfinished() && isUnlocked(path) {

@@ -292,7 +292,7 @@ func (d *Store) await(ctx context.Context, patience time.Duration, done func() b
 			return true
 		}
 
-		left := patience - d.queue.stalledFor()
+		left := patience - d.queue.stuckFor()
 		if left <= 0 {
 			return false
 		}

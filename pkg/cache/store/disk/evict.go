@@ -119,7 +119,7 @@ func (w *diskWriter) count(shard int) {
 
 	future := time.Now().Add(time.Hour).UnixNano()
 	err := w.folder.list(shard, func(name fileName, usage fileUsage) {
-		w.queue.markBusy()
+		w.queue.markWorking()
 		counted.entries++
 		counted.bytes += usage.bytes
 
@@ -154,7 +154,7 @@ func (f diskFolder) touch(name fileName) {
 func (w *diskWriter) recordUses() {
 	for _, name := range w.uses.take() {
 		w.folder.touch(name)
-		w.queue.markBusy()
+		w.queue.markWorking()
 	}
 }
 

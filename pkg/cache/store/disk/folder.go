@@ -146,7 +146,7 @@ func (f diskFolder) hasShards() bool {
 	return false
 }
 
-// openFile is os.OpenFile without the attempt to poll the file. It does not follow a link or wait for a named pipe.
+// openFile is os.OpenFile without the try to poll the file. It does not follow a link or wait for a named pipe.
 func openFile(path string, flags int) (*os.File, error) {
 	for {
 		fd, err := unix.Open(path, flags|unix.O_CLOEXEC|unix.O_NOFOLLOW|unix.O_NONBLOCK, 0o644)

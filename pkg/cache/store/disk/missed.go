@@ -172,7 +172,7 @@ func (w *diskWriter) catchUp() {
 		write.until = w.config.Now().Add(left)
 
 		w.queue.addMissed(key, write, version)
-		w.queue.markBusy()
+		w.queue.markWorking()
 	}
 }
 

@@ -72,10 +72,10 @@ func (f *nameFilter) has(name fileName) bool {
 // diskQueue holds the changes that the files do not show yet. A file is never read while it has such a change. A write
 // can be dropped or fail, and then becomes a removal. A removal stays until it succeeds.
 type diskQueue struct {
-	wake      chan struct{} // capacity 1
-	busySince atomic.Int64  // time of the writer's last progress since began; 0 while it is idle
-	versions  [1 << 12]atomic.Uint32
-	missed    missedKeys
+	wake       chan struct{} // capacity 1
+	progressAt atomic.Int64  // time of the writer's last progress since began; 0 while it is idle
+	versions   [1 << 12]atomic.Uint32
+	missed     missedKeys
 
 	mu       sync.RWMutex // guards the fields below
 	closed   bool
@@ -150,7 +150,7 @@ func (q *diskQueue) addJob(job *diskJob) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	if q.closed || q.stalledFor() > diskPatience {
+	if q.closed || q.stuckFor() > diskPatience {
 		return false
 	}
 	q.jobs = append(q.jobs, job)
@@ -393,13 +393,13 @@ func (q *diskQueue) advance(served uint64) {
 	q.advanced = make(chan struct{})
 }
 
-// markBusy notes that the writer is working and does not hang.
-func (q *diskQueue) markBusy() { q.busySince.Store(int64(time.Since(began)) | 1) }
+// markWorking notes that the writer is working and does not hang.
+func (q *diskQueue) markWorking() { q.progressAt.Store(int64(time.Since(began)) | 1) }
 
-func (q *diskQueue) markIdle() { q.busySince.Store(0) }
+func (q *diskQueue) markIdle() { q.progressAt.Store(0) }
 
-func (q *diskQueue) stalledFor() time.Duration {
-	since := q.busySince.Load()
+func (q *diskQueue) stuckFor() time.Duration {
+	since := q.progressAt.Load()
 	if since == 0 {
 		return 0
 	}

@@ -102,7 +102,7 @@ func (d *Store) Failure() error {
 	switch {
 	case failure != nil:
 		return *failure
-	case d.queue.stalledFor() > diskPatience:
+	case d.queue.stuckFor() > diskPatience:
 		return errDiskHangs
 	}
 	return nil

@@ -112,13 +112,13 @@ func (w *diskWriter) hasChanges() bool { return !w.queue.empty() || w.mayCatchUp
 
 // step performs one batch and a little upkeep. It reports whether work remains.
 func (w *diskWriter) step() (more bool) {
-	w.queue.markBusy()
+	w.queue.markWorking()
 	w.catchUp()
 
 	writes, removals := w.queue.next()
 	for _, write := range writes {
 		write.record = write.encode()
-		w.queue.markBusy()
+		w.queue.markWorking()
 	}
 	w.recordUses()
 	jobs := w.queue.takeJobs()
@@ -293,7 +293,7 @@ func (w *diskWriter) storeAll(writes []*diskWrite, prepareErr error) {
 		}
 
 		w.queue.finishWrite(write, err, w.config.KeepOlder)
-		w.queue.markBusy()
+		w.queue.markWorking()
 	}
 }
 
@@ -349,7 +349,7 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 
 // remove reports whether the record is gone. Its long body goes with it.
 func (w *diskWriter) remove(name fileName) bool {
-	defer w.queue.markBusy()
+	defer w.queue.markWorking()
 	delete(w.unfinished, name)
 
 	path := w.folder.recordPath(name)
@@ -416,7 +416,7 @@ func (w *diskWriter) sweep() {
 
 		removed := true
 		err := w.folder.list(shard, func(name fileName, _ fileUsage) {
-			w.queue.markBusy()
+			w.queue.markWorking()
 			if removed && filter.has(name) {
 				removed = w.remove(name)
 			}

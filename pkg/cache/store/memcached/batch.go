@@ -72,7 +72,7 @@ func (s *server) getBatched(ctx context.Context, name string) (*memcache.Item, e
 			return nil, errCanceled
 		case <-timer.C:
 			if s.leave(l) || again {
-				return nil, errBusy
+				return nil, errAllInUse
 			}
 			timer.Reset(2 * s.client.Timeout) // the batch is in flight and has its own timeout
 		}

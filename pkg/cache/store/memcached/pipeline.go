@@ -106,8 +106,8 @@ func (p *pipeline) roundTrip(ctx context.Context, commands []command) (results [
 	}
 
 	// A server refuses a long item before it has read it, so the sending may not be over.
-	stalled := time.AfterFunc(p.timeout, func() { conn.Close() })
-	defer stalled.Stop()
+	cutOff := time.AfterFunc(p.timeout, func() { conn.Close() })
+	defer cutOff.Stop()
 
 	err = <-sent
 	if err != nil {

@@ -26,7 +26,7 @@ const (
 
 // These errors do not count against a server's health.
 var (
-	errBusy      = errors.New("store: all connections to memcached are in use")
+	errAllInUse  = errors.New("store: all connections to memcached are in use")
 	errCanceled  = errors.New("store: request canceled")
 	errTooLarge  = errors.New("store: item is too large for memcached")
 	errNoRoom    = errors.New("store: memcached is full and eviction is disabled")
@@ -177,7 +177,7 @@ func (s *server) acquire(ctx context.Context) error {
 	case s.slots <- struct{}{}:
 		return nil
 	case <-timer.C:
-		return errBusy
+		return errAllInUse
 	case <-ctx.Done():
 		return errCanceled
 	}

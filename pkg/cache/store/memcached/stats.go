@@ -18,9 +18,9 @@ type Stats struct {
 
 	Errors   uint64 // failed requests: Timeouts, connection errors and protocol errors
 	Timeouts uint64 // requests and dials that timed out
-	Unasked  uint64 // skipped operations: Open, Busy, or out of time
+	Unasked  uint64 // skipped operations: Open, AllInUse, or out of time
 	Open     uint64 // skipped because a circuit breaker was open
-	Busy     uint64 // skipped because all connections were in use
+	AllInUse uint64 `json:"Busy"` // skipped because all connections were in use
 	Foreign  uint64 // unusable records: Torn, Versions, corrupt, or written by another program
 	Torn     uint64 // records with missing chunks
 	Versions uint64 // records in another format version
@@ -57,7 +57,7 @@ type Bucket struct {
 type counters struct {
 	hits, misses, stores       atomic.Uint64
 	errs, timeouts             atomic.Uint64
-	unasked, open, busy        atomic.Uint64
+	unasked, open, allInUse    atomic.Uint64
 	foreign, torn, versions    atomic.Uint64
 	tooLarge, refused, dropped atomic.Uint64
 }
@@ -69,9 +69,9 @@ func (c *counters) count(err error) {
 		c.tooLarge.Add(1)
 	case errors.Is(err, errNoRoom):
 		c.refused.Add(1)
-	case errors.Is(err, errBusy):
+	case errors.Is(err, errAllInUse):
 		c.unasked.Add(1)
-		c.busy.Add(1)
+		c.allInUse.Add(1)
 	case errors.Is(err, gobreaker.ErrOpenState), errors.Is(err, gobreaker.ErrTooManyRequests):
 		c.unasked.Add(1)
 		c.open.Add(1)
@@ -98,7 +98,7 @@ func (m *Store) Stats() Stats {
 	st := Stats{
 		Hits: m.hits.Load(), Misses: m.misses.Load(), Stores: m.stores.Load(),
 		Errors: m.errs.Load(), Timeouts: m.timeouts.Load(),
-		Unasked: m.unasked.Load(), Open: m.open.Load(), Busy: m.busy.Load(),
+		Unasked: m.unasked.Load(), Open: m.open.Load(), AllInUse: m.allInUse.Load(),
 		Foreign: m.foreign.Load(), Torn: m.torn.Load(), Versions: m.versions.Load(),
 		TooLarge: m.tooLarge.Load(), Refused: m.refused.Load(), Dropped: m.dropped.Load(),
 	}

@@ -145,7 +145,7 @@ func explainOther(v *status.Visit) string {
 		return "The operators send " + r.ruled + " to " + name + "."
 	case r.from == "":
 		return "Your location is unknown, and the default region is " + name + "."
-	case r.fasterIsBusy:
+	case r.fasterIsLoaded:
 		return name + " is less busy."
 	}
 	return name + " is faster from " + r.from + "."
@@ -163,7 +163,7 @@ func explainRouting(v *status.Visit) Reason {
 		text = "Your location is unknown, so the default region serves you."
 	case r.from == "":
 		text = "Your location is unknown, so the region that you reached serves you."
-	case r.fasterIsBusy:
+	case r.fasterIsLoaded:
 		text = "The fastest region from " + r.from + " is busy, so this one serves you."
 	default:
 		fastest := "is the fastest region from "
@@ -180,10 +180,10 @@ func explainRouting(v *status.Visit) Reason {
 
 // comparison tells how the region that routing prefers compares with the others.
 type comparison struct {
-	from         string // the visitor's city or country; "" if unknown
-	ruled        string // whom a rule sends there, if speed alone would not
-	fasterIsDown bool
-	fasterIsBusy bool
+	from           string // the visitor's city or country; "" if unknown
+	ruled          string // whom a rule sends there, if speed alone would not
+	fasterIsDown   bool
+	fasterIsLoaded bool
 }
 
 func compareRegions(v *status.Visit) (r comparison) {
@@ -213,7 +213,7 @@ func compareRegions(v *status.Visit) (r comparison) {
 		case best.Rule != "" || c.Excluded:
 			isRuled = true
 		default:
-			r.fasterIsBusy = true
+			r.fasterIsLoaded = true
 		}
 	}
 

@@ -108,7 +108,7 @@ func (v *View) readEvents() {
 
 	for _, e := range slices.Backward(r.Events) {
 		switch {
-		case e.Kind == status.Stalled:
+		case e.Kind == status.StoodStill:
 			text := "This server in " + v.Label(e.Region).Name + " stood still for " + e.To + "."
 			c.stories = append(c.stories, &story{Time: e.Time, Text: text})
 		case e.Kind == status.UpstreamState:

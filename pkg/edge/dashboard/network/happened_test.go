@@ -51,7 +51,7 @@ func TestOneStoryForOneCause(t *testing.T) {
 		"a hold": {[]status.Event{lost, asia(status.State, status.Held, ""), back},
 			[]string{"Asia Pacific went down.", "Asia Pacific answered again, and was held back.",
 				"Asia Pacific came back after 6 minutes."}},
-		"a stall": {[]status.Event{node(status.Stalled, "europe-1", 0, "15 seconds", "")},
+		"a stall": {[]status.Event{node(status.StoodStill, "europe-1", 0, "15 seconds", "")},
 			[]string{"This server in Europe stood still for 15 seconds."}},
 		"a new region": {[]status.Event{asia(status.State, "unreachable", "asia is a new region; it is unreachable"), back},
 			[]string{"Asia Pacific joined the network."}},

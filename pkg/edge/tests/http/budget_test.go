@@ -73,14 +73,14 @@ func TestLongResponsesShareOneBudget(t *testing.T) {
 	}
 }
 
-// stalledClient takes no byte of its response until resume is closed.
-type stalledClient struct {
+// stuckClient takes no byte of its response until resume is closed.
+type stuckClient struct {
 	*httptest.ResponseRecorder
 	resume   <-chan struct{}
 	received int
 }
 
-func (c *stalledClient) Write(b []byte) (int, error) {
+func (c *stuckClient) Write(b []byte) (int, error) {
 	<-c.resume
 	c.received += len(b)
 	return len(b), nil
@@ -109,7 +109,7 @@ func TestLongHitsOnDiskShareTheBudget(t *testing.T) {
 		resume := make(chan struct{})
 		for range clients {
 			running.Go(func() {
-				c := &stalledClient{ResponseRecorder: httptest.NewRecorder(), resume: resume}
+				c := &stuckClient{ResponseRecorder: httptest.NewRecorder(), resume: resume}
 				e.ServeHTTP(c, benchRequest("/long"))
 
 				if status := c.Header().Get("Cache-Status"); c.received != size || !strings.Contains(status, "; hit") {

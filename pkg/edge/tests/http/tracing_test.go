@@ -74,9 +74,9 @@ func TestTracingOfCollapsedAndBackgroundFetches(t *testing.T) {
 			clients.Go(func() { edgetest.CacheStatus(e) })
 		}
 		clients.Wait()
-		attempt := findSpan(t, spans, "client GET:", "url.full=http://a.test/thing/x", "source=origin", "status_code=200")
+		try := findSpan(t, spans, "client GET:", "url.full=http://a.test/thing/x", "source=origin", "status_code=200")
 		waiter := findSpan(t, spans, "server GET /thing/{id}:", "cache.collapsed=true", "cache.result=uri-miss")
-		if links := waiter.Links(); len(links) != 1 || !links[0].SpanContext.Equal(attempt.Parent()) {
+		if links := waiter.Links(); len(links) != 1 || !links[0].SpanContext.Equal(try.Parent()) {
 			t.Errorf("the waiter links to %v, want the request that fetched", links)
 		}
 
@@ -85,8 +85,8 @@ func TestTracingOfCollapsedAndBackgroundFetches(t *testing.T) {
 		edgetest.CacheStatus(e)
 		time.Sleep(2 * time.Second)
 		hit := findSpan(t, spans, "server", "cache.result=hit", "cache.tier=memory", "stale-while-revalidate")
-		background, attempt := findSpan(t, spans, "internal revalidate:"), findSpan(t, spans, "client GET:")
-		if !background.Parent().Equal(hit.SpanContext()) || !attempt.Parent().Equal(background.SpanContext()) {
+		background, try := findSpan(t, spans, "internal revalidate:"), findSpan(t, spans, "client GET:")
+		if !background.Parent().Equal(hit.SpanContext()) || !try.Parent().Equal(background.SpanContext()) {
 			t.Error("the revalidation is not below the stale hit")
 		}
 		if count := len(spans.Started()); count != 3 {

@@ -57,7 +57,7 @@ func newTestSite(t *testing.T) *testSite {
 	at.User = url.UserPassword("user", "secret")
 
 	s.Site = &Site{
-		URL: at, Client: &sitefetch.Client{Attempts: 1}, Cache: t.TempDir(),
+		URL: at, Client: &sitefetch.Client{Tries: 1}, Cache: t.TempDir(),
 		Progress: func(p load.Progress) { s.last = p },
 		Note:     func(format string, args ...any) { s.notes += fmt.Sprintf(format+"\n", args...) },
 	}

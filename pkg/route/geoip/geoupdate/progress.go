@@ -15,14 +15,14 @@ const progressVersion = 1
 // Status describes the updates of a database. It holds no credentials.
 type Status struct {
 	Source    string    `json:"source"`
-	Attempted time.Time `json:"attempted,omitzero"`
+	Tried     time.Time `json:"attempted,omitzero"`
 	Succeeded time.Time `json:"succeeded,omitzero"` // the database was downloaded, or found to be current
 	Next      time.Time `json:"next,omitzero"`
-	Failures  int       `json:"failures"` // attempts in a row
+	Failures  int       `json:"failures"` // tries in a row
 	Error     string    `json:"error,omitempty"`
 }
 
-// Warnings describes the last attempt if it failed.
+// Warnings describes the last try if it failed.
 func (s Status) Warnings() []string {
 	if s.Failures == 0 {
 		return nil
@@ -37,7 +37,7 @@ type progress struct {
 	Version int `json:"version"`
 	Status
 	Setting   string     `json:"setting"`           // hash of the source that Status is about
-	Running   bool       `json:"running,omitempty"` // an attempt has begun and not ended
+	Running   bool       `json:"running,omitempty"` // a try has begun and not ended
 	Installed downloaded `json:"installed,omitzero"`
 }
 

@@ -69,7 +69,7 @@ func New(cfg Config) *Updater {
 	return u
 }
 
-// Status describes the last attempt and the next.
+// Status describes the last try and the next.
 func (u *Updater) Status() Status { return *u.status.Load() }
 
 // Wake makes Run look for a new database at once.
@@ -108,14 +108,14 @@ func (u *Updater) due(now time.Time) bool {
 	return !now.Before(u.progress.Next) || fileLost || clockWentBack
 }
 
-// update makes one attempt, if it is forced or still due once this process has the lock.
+// update makes one try, if it is forced or still due once this process has the lock.
 func (u *Updater) update(ctx context.Context, forced bool) {
 	defer u.publish()
 
 	lock, err := lockFile(ctx, u.cfg.Database+".lock")
 	if err != nil {
 		if ctx.Err() == nil {
-			u.progress.Attempted, u.unsaved = time.Now(), true
+			u.progress.Tried, u.unsaved = time.Now(), true
 			u.fail(fmt.Errorf("the database's folder cannot be written: %w", err), time.Now())
 		}
 		return
@@ -128,10 +128,10 @@ func (u *Updater) update(ctx context.Context, forced bool) {
 	}
 
 	before := u.progress
-	u.progress.Attempted, u.progress.Running = time.Now(), true
+	u.progress.Tried, u.progress.Running = time.Now(), true
 	u.save()
 
-	err = u.fetchNewest(ctx, u.progress.Attempted)
+	err = u.fetchNewest(ctx, u.progress.Tried)
 	u.progress.Running = false
 	switch {
 	case err == nil:
@@ -154,7 +154,7 @@ func (u *Updater) catchUp() {
 	u.progress = readProgress(u.cfg.Source, u.cfg.Database)
 	if u.progress.Running { // as a failure, it keeps a node that crashes again and again from flooding the source
 		u.progress.Running = false
-		u.fail(errors.New("the process was killed meanwhile"), u.progress.Attempted)
+		u.fail(errors.New("the process was killed meanwhile"), u.progress.Tried)
 		u.save()
 	}
 }

@@ -192,9 +192,9 @@ func TestScheduleSurvivesRestarts(t *testing.T) {
 		runBriefly(fixedFile).expect(t, "JP", 0)
 		server.expect(t, fixedFile)
 
-		// A process was killed during an attempt.
+		// A process was killed during a try.
 		killed := readProgress(runBriefly(fixedFile).cfg.Source, file)
-		killed.Running, killed.Attempted, killed.Next = true, time.Now(), time.Time{}
+		killed.Running, killed.Tried, killed.Next = true, time.Now(), time.Time{}
 		must(t, killed.write(file))
 		runBriefly(fixedFile).expect(t, "JP", 1)
 		server.expect(t)

@@ -17,8 +17,8 @@ const (
 	// MaxWait is the time after which a request goes ahead out of turn.
 	MaxWait = 10 * time.Second
 
-	// stallTime is the least time without a response after which a client's requests count as slow, not as queued.
-	stallTime = time.Second
+	// slowAfter is the least time without a response after which a client's requests count as slow, not as queued.
+	slowAfter = time.Second
 )
 
 // ErrFull means that a client has [MaxWaiting] requests in its queue.
@@ -95,7 +95,7 @@ func (g *Gate) wait(ctx context.Context, w *waiter) error {
 
 	for w.place != nil {
 		released, releasedInNetwork := a.released, a.network.released
-		timer := time.NewTimer(min(max(stallTime, 2*g.capacity.baseline), time.Until(deadline)))
+		timer := time.NewTimer(min(max(slowAfter, 2*g.capacity.baseline), time.Until(deadline)))
 
 		g.mu.Unlock()
 		select {

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	maxAttempts = 3
+	maxTries    = 3
 	warnEvery   = 10 * time.Minute
 	maxResponse = 64 << 10
 )
@@ -120,21 +120,21 @@ func (c *client) upload(ctx context.Context, batch []*tracepb.ResourceSpans) err
 		w.Close()
 		body = compressed.Bytes()
 	}
-	for attempt, backoff := 1, 500*time.Millisecond; ; attempt, backoff = attempt+1, 2*backoff {
+	for try, backoff := 1, 500*time.Millisecond; ; try, backoff = try+1, 2*backoff {
 		retry, after, err := c.post(ctx, body)
-		if !retry || attempt == maxAttempts || c.retrying.Err() != nil {
+		if !retry || try == maxTries || c.retrying.Err() != nil {
 			return err
 		}
 		select {
 		case <-time.After(max(after, backoff+rand.N(backoff))):
-		case <-c.retrying.Done(): // one last attempt
+		case <-c.retrying.Done(): // one last try
 		case <-ctx.Done():
 			return err
 		}
 	}
 }
 
-// post makes one attempt. It reports whether OTLP allows a retry, and the delay that the collector requested.
+// post makes one try. It reports whether OTLP allows a retry, and the delay that the collector requested.
 func (c *client) post(ctx context.Context, body []byte) (retry bool, after time.Duration, err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.Endpoint, bytes.NewReader(body))
 	if err != nil {

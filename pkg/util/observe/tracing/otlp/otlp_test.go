@@ -155,16 +155,16 @@ func TestRetries(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			c := newClient(&options{Settings: tracing.Settings{Endpoint: "http://c.test", Headers: http.Header{}}},
 				slog.New(slog.DiscardHandler))
-			attempts, began := 0, time.Now()
+			tries, began := 0, time.Now()
 			c.http.Transport = roundTripper(func(*http.Request) (*http.Response, error) {
-				attempts++
-				return &http.Response{StatusCode: want.statuses[attempts-1], Body: http.NoBody,
+				tries++
+				return &http.Response{StatusCode: want.statuses[tries-1], Body: http.NoBody,
 					Header: http.Header{"Retry-After": {"5"}, "Location": {"/other"}}}, nil
 			})
 			c.UploadTraces(t.Context(), batch)
-			if attempts != len(want.statuses) || c.sent.Load() != want.sent || c.failed.Load() != 1-want.sent ||
-				time.Since(began) != time.Duration(attempts-1)*5*time.Second {
-				t.Errorf("%v: %d attempts in %v, %d spans sent", want, attempts, time.Since(began), c.sent.Load())
+			if tries != len(want.statuses) || c.sent.Load() != want.sent || c.failed.Load() != 1-want.sent ||
+				time.Since(began) != time.Duration(tries-1)*5*time.Second {
+				t.Errorf("%v: %d attempts in %v, %d spans sent", want, tries, time.Since(began), c.sent.Load())
 			}
 		})
 	}

@@ -35,7 +35,7 @@ func uneven() func(*http.Request) (*http.Response, error) {
 	}
 }
 
-func TestBusyOriginGetsFewExtraProbes(t *testing.T) {
+func TestLateOriginGetsFewExtraProbes(t *testing.T) {
 	const period = time.Minute
 	targets := classesOfOrigin()
 
@@ -45,10 +45,10 @@ func TestBusyOriginGetsFewExtraProbes(t *testing.T) {
 
 		f.net.set("o", uneven())
 		synctest.Sleep(period)
-		busy := f.net.count("o") - calm
+		late := f.net.count("o") - calm
 
-		if busy > calm*13/10 {
-			t.Errorf("%d probes of the busy origin, %d before", busy, calm)
+		if late > calm*13/10 {
+			t.Errorf("%d probes of the late origin, %d before", late, calm)
 		}
 
 		for id, status := range f.View().Status {
@@ -59,7 +59,7 @@ func TestBusyOriginGetsFewExtraProbes(t *testing.T) {
 	}, targets...)
 }
 
-func TestBusyOriginHangs(t *testing.T) {
+func TestLateOriginHangs(t *testing.T) {
 	targets := classesOfOrigin()
 
 	run(t, Config{}, func(f *fixture) {

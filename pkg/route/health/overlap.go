@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// busyFor is how long an origin counts as busy after a late response.
-const busyFor = time.Second
+// noOverlapFor is how long an origin's probes do not overlap after a late response.
+const noOverlapFor = time.Second
 
 // server identifies the server behind a target. An origin has a target for each endpoint class.
 type server struct {
@@ -23,9 +23,9 @@ func serverOf(t Target) server {
 	return server{address: u.Host, host: t.Host}
 }
 
-// noteBusy marks all targets of an origin as busy if got is a late response. Such an origin does not hang, so
-// overlapping probes would only add to its load. The caller holds h.mu.
-func (h *Health) noteBusy(t *target, got result, now time.Time) {
+// noteLateResponse keeps an origin's probes from overlapping if got is a late response. Such an origin does not hang,
+// so overlapping probes would only add to its load. The caller holds h.mu.
+func (h *Health) noteLateResponse(t *target, got result, now time.Time) {
 	usual := pace{maxTimeout: h.conf.Timeout, assumedRTT: t.rtt}
 	respondedLate := got.outcome == succeeded && got.took > usual.lateAfter()
 	if t.Kind != Origin || !respondedLate {
@@ -34,7 +34,7 @@ func (h *Health) noteBusy(t *target, got result, now time.Time) {
 
 	for _, other := range h.targets {
 		if other.server == t.server {
-			other.busyUntil = now.Add(busyFor)
+			other.noOverlapUntil = now.Add(noOverlapFor)
 		}
 	}
 }

@@ -11,12 +11,12 @@ import (
 
 // A node that wakes up takes the others for down until it has probed them. Its events tell of its own outage, and only
 // of those others that last.
-func TestStalledNodeReportsItsOwnOutage(t *testing.T) {
-	const stalled = "europe-1 stood still for 15 seconds"
+func TestNodeThatStoodStillReportsItsOwnOutage(t *testing.T) {
+	const stoodStill = "europe-1 stood still for 15 seconds"
 
 	for afterwards, want := range map[string][]string{
-		"serving":     {stalled},
-		"unreachable": {"asia is unreachable: x", stalled},
+		"serving":     {stoodStill},
+		"unreachable": {"asia is unreachable: x", stoodStill},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n, freeze := newNetwork(), make(chan time.Duration, 1)

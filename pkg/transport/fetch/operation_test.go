@@ -50,12 +50,12 @@ func TestOnlyARepeatableRequestGoesToSeveralRegions(t *testing.T) {
 	})
 }
 
-func TestLoneAttemptUsesTheCallersGoroutine(t *testing.T) {
+func TestLoneTryUsesTheCallersGoroutine(t *testing.T) {
 	for name, kinds := range map[string][]Kind{"one origin": {Origin}, "two siblings": {Sibling, Sibling}} {
 		onStage(t, name, func(t *testing.T, s *stage) {
 			checksStack := func(r *http.Request) (*http.Response, error) {
 				if !strings.Contains(string(debug.Stack()), "(*Client).Do(") {
-					t.Error("the attempt has a goroutine of its own")
+					t.Error("the try has a goroutine of its own")
 				}
 				return respondsAfter(0, 200)(r)
 			}
@@ -69,14 +69,14 @@ func TestLoneAttemptUsesTheCallersGoroutine(t *testing.T) {
 	}
 }
 
-func TestEachAttemptIsAnnounced(t *testing.T) {
-	onStage(t, "two attempts", func(t *testing.T, s *stage) {
+func TestEachTryIsAnnounced(t *testing.T) {
+	onStage(t, "two tries", func(t *testing.T, s *stage) {
 		count := 0
 		s.sending = func(Kind, string) { count++ }
 
 		s.do(repeatable(), s.origin("a", respondsAfter(ms, 503)), s.origin("b", respondsAfter(ms, 200)))
 		if count != 2 {
-			t.Errorf("%d attempts were announced, want 2", count)
+			t.Errorf("%d tries were announced, want 2", count)
 		}
 	})
 }
@@ -163,7 +163,7 @@ func TestWhatAFailureTellsTheCaller(t *testing.T) {
 
 			end := s.do(c.req, source)
 			got := flags{end.failure.Unsent, end.failure.Unsafe, end.failure.Unusable, end.failure.Late}
-			if len(end.failure.Attempts) != 1 || got != c.want {
+			if len(end.failure.Tries) != 1 || got != c.want {
 				t.Errorf("got %+v (%v), want %+v", got, end.err, c.want)
 			}
 		})
@@ -208,7 +208,7 @@ func TestTotalTimeout(t *testing.T) {
 }
 
 func TestWhatHealthChecksLearn(t *testing.T) {
-	onStage(t, "not of an attempt that they cancelled", func(t *testing.T, s *stage) {
+	onStage(t, "not of a try that they cancelled", func(t *testing.T, s *stage) {
 		a := s.source(Sibling, "a", neverResponds())
 		a.Up = downAfter(t, time.Second)
 
@@ -230,8 +230,8 @@ func TestWhatHealthChecksLearn(t *testing.T) {
 
 	onStage(t, "of a success, with its status", func(t *testing.T, s *stage) {
 		end := s.expect("a", 0, repeatable(), s.origin("a", respondsAfter(0, 404)))
-		if s.reported(nil) != 1 || end.answer.Attempts[0].Status != 404 {
-			t.Errorf("got %d reports, and the attempts %+v", s.reported(nil), end.answer.Attempts)
+		if s.reported(nil) != 1 || end.answer.Tries[0].Status != 404 {
+			t.Errorf("got %d reports, and the tries %+v", s.reported(nil), end.answer.Tries)
 		}
 	})
 }

@@ -1,4 +1,4 @@
-package stalledclient
+package stuckclient
 
 import (
 	"net/http"

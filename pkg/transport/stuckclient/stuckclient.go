@@ -1,4 +1,4 @@
-// Package stalledclient drops clients that stop reading.
+// Package stuckclient drops clients that stop reading.
 //
 // # Decisions
 //
@@ -9,7 +9,7 @@
 // paused although it reads.
 //
 // HTTP/2 and HTTP/3 clients can pause one stream through flow control. Their writes are timed in small pieces.
-package stalledclient
+package stuckclient
 
 import (
 	"cmp"
@@ -113,7 +113,7 @@ func (w *Watcher) stateChanged(c net.Conn, state http.ConnState) {
 	}
 }
 
-// Run drops stalled connections until ctx is done.
+// Run drops stuck connections until ctx is done.
 func (w *Watcher) Run(ctx context.Context) error {
 	for {
 		select {

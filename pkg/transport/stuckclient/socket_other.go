@@ -1,6 +1,6 @@
 //go:build !linux
 
-package stalledclient
+package stuckclient
 
 import "syscall"
 

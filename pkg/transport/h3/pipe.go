@@ -16,18 +16,18 @@ import (
 	"mirrornet/pkg/util/wake"
 )
 
-// A link is a pair of Unix sockets that carries packets to an older process. Each message holds the client's address
+// A pipe is a pair of Unix sockets that carries packets to an older process. Each message holds the client's address
 // and the control data, each after one byte of length, and then the packet. The older process sends a single message
 // in the other direction, when it has stopped reading the UDP socket.
 const (
-	linkVersion    = "1"
+	pipeVersion    = "1"
 	maxMessageSize = 2048
-	linkBuffer     = 4 << 20
+	pipeBuffer     = 4 << 20
 )
 
-// LinkKind returns the kind of the links that servers on address pass to their successors.
-func LinkKind(address net.Addr) string {
-	return "http3/" + linkVersion + " " + address.String()
+// PipeKind returns the kind of the pipes that servers on address pass to their successors.
+func PipeKind(address net.Addr) string {
+	return "http3/" + pipeVersion + " " + address.String()
 }
 
 func appendMessage(b []byte, m *ipv4.Message) []byte {
@@ -63,7 +63,7 @@ func cutField(b []byte) (field, rest []byte, ok bool) {
 	return b[1:end], b[end:], true
 }
 
-// An inbox is the end of a link at which this process receives its packets after a handover.
+// An inbox is the end of a pipe at which this process receives its packets after a handover.
 type inbox struct {
 	*net.UnixConn
 	orphaned context.Context // ends when no newer process is left
@@ -78,7 +78,7 @@ func newInbox(conn *net.UnixConn) *inbox {
 	return in
 }
 
-// SetReadDeadline also interrupts a read that waits after the end of the link.
+// SetReadDeadline also interrupts a read that waits after the end of the pipe.
 func (in *inbox) SetReadDeadline(t time.Time) error {
 	err := in.UnixConn.SetReadDeadline(t)
 	wake.Signal(in.wake)
@@ -106,26 +106,26 @@ func (in *inbox) ReadBatch(batch []ipv4.Message, _ int) (int, error) {
 
 // A predecessor is an older process that may still have connections.
 type predecessor struct {
-	link     sockets.Link
+	pipe     sockets.Pipe
 	raw      syscall.RawConn
 	tag      tag
 	released context.Context // ends when the process no longer reads the UDP socket
 }
 
-// watchPredecessor closes the link when its process ends, so that later processes do not inherit it.
-func watchPredecessor(link sockets.Link) *predecessor {
+// watchPredecessor closes the pipe when its process ends, so that later processes do not inherit it.
+func watchPredecessor(pipe sockets.Pipe) *predecessor {
 	released, release := context.WithCancel(context.Background())
-	p := &predecessor{link: link, released: released}
-	p.raw, _ = link.Conn.SyscallConn() // fails only for a nil connection
+	p := &predecessor{pipe: pipe, released: released}
+	p.raw, _ = pipe.Conn.SyscallConn() // fails only for a nil connection
 
-	name, _ := hex.DecodeString(link.Name)
+	name, _ := hex.DecodeString(pipe.Name)
 	copy(p.tag[:], name)
 
 	go func() {
-		defer link.Conn.Close()
+		defer pipe.Conn.Close()
 
 		for {
-			_, err := link.Conn.Read(make([]byte, 1))
+			_, err := pipe.Conn.Read(make([]byte, 1))
 			release()
 			if err != nil {
 				return
@@ -135,7 +135,7 @@ func watchPredecessor(link sockets.Link) *predecessor {
 	return p
 }
 
-// send reports false if the process has ended. If the link is full, it drops the message: a stalled process must not
+// send reports false if the process has ended. If the pipe is full, it drops the message: a stuck process must not
 // delay the clients of this one.
 func (p *predecessor) send(message []byte) bool {
 	var failure error
