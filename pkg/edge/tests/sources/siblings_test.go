@@ -298,3 +298,22 @@ func TestStaleOfASibling(t *testing.T) {
 		})
 	}
 }
+
+// A node without a catalogue cannot tell a query of its store from a client's batch.
+func TestQueryOfANeighbourReachesNoOrigin(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Publish(edgetest.TwoClassCatalogue())
+		n.Origin("a", new(delayedOrigin).ServeHTTP)
+		other := n.Origin("b", new(delayedOrigin).ServeHTTP)
+		n.Edge("europe-2", rig.Origins("b"), rig.NoCatalogue)
+		e := n.Edge("europe-1", rig.Origins("a"))
+
+		// A batch from another region is fetched here, whichever node owns it.
+		w := e.Do(http.MethodPost, "/thing", `{"ids":["x","y"]}`, "Content-Type", "application/json",
+			"Cdn-Loop", `mirrornet; node="asia-1"`)
+		if queries := n.Server("europe-2").Count(); w.Status != http.StatusOK || queries != 1 || other.Count() != 0 {
+			t.Errorf("got %v after %d queries and %d requests at the neighbour's origin, want 200 after 1 and 0", w, queries,
+				other.Count())
+		}
+	})
+}
