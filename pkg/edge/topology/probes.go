@@ -73,10 +73,13 @@ func (tr *Tracker) canariesOf(s fetch.Source) []apispec.Canary {
 
 // Report passes the result of a real request to health checks and metrics.
 func (tr *Tracker) Report(try fetch.Try) {
-	id := NodeID(try.Source.Name)
+	var id string
 	if try.Source.Kind == fetch.Origin {
 		id = "origin " + try.Source.Name
+	} else {
+		id = NodeID(try.Source.Name)
 	}
+
 	foreign, isForeign := errors.AsType[*provenance.Foreign](try.Err)
 
 	result := "error"
