@@ -36,7 +36,7 @@ func (m *miss) siblingToAsk(responseIs sharing) (node fetch.Source, ok bool) {
 		return fetch.Source{}, false
 	}
 
-	// This node's origins are down, but a sibling has one that works. That sibling helps even if its cache cannot.
+	// This node's origins are down or busy, but a sibling has one that works. It helps even if its cache cannot.
 	deputy, hasDeputy := m.Snapshot.Deputy(m.class, m.OwnerKey())
 	if hasDeputy {
 		return deputy, true

@@ -67,12 +67,18 @@ func (snap *Snapshot) Stores(key string) (sources []fetch.Source) {
 	return sources
 }
 
-// Deputy returns the key's owner among the siblings that have an origin, if this node has none.
+// Deputy returns the key's owner among the siblings that have an origin, if this node has none. A busy origin counts as
+// none, because its sign of life may be no more than a response to the poll of its catalogue.
 func (snap *Snapshot) Deputy(class, key string) (s fetch.Source, ok bool) {
-	if able := snap.withOrigin(snap.Nodes[snap.Self], class); snap.Down && len(able) > 0 {
-		return snap.nodeSource(able[ownerAmong(able, key)], fetch.Sibling)
+	if !snap.ownOrigins().None {
+		return s, false
 	}
-	return s, false
+
+	able := snap.withOrigin(snap.Nodes[snap.Self], class)
+	if len(able) == 0 {
+		return s, false
+	}
+	return snap.nodeSource(able[ownerAmong(able, key)], fetch.Sibling)
 }
 
 // withOrigin returns the nodes that claim a working origin for the class.

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
@@ -314,6 +315,31 @@ func TestQueryOfANeighbourReachesNoOrigin(t *testing.T) {
 		if queries := n.Server("europe-2").Count(); w.Status != http.StatusOK || queries != 1 || other.Count() != 0 {
 			t.Errorf("got %v after %d queries and %d requests at the neighbour's origin, want 200 after 1 and 0", w, queries,
 				other.Count())
+		}
+	})
+}
+
+// The first node's origin fails every probe and every client, but still sends its catalogue. So it counts as busy, and
+// not as down.
+func TestSiblingStandsInForABusyOrigin(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		a := startDelayedOrigins(n, 0, nil, nodeOf("europe-1", "a"), nodeOf("europe-2", "b"))
+		n.Server("a").Handle(func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.URL.Path == apispec.WellKnown:
+				a.ServeHTTP(w, r)
+			case rig.IsRoutine(r):
+				rig.Hang(w, r)
+			default:
+				w.WriteHeader(http.StatusServiceUnavailable)
+			}
+		})
+		time.Sleep(15 * time.Second)
+
+		ownKey := edgetest.OwnedBy(t, n, "europe-1")
+		for range 20 {
+			expect(t, n.Node("europe-1"), http.StatusOK, time.Second, http.MethodGet, ownKey(), "")
+			time.Sleep(500 * time.Millisecond)
 		}
 	})
 }
