@@ -44,7 +44,7 @@
 //
 //	field        the origins                                         a client without a stale copy
 //	Down         are all unreachable                                 waits for them only briefly
-//	Busy         are all unreachable, but one shows signs of life    tries other nodes' origins, then waits; Down is false
+//	Busy         are all unreachable, but one shows signs of life    tries other origins first; Down is false
 //	Slow         respond, but slowly                                 tries a region with faster origins first
 //	LostClasses  respond, but none serves these classes of endpoint  tries the other regions first
 //	OnlyPartial  that are reachable all lack some databases          may need another region, after a 421

@@ -23,7 +23,7 @@ func TestSourcesOfARequestThatIsSentOnce(t *testing.T) {
 	}{
 		{"a working origin", healthy, nil, []string{"main", "europe-1"}},
 		{"a slow origin", healthy, []change{slow}, []string{"main", "europe-1"}},
-		{"a busy origin", healthy, []change{busy}, []string{"main", "europe-1"}},
+		{"a busy origin", healthy, []change{busy}, []string{"main", "asia-2", "europe-1"}},
 		{"a lost class", healthy, []change{classLost}, []string{"europe-1", "main"}},
 		{"a published folder has no retry", scene{origins: []sceneOrigin{publisher}}, nil, []string{"publisher"}},
 
