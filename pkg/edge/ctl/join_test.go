@@ -31,7 +31,7 @@ func (inviter) Members() []netip.AddrPort { return nil }
 func (inviter) Forgotten(string) bool     { return false }
 func (inviter) Removed(region.Name) bool  { return false }
 func (inviter) GossipKeys() [][]byte      { return [][]byte{invitersKey} }
-func (inviter) Busy() error               { return nil }
+func (inviter) Frozen() error             { return nil }
 
 func (inviter) Offer(name region.Name) (invite.Offer, error) {
 	return invite.Offer{Inviter: "europe-1", Region: name, Label: "lab", Encrypted: true,

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// releasedPast has the fields that versions before 0.4.0 read from a record or a report.
+// releasedPast has the fields that every released version reads from a record or a report.
 type releasedPast struct {
 	Version  int       `json:"version"`
 	Replaced []edition `json:"replaced"`
