@@ -72,3 +72,17 @@ func FuzzReports(f *testing.F) {
 		}
 	})
 }
+
+// The other process of a handover may be the latest release.
+func TestNamesInHandoverMessages(t *testing.T) {
+	messages := struct {
+		Offer  offer
+		Result result
+	}{offer{Pipes: []offeredPipe{{Kind: "k", Name: "n"}}}, result{Pipes: []string{"k"}, Reports: true}}
+
+	const want = `{"Offer":{"Sockets":null,"State":null,"Links":[{"Kind":"k","Name":"n"}]},` +
+		`"Result":{"Error":"","Links":["k"],"Reports":true}}`
+	if got, err := json.Marshal(messages); string(got) != want {
+		t.Errorf("got %s, %v; want %s", got, err, want)
+	}
+}
