@@ -103,10 +103,21 @@ export function entrezNote({byMatch, lacksEntrez}, species) {
   return `${cause} Use the genes’ symbols or stable IDs instead.`;
 }
 
+// xrefsNote returns a sentence if the server says that missed IDs may be among the cross-references that it lacks.
+function xrefsNote({byMatch, lacksXrefs}, species) {
+  const missed = byMatch.get('not_found') ?? [];
+  if (!lacksXrefs || missed.length === 0) return '';
+
+  return (
+    `This server lacks cross-references of ${species.display_name}, so a synonym or another database’s ID can be ` +
+    'right and still not be found. Use the genes’ current symbols or stable IDs instead.'
+  );
+}
+
 /** warningsOn returns a paragraph for each sign that a list is not what its owner thinks. See sumUp. */
 export function warningsOn(summary, species) {
   const {byMatch, inOtherCase} = summary;
-  const sentences = [entrezNote(summary, species)].filter(Boolean);
+  const sentences = [entrezNote(summary, species) || xrefsNote(summary, species)].filter(Boolean);
 
   // The symbols of mouse and human mostly differ only in their case.
   const symbols = byMatch.get('symbol')?.length ?? 0;

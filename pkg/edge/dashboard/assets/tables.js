@@ -9,7 +9,7 @@ import {offerText} from './sheets.js';
 import {chooseSpecies} from './species.js';
 import {Guard} from './spreadsheet.js';
 import {fillForm, readForm, suggest} from './tables-form.js';
-import {mayBeEntrezID, rowsOf, sumUp} from './tables-ids.js';
+import {rowsOf, sumUp} from './tables-ids.js';
 import {conversionReport, emptyColumns, entrezNote, fastaPreview, sheet, warningsOn} from './tables-result.js';
 import {appendedFile, plainFile, plainWorkbook} from './tables-save.js';
 
@@ -280,12 +280,8 @@ async function firstRecords(call, signal) {
 }
 
 // summaryCall asks for the rows that tell what becomes of each ID. For FASTA, the transcripts tell it without bases.
-function summaryCall({table, call, likely}) {
+function summaryCall({table, call}) {
   const wanted = ['gene_id', 'gene_name'];
-
-  // If nobody could load Entrez IDs for a genome, only a response with their column tells that they are missing.
-  if (table !== 'xrefs' && likely.some(mayBeEntrezID)) wanted.push('entrez_id');
-
   const columns = wanted.filter((name) => !isUnloaded(species.name, columnKinds[name])).join(',');
   if (table !== 'sequences') return asRows(call, {columns, raw: null});
 
@@ -300,9 +296,11 @@ async function summaryOf(choice, signal) {
   if (lastSummary?.key !== key) {
     const response = await send(call, {signal});
     const missing = response.headers.get('Ensembl-Missing')?.split(/,\s*/) ?? [];
-    const lacksEntrez = missing.includes(columnKinds.entrez_id) || isUnloaded(species.name, columnKinds.entrez_id);
+    const lacksXrefs = missing.some((kind) => kind.startsWith('xrefs'));
+    const lacksEntrez =
+      missing.some((kind) => /^xrefs(:entrezgene)?$/i.test(kind)) || isUnloaded(species.name, columnKinds.entrez_id);
 
-    lastSummary = {key, summary: {...(await sumUp(rowsOf(response))), lacksEntrez}};
+    lastSummary = {key, summary: {...(await sumUp(rowsOf(response))), lacksXrefs, lacksEntrez}};
   }
   return lastSummary.summary;
 }

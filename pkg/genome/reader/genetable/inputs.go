@@ -38,6 +38,27 @@ func (ex *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase 
 	return w.flush(ctx)
 }
 
+// LacksAny reports whether [Export.ForInputs] would not find one of some inputs. It stops soon after the first such.
+func (ex *Export) LacksAny(ctx context.Context, inputs []string) (bool, error) {
+	names, err := newResolver(ctx, ex, inputs, "")
+	if err != nil {
+		return false, err
+	}
+
+	for group := range groupsOf(inputs) {
+		if err := group.resolve(ctx, names); err != nil {
+			return false, err
+		}
+
+		for _, r := range group.chosen() {
+			if r.result.match == "" {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
+}
+
 // inputWriter collects the selections of inputs until they fill a page. One input may fill many pages.
 type inputWriter struct {
 	*loader

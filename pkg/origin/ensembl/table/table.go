@@ -193,6 +193,9 @@ func (t *table) handle(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+	if err := r.traceMissingXrefs(ctx, c); err != nil {
+		return ensembl.Answer{}, err
+	}
 
 	return ensembl.Answer{
 		Stream: &ensembl.Stream{Length: -1, Write: r.write},

@@ -73,6 +73,9 @@ func DataOf(name string) ensembl.Data {
 	return datakind.Xrefs
 }
 
+// IsEnsemblID reports whether a name has the form of Ensembl's stable IDs, which no cross-references would add.
+func IsEnsemblID(name string) bool { return ensemblIDs.form.MatchString(name) }
+
 // Symbol is like [Name] for a name that can only be a gene's symbol.
 func Symbol(ctx context.Context, core *genomedb.Database, name string) (*ensembl.Error, error) {
 	return symbols.explain(ctx, core, name)
