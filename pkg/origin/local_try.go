@@ -78,10 +78,12 @@ func (t *localTry) before(ctx context.Context, call *ensembl.Call) (err error) {
 		return t.ruling
 	}
 
-	// strict=1 refuses a result with a warning. That helps only if a later request may get a better one.
-	if t.failure != 0 || !coverage.IsStrict(t.call) {
-		call.Missing = lists.SortedSet(slices.Concat(t.gap.Lacking, t.lacked))
-		call.StandsIn = t.failure != 0 || t.wouldBeMisread()
+	call.Missing = lists.SortedSet(slices.Concat(t.gap.Lacking, t.lacked))
+	call.StandsIn = t.failure != 0 || t.wouldBeMisread()
+
+	// The same request gets the whole response after the outage, so a strict client is told to try again.
+	if t.failure != 0 && len(call.Missing) > 0 && coverage.IsStrict(t.call) {
+		return t.decline()
 	}
 
 	// A request that names one of the lab's own variants must stay here, and only the handler can tell whether it does.

@@ -66,15 +66,21 @@ func (v *Variant) Warn(code WarningCode, format string, args ...any) {
 }
 
 // AllWarnings returns the warnings of an annotated variant, and those that all results share. If strict, it returns
-// the first as an error.
+// the first as an error, unless there is only [DataMissing].
 func (v *Variant) AllWarnings(shared Warnings, strict bool) (Warnings, error) {
 	list := v.Warnings
 	for _, w := range shared {
 		list = list.With(w)
 	}
 
-	if strict && len(list) > 0 {
-		return nil, strictError(v.Input, list)
+	if !strict {
+		return list, nil
+	}
+
+	// Missing data says nothing against the input, and would make a server that forwards nothing refuse all of them.
+	faults := slices.DeleteFunc(slices.Clone(list), func(w Warning) bool { return w.Code == DataMissing })
+	if len(faults) > 0 {
+		return nil, strictError(v.Input, faults)
 	}
 	return list, nil
 }
