@@ -17,7 +17,7 @@ const frequencyColumns = [
 ];
 
 /** knownPanels returns the panels about the known variants in a prediction of /vep. */
-export function knownPanels(species, {call, results, omitsKnown, omitsLocal}, alleles) {
+export function knownPanels(species, {call, results, omitsKnown, uncovered, omitsLocal}, alleles) {
   const colocated = results.flatMap((result) => objects(result.colocated_variants));
   const known = [...new Map(colocated.map((v) => [sentence(v.id), v])).values()];
 
@@ -26,6 +26,7 @@ export function knownPanels(species, {call, results, omitsKnown, omitsLocal}, al
     if (omitsLocal) p.note('This list is the upstream server’s. It leaves out the variants of this server’s files.');
 
     if (known.length > 0) return [knownTable(species, known), ...cachedFrequencies(alleles)];
+    if (uncovered) throw notLoaded(`Known variants on sequence ${uncovered}`, species);
     if (omitsKnown || !(await hasVariants(species))) throw notLoaded('Known variants and their frequencies', species);
     return notice(`No known variant on ${omitsLocal ? 'the upstream' : 'this'} server has these alleles.`);
   }

@@ -101,7 +101,7 @@ function asVCF(notation) {
   return {endpoint: 'vep_region_post', params: {...options, species: species.name}, body: {variants}};
 }
 
-// predict resolves to {call, results, omitsKnown, omitsLocal, release}.
+// predict resolves to {call, results, omitsKnown, uncovered, omitsLocal, release}.
 async function predict(p) {
   const call = callOf(subject);
   if (/^rs\d+$/i.test(subject) && refuses(call, 'variant-ids')) throw lacksIDs();
@@ -129,8 +129,13 @@ async function run(p, plainCall, call = withMANE(plainCall)) {
 
   const results = objects(response).filter((result) => text(result.seq_region_name));
   const hasKnown = results.some((result) => objects(result.colocated_variants).length > 0);
-  const omitsKnown = omits(received, 'variation') && !hasKnown;
-  return {call, results, omitsKnown, omitsLocal: omits(received, 'local-variants'), release: releaseIn(received)};
+  const lacksAll = omits(received, 'variation');
+
+  // The server's files may leave out just this chromosome. Then only the result tells.
+  const uncovered = lacksAll ? '' : text(results.find((result) => result.colocated_variants === null)?.seq_region_name);
+  const omitsKnown = (lacksAll || uncovered !== '') && !hasKnown;
+  const omitsLocal = omits(received, 'local-variants');
+  return {call, results, omitsKnown, uncovered, omitsLocal, release: releaseIn(received)};
 }
 
 function lacksIDs() {

@@ -153,6 +153,16 @@ func (s *Store) ChunksOn(ctx context.Context, on *assembly.Sequence, start, end 
 	return chunks, err
 }
 
+// Covers reports whether any file has a record on a sequence.
+func (s *Store) Covers(ctx context.Context, on *assembly.Sequence) (bool, error) {
+	type key int64
+
+	return genomedb.Cached(ctx, s.db, key(on.ID), func(ctx context.Context) (bool, int64, error) {
+		chunks, err := s.chunks(ctx, `SELECT chunk_id FROM {vcf_chunk} WHERE seq_region_id = ? LIMIT 1`, on.ID)
+		return len(chunks) > 0, 0, err
+	})
+}
+
 // Each calls each for the variants that touch an interval, ordered by start. An insertion touches both flanking
 // bases. No query is open during a call.
 func (s *Store) Each(ctx context.Context, on *assembly.Sequence, start, end int64, each func(*Variant) error) error {

@@ -113,7 +113,8 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 		"vcf, tsv, xlsx, ndjson or appended, optionally with .gz (default: by the name of the output)")
 	f.BoolVar(&cfg.raw, "raw", false,
 		"add no apostrophe to cells of TSV that a spreadsheet would run as a formula")
-	f.BoolVarP(&cfg.quiet, "quiet", "q", false, "print no progress, and a summary only if there are warnings or errors")
+	f.BoolVarP(&cfg.quiet, "quiet", "q", false,
+		"print no progress, and a summary only if it has warnings, errors or missing data")
 	cfg.source.VEP.Add(f)
 	f.Lookup("vep-cache").Usage = "folder with caches of Ensembl's VEP, such as homo_sapiens/115_GRCh38; they are " +
 		"preferred to the databases"
@@ -246,6 +247,7 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 
 	var common atomic.Int64
 	cfg.fileOptions.CommonLines = &common
+	cfg.fileOptions.Gaps = new(vep.GapReport)
 	cfg.fileOptions.Assembly = new(vep.AssemblyCensus)
 	cfg.fileOptions.Command = cfg.vepLine.Command()
 	cfg.fileOptions.Unmet = func() []string { return cfg.unmet }
@@ -298,6 +300,9 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 		return err
 	}
 
+	if err := report.remarkOnGaps(ctx, cfg.fileOptions.Gaps); err != nil {
+		return err
+	}
 	report.print(species, data.Genome.Data(), cfg.unmet)
 	if err := report.checkSuccess(cfg.options.strict(), cfg.notWrittenNote()); err != nil {
 		return fmt.Errorf("%s: %w", in.name, err)

@@ -54,7 +54,7 @@ func (o *requestOptions) add(f *pflag.FlagSet) {
 	for _, p := range o.declared {
 		usage := strings.ToLower(p.Description[:1]) + p.Description[1:]
 		if p.Type == apispec.Boolean {
-			f.Bool(p.Name, false, usage)
+			f.Bool(p.Name, p.Default == "1", usage)
 		} else {
 			f.String(p.Name, "", usage)
 		}
@@ -75,6 +75,8 @@ func (o *requestOptions) given() url.Values {
 			query.Set(p.Name, f.Value.String())
 		case f.Value.String() == "true":
 			query.Set(p.Name, "1")
+		case p.Default == "1":
+			query.Set(p.Name, "0")
 		}
 	}
 

@@ -44,6 +44,7 @@ type summary struct {
 	codes map[string]*codeCount
 
 	remarks []string // about how the input was read and the output was written
+	gaps    []string // about the sequences that lack data; even a quiet summary has them
 	offer   string   // the advice to choose other columns, if the input is a table
 }
 
@@ -114,7 +115,7 @@ func (s *summary) note(n ensembl.Notice) {
 // print prints the summary. data is the kind of the genome's data, and unmet has the warnings about flags.
 func (s *summary) print(species *genomedb.Species, data string, unmet []string) {
 	isClean := len(s.codes)+len(unmet) == 0
-	if s.quiet && isClean {
+	if s.quiet && isClean && len(s.gaps) == 0 {
 		return
 	}
 
@@ -124,7 +125,7 @@ func (s *summary) print(species *genomedb.Species, data string, unmet []string) 
 	if data == apispec.SampleData {
 		fmt.Fprintln(s.w, "This is the sample genome. Its sequences and positions are invented.")
 	}
-	for _, sentence := range s.remarks {
+	for _, sentence := range slices.Concat(s.remarks, s.gaps) {
 		fmt.Fprintln(s.w, sentence)
 	}
 	s.printTables()

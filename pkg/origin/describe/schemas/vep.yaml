@@ -104,7 +104,7 @@ schemas:
       minimised: 1 if the alleles were trimmed to the bases that differ.
       colocated_variants:
         description: Known variants at the same position. It is absent for a novel variant, and null if the server
-          cannot tell, because it lacks Ensembl's known variants.
+          cannot tell, because it lacks the known variants of that place. known_variants=0 leaves it out.
         type: [array, "null"]
         items: {$ref: ColocatedVariant}
       transcript_consequences: Consequences for each allele and each transcript that overlaps the variant or is near it.

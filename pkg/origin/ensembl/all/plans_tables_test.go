@@ -69,6 +69,7 @@ var allowedScans = []allowedScan{
 	{query: `FROM \{gene\} ORDER BY gene_id LIMIT 500\)`, step: ".gene"},
 	{query: `FROM \{variation_feature\} ORDER BY variation_feature_id LIMIT 1$`},
 	{query: `FROM \{vcf_name\} ORDER BY name_key LIMIT 1$`},
+	{query: `FROM \{vcf_chunk\} WHERE seq_region_id = \? LIMIT 1$`, step: "(seq_region_id=?)"},
 	{query: `^SELECT MIN\(translation_md5_id\) FROM \{translation_md5\}$`, step: "SEARCH"},
 	{query: `^WITH RECURSIVE seen`, step: "SEARCH o USING COVERING INDEX"},
 

@@ -60,6 +60,8 @@ type FileOptions struct {
 	GuardedCells *atomic.Int64
 	// Tables, if set, is told what the score tables give.
 	Tables *TableReport
+	// Gaps, if set, is told which sequences lack known variants or frequencies.
+	Gaps *GapReport
 }
 
 // AssemblyCensus judges the assembly of an input by all its lines.

@@ -9,8 +9,10 @@ import (
 	"mirrornet/pkg/genome/reader/annotation/database"
 	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/genome/reader/genetable"
+	"mirrornet/pkg/genome/reader/vcfstore"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/shared/datakind"
+	"mirrornet/pkg/origin/ensembl/vep/source"
 	"mirrornet/pkg/protocol/apispec"
 )
 
@@ -19,23 +21,47 @@ import (
 // describeKnown tells the stages what the request's source has of known variants and their frequencies.
 func (req *request) describeKnown(ctx context.Context, c ensembl.Call) (err error) {
 	data := &req.data
-	hasColumns := c.Format == apispec.VCF || c.Format == apispec.TSV
+	data.Known = req.knownState(c)
 
-	var hasKnown bool
 	if data.Cache != nil {
-		hasKnown, data.Populations = data.Cache.Info().Variants, data.Cache.Info().Columns
-	} else {
-		_, hasKnown = data.Species.Database("variation")
+		data.Populations = data.Cache.Info().Columns
 	}
 
-	// A lab's own variants do not replace those that the upstream server has told the client until it failed.
-	lacksUpstreams := c.StandsIn && slices.Contains(c.Missing, string(datakind.Variation))
-	data.LacksKnown = lacksUpstreams || (!hasKnown && datakind.EnsemblHasVariants(data.Species))
-
+	hasColumns := c.Format == apispec.VCF || c.Format == apispec.TSV
 	if databases, isDatabases := data.Source.(*database.Source); isDatabases && hasColumns {
 		data.Populations, err = databases.Populations(ctx)
 	}
 	return err
+}
+
+// knownState decides where colocated_variants is null.
+func (req *request) knownState(c ensembl.Call) source.KnownState {
+	variation, hasKnown := req.data.Species.Database("variation")
+	isFromFiles := vcfstore.Holds(variation)
+	if req.data.Cache != nil {
+		hasKnown, isFromFiles = req.data.Cache.Info().Variants, false
+	}
+
+	switch {
+	case req.omitsKnown:
+		return source.KnownOmitted
+
+	// A lab's own variants do not replace those that the upstream server has told the client until it failed.
+	case c.StandsIn && slices.Contains(c.Missing, string(datakind.Variation)):
+		return source.KnownLacking
+
+	// Nobody has more, so a variant without a match is novel.
+	case !datakind.EnsemblHasVariants(req.data.Species):
+		return source.KnownComplete
+
+	case !hasKnown:
+		return source.KnownLacking
+
+	// Projects publish a file for each chromosome, and a user may load only some.
+	case isFromFiles:
+		return source.KnownBySequence
+	}
+	return source.KnownComplete
 }
 
 // checkGencodeFilter refuses a filter that no transcript can pass, because every variant would be intergenic.

@@ -21,6 +21,7 @@ type options struct {
 	annotate   annotate.Options
 	output     output.Options
 	local      FileOptions
+	omitsKnown bool
 }
 
 func readOptions(c ensembl.Call) (o options, err error) {
@@ -48,6 +49,11 @@ func readOptions(c ensembl.Call) (o options, err error) {
 		GenePhenotype: o.local.GenePhenotype, HGVSg: o.local.HGVSg, EmptyField: o.local.EmptyField,
 		RefAllele: o.local.RefAllele, MostSevere: o.local.MostSevere, Summary: o.local.Summary, Command: o.local.Command,
 		Filtered: a.CodingOnly || a.NoIntergenic,
+	}
+
+	o.omitsKnown = !batch.DefaultFlag(c, knownParam.Name)
+	if o.omitsKnown && o.local.FilterCommon {
+		return o, ensembl.BadRequest("--filter_common needs known variants; remove --known-variants=false")
 	}
 
 	for _, pair := range [][2]string{{"refseq", "gencode_basic"}, {"refseq", "merged"},

@@ -236,12 +236,11 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 	}
 
 	on := func(name string) bool { return batch.Flag(c, name) }
-	_, inBody := c.Body["failed"]
 	wanted := request{data: source.Data{SpeciesData: species}, options: options{
 		collection: annotation.Merged,
 		filter:     source.Filter{Basic: on("gencode_basic"), Primary: on("gencode_primary")},
 		input:      input.Options{Minimal: on("minimal"), Strict: on("strict"), AmbiguousHGVS: true, NamesOnly: true},
-		annotate:   annotate.Options{Failed: on("failed") || (!inBody && !c.Query.Has("failed"))},
+		annotate:   annotate.Options{Failed: batch.DefaultFlag(c, "failed")},
 	}}
 	wanted.input.EitherOrder = on(input.EitherOrderParam)
 	if err := wanted.acceptOwnAssembly(ctx, c); err != nil {

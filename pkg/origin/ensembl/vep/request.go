@@ -74,6 +74,8 @@ func (m *module) readRequest(ctx context.Context, c ensembl.Call, s source.Speci
 	if err := req.describeKnown(ctx, c); err != nil {
 		return nil, err
 	}
+	o.local.Gaps.start(req)
+
 	if err := req.refuseFalseScores(ctx); err != nil {
 		return nil, err
 	}

@@ -29,7 +29,11 @@ func (m *module) uses(c ensembl.Call) ensembl.Uses {
 	}
 
 	u.Consulted = append(u.Consulted, datakind.Exons, datakind.Xrefs)
-	u.Added = append(u.Added, datakind.Variation, datakind.Frequencies, datakind.Regulation)
+	u.Added = append(u.Added, datakind.Regulation)
+	if !o.omitsKnown { // the variation database is consulted all the same, for SIFT and PolyPhen
+		u.Added = append(u.Added, datakind.Variation, datakind.Frequencies)
+	}
+
 	u.NameIf(o.filter.Basic, datakind.GencodeBasic)
 	u.NameIf(o.filter.Primary, datakind.GencodePrimary)
 	u.NameIf(o.collection != annotation.Ensembl, datakind.OtherFeatures)

@@ -56,6 +56,8 @@ var (
 		"seems to be of another", "GRCh37")
 	eitherOrderParam = spec.Flag(input.EitherOrderParam, "Either allele may be the reference allele, as in a GWAS list. "+
 		"The one that the genome has becomes it")
+	knownParam = apispec.Param{Name: "known_variants", In: apispec.InQuery, Type: apispec.Boolean, Default: "1",
+		Description: "Report known variants. Turn it off to leave out colocated_variants, which is null without their data"}
 
 	params = []apispec.Param{
 		spec.Flag("Blosum62", "Include the BLOSUM62 score of an amino acid substitution"),
@@ -77,6 +79,7 @@ var (
 		spec.Flag("gencode_basic", "Use only GENCODE Basic transcripts"),
 		spec.Flag("gencode_primary", "Use only GENCODE Primary transcripts"),
 		spec.Flag("hgvs", "Include HGVS notation for transcripts and proteins"),
+		knownParam,
 		spec.Flag("mane", "Include MANE Select and MANE Plus Clinical annotations"),
 		spec.Flag("merged", "Use both Ensembl and RefSeq transcripts"),
 		spec.Flag("minimal", "Trim each allele to its minimal representation"),

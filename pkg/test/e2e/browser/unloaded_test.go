@@ -23,6 +23,12 @@ func TestUnloadedData(t *testing.T) {
 		p.lacks("/?variant=rs1", "summary")
 		p.lacks("/?variant=1-105-C-A", "known")
 		p.lacksEntrezIDs()
+
+		p.follow("/?page=tables")
+		p.shows("main tbody", "ABC1")
+		annotatePage{page: p.page}.upload("genes.txt", []byte("ABC1\nNM_004333\n"))
+		p.shows("#preview", "lacks cross-references")
+		p.review("tables-no-xrefs")
 	})
 
 	withVariants := c.loadOneGene(t, folder, "variants/", "--variants", "known.vcf")
@@ -34,6 +40,15 @@ func TestUnloadedData(t *testing.T) {
 
 		p.lacks("/?variant=rs1", "phenotypes", "frequencies")
 		p.shows("#known", "rs1")
+
+		// The file has no record on MT, so a variant there need not be novel.
+		p.lacks("/?variant=MT-1-A-C", "known")
+		p.shows("[data-evidence=not-loaded]", "Not loaded")
+
+		p.follow("/?page=annotate")
+		annotatePage{page: p.page}.drop("two.vcf", vcfColumns+"\n1\t105\t.\tC\tA\t.\t.\t.\nMT\t1\t.\tA\tC\t.\t.\t.\n")
+		p.shows("#table", "rs1")
+		p.shows("#table", "intergenic")
 	})
 
 	t.Run("own genome", func(t *testing.T) {
@@ -87,7 +102,7 @@ func (c *chromium) loadOneGene(t *testing.T, folder, name string, flags ...strin
 	flank := strings.Repeat("ACGT", 25)
 
 	for file, content := range map[string]string{
-		"genome.fa": ">1\n" + flank + "ATG" + strings.Repeat("GCT", 28) + "TAA" + flank + "\n",
+		"genome.fa": ">1\n" + flank + "ATG" + strings.Repeat("GCT", 28) + "TAA" + flank + "\n>MT\n" + flank + "\n",
 		"genes.gtf": "1\tlab\texon\t91\t200\t.\t+\t.\t" + attributes + "1\tlab\tCDS\t101\t190\t.\t+\t0\t" + attributes,
 		"known.vcf": "##fileformat=VCFv4.2\n" + vcfColumns + "\n1\t105\trs1\tC\tA\t.\t.\t.\n",
 

@@ -52,6 +52,7 @@ func batchKinds(t *testing.T, g *genomedb.Registry) []batchKind {
 			"(seq_region_start + 70) FROM {gene} JOIN {seq_region} USING (seq_region_id) ORDER BY 1"), masks},
 		{"/variation/human", "ids", variants, "pops=1 phenotypes=1 genotypes=1 population_genotypes=1 genotyping_chips=1"},
 		{"/vep/human/id", "ids", variants, "hgvs=1 pick=1 minimal=1 distance=9 distance=x vcf_string=1 failed=1 CADD=1 " +
+			"known_variants=0 known_variants=1 known_variants= " +
 			"Blosum62=1 NMD=1 ga4gh_vrs=1 HGVS=1 LoF=0 transcript_id=a,b pick_order=rank per_gene=1"},
 	}
 }

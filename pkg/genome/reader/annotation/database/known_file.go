@@ -58,6 +58,16 @@ func (p preparedTranscripts) WithID(ctx context.Context, id string) (*effect.Pre
 	return nil, "", err
 }
 
+// FilesOmit reports whether the known variants come from VCF files, and none of those has a record on a sequence.
+func (s *Source) FilesOmit(ctx context.Context, on *assembly.Sequence) (bool, error) {
+	if !vcfstore.Holds(s.known) {
+		return false, nil
+	}
+
+	isCovered, err := vcfstore.Of(s.known, s.assembly).Covers(ctx, on)
+	return !isCovered, err
+}
+
 // knownInVCF returns the known variants of a VCF file that touch an interval. It parses no others, because the file may
 // have hundreds between two variants of a person.
 func (s *Source) knownInVCF(ctx context.Context, sequence string, start, end int) ([]annotation.Known, error) {

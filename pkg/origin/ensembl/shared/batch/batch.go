@@ -22,6 +22,13 @@ func Flag(c ensembl.Call, name string) bool {
 	return v != "" && v != "0"
 }
 
+// DefaultFlag is [Flag] for an option that is on by default.
+func DefaultFlag(c ensembl.Call, name string) bool {
+	_, inBody := c.Body[name]
+	isGiven := inBody || c.Query.Has(name)
+	return !isGiven || Flag(c, name)
+}
+
 // List returns the elements of the body field name, each converted by [Text]. ok is false if the field is absent. If
 // the field is not a list or has more than limit elements, List returns a 400 error.
 func List(c ensembl.Call, name string, limit int) (items []string, ok bool, err error) {

@@ -270,6 +270,7 @@ type Options struct {
 	Order  []criterion
 
 	CodingOnly, NoIntergenic bool
-	CommonLines              *atomic.Int64 // if set, it counts the lines that DropCommon leaves out
+	CommonLines              *atomic.Int64      // if set, it counts the lines that DropCommon leaves out
+	Filtered                 *FilteredSequences // if set, it is told what DropCommon judges
 	RefAllele                bool
 }

@@ -32,7 +32,7 @@ func HasAlleles(k *annotation.Known) bool { return strings.Contains(k.Alleles, "
 
 // searchesKnown reports whether v can have known variants.
 func searchesKnown(data *source.Data, v *variant.Variant) bool {
-	if v.Structural || len(v.Each) == 0 {
+	if v.Structural || len(v.Each) == 0 || data.Known == source.KnownOmitted {
 		return false
 	}
 	databases, ok := data.Source.(*database.Source)

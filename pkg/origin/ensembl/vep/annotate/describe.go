@@ -55,7 +55,12 @@ func (an *Annotator) describeVariant(ctx context.Context, v *variant.Variant, al
 
 	an.warnOfTranscripts(v, all)
 
-	res.LacksKnown = an.Data.LacksKnown || v.LacksKnown
+	lacksKnown, err := an.Data.LacksKnown(ctx, v.On)
+	if err != nil {
+		return err
+	}
+
+	res.LacksKnown = lacksKnown || v.LacksKnown
 	res.Known, err = an.knownVariants(ctx, v.WithoutStructural(), an.Genome)
 	return err
 }

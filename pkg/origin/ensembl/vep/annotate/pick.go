@@ -1,14 +1,12 @@
 package annotate
 
 import (
-	"context"
 	"slices"
 	"strconv"
 	"strings"
 
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/vep/result"
-	"mirrornet/pkg/origin/ensembl/vep/variant"
 	"mirrornet/pkg/util/boolean"
 )
 
@@ -190,32 +188,6 @@ func valueOf(c *result.Consequence, by criterion) int {
 		return unless(t.CCDS != "")
 	}
 	return unless(strings.EqualFold(t.Collection, name)) // ensembl, refseq
-}
-
-// commonFrequency is the lowest frequency of a common allele.
-const commonFrequency = 0.01
-
-// DropCommon removes the common alleles of some variants, and returns the variants that still have an allele.
-func (an *Annotator) DropCommon(ctx context.Context, variants []*variant.Variant) (kept []*variant.Variant, err error) {
-	for _, v := range variants {
-		an.Genome.Reset(ctx, an.Data.Source, v.On.Name)
-		known, err := an.knownVariants(ctx, v, an.Genome)
-		if err != nil {
-			return nil, err
-		}
-
-		v.Each = slices.DeleteFunc(v.Each, func(a *variant.Allele) bool {
-			return slices.ContainsFunc(known, func(k result.Colocated) bool { return k.GlobalFrequency(a) >= commonFrequency })
-		})
-		if len(v.Each) > 0 || len(known) == 0 {
-			kept = append(kept, v)
-		}
-	}
-
-	if len(kept) == 0 && an.Options.CommonLines != nil {
-		an.Options.CommonLines.Add(1)
-	}
-	return kept, nil
 }
 
 // filter removes the consequences that CodingOnly and NoIntergenic exclude.

@@ -36,6 +36,7 @@ func (o *Options) columns(data *source.Data) []column {
 	if data.Cache != nil {
 		known, regulation = data.Cache.Info().Variants, data.Cache.Info().Regulation
 	}
+	showsKnown := known && data.Known != source.KnownOmitted // empty columns would make every variant look rare
 	refSeq := data.Collection != annotation.Ensembl
 
 	own := slices.Concat(o.basicColumns(),
@@ -61,8 +62,8 @@ func (o *Options) columns(data *source.Data) []column {
 		when(o.MiRNA, column{"miRNA", ofExon, appendMicroRNA}),
 		when(o.HGVS, column{"HGVS_OFFSET", ofOffset, func(b []byte, r *row) []byte { return appendNonZero(b, r.offset) }}),
 		when(o.HGVSg, column{"HGVSg", ofAllele, func(b []byte, r *row) []byte { return append(b, r.hgvsg...) }}),
-		when(known, knownColumns(data.Populations)...),
-		when(hasCohort, frequencyColumn(vcffreq.Cohort)),
+		when(showsKnown, knownColumns(data.Populations)...),
+		when(showsKnown && hasCohort, frequencyColumn(vcffreq.Cohort)),
 		when(regulation, motifColumns...),
 		liftColumns(data),
 	)

@@ -43,7 +43,7 @@ type Data struct {
 	Recent      *RecentReads
 	Lift        *assembly.Lift // nil unless the input is on another assembly
 
-	LacksKnown  bool     // Ensembl has known variants that the source lacks, so a variant without a match may be known
+	Known       KnownState
 	Populations []string // those in which the source has frequencies; set only for VCF and TSV
 }
 

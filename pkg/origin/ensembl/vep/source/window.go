@@ -32,6 +32,8 @@ type stretch struct {
 type RecentReads struct {
 	bases  atomic.Pointer[stretch]
 	titles sync.Map // results of title, by sequence ID
+
+	lacksKnown sync.Map // results of LacksKnown, by sequence ID
 }
 
 // NewWindow returns a window on a sequence, which reads under ctx.
