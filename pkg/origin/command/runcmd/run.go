@@ -24,11 +24,13 @@ import (
 
 // config holds the flags of origin run.
 type config struct {
-	servers     []string
-	strict      bool
-	eitherOrder bool
-	data        serve.Local
-	download    downloadFlags
+	servers  []string
+	strict   bool
+	data     serve.Local
+	download downloadFlags
+
+	eitherOrder     bool
+	noKnownVariants bool
 }
 
 func Command() *cobra.Command {
@@ -69,8 +71,10 @@ The plan and a summary go to standard error. The exit code is the program's own,
 	f.BoolVar(&cfg.strict, "strict", false, "refuse a hostname whose data you lack, instead of asking Ensembl")
 	f.BoolVar(&cfg.eitherOrder, "either-order", false,
 		"either allele of a variant that the program sends to /vep may be the reference allele, as in a GWAS list")
+	f.BoolVar(&cfg.noKnownVariants, "no-known-variants", false,
+		"leave colocated_variants out of the results of /vep, for a program that needs none and fails on null")
 	groups := []flaggroup.Group{{Title: "Choose who answers", Flags: "server strict"},
-		{Title: "Read variants", Flags: "either-order"}, cfg.download.add(f)}
+		{Title: "Annotate variants", Flags: "either-order no-known-variants"}, cfg.download.add(f)}
 	flaggroup.Set(c, append(groups, cfg.data.Add(f)...))
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 3,
 		Flags: "download download-limit from db host server strict upstream cache-dir offline"})
@@ -214,11 +218,7 @@ func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (er
 		s.allowDownloads(ctx, cfg.download, outside)
 	}
 
-	var router proxy.Router = s.router
-	if cfg.eitherOrder {
-		router = eitherOrder{router}
-	}
-	if s.proxy, err = proxy.Start(router, outside); err != nil {
+	if s.proxy, err = proxy.Start(cfg.withParams(s.router), outside); err != nil {
 		return err
 	}
 	s.closers = append(s.closers, s.proxy.Close)

@@ -53,6 +53,8 @@ func (rt *Router) count(ex *exchange, a *answer) {
 	rt.tally.add(name, result, detail)
 	rt.tally.withGaps(s, func(g *gaps) { rt.noteGaps(g, ex, v) })
 
+	rt.watchForNull(ex, a)
+
 	// A stream has sent status 200 before any of its lines can fail.
 	watchLines(a, func(message string) {
 		if result == answered {

@@ -28,7 +28,11 @@ func watchLines(a *answer, report func(message string)) {
 		return
 	}
 
-	lines := &lineWatcher{format: format, report: report}
+	watchBody(a, &lineWatcher{format: format, report: report})
+}
+
+// watchBody copies the unpacked body to a watcher while it is relayed. An error of the watcher ends only the copy.
+func watchBody(a *answer, watcher io.Writer) {
 	coding := a.Header.Get("Content-Encoding")
 	copied, copier := io.Pipe()
 	body := watchedBody{a.Body, copier, make(chan struct{})}
@@ -38,7 +42,7 @@ func watchLines(a *answer, report func(message string)) {
 		defer copied.Close()
 
 		if text, err := unpack(io.MultiReader(bytes.NewReader(a.start), copied), coding); err == nil {
-			io.Copy(lines, text) // the relay tells of a broken stream
+			io.Copy(watcher, text) // the relay tells of a broken stream
 		}
 	}()
 

@@ -27,6 +27,7 @@ type gaps struct {
 	downloadHelps bool
 	needsHost     bool // a further flag would go to the user's own source, and not to this cache
 	lists         listUse
+	null          note // empty unless a result has had nullKnown
 }
 
 // note is a piece of advice. Errors without advice share the empty remedy.
@@ -177,6 +178,7 @@ func (g *gaps) write(w io.Writer, isDownloading bool) {
 	for _, n := range g.notes {
 		g.writeNote(w, n)
 	}
+	g.writeNote(w, g.null)
 
 	// The nodes of a cluster often have no internet.
 	if g.server.dataFolder() != "" && slices.ContainsFunc(g.notes, note.downloads) {
