@@ -56,6 +56,15 @@ func TestRecodedSPDIHasTheAccessionAndTheBases(t *testing.T) {
 	}
 }
 
+// numberedGenes have IDs as NCBI gives them to genes of one symbol. Their transcripts show that they are no copies.
+const numberedGenes = `1|x|gene|11|40|.|+|.|ID=gene-N;Name=N
+1|x|lnc_RNA|11|40|.|+|.|ID=rna-NR_000001.1;Parent=gene-N
+1|x|exon|11|40|.|+|.|Parent=rna-NR_000001.1
+2|x|gene|11|40|.|+|.|ID=gene-N-2;Name=N
+2|x|lnc_RNA|11|40|.|+|.|ID=rna-NR_000002.1;Parent=gene-N-2
+2|x|exon|11|40|.|+|.|Parent=rna-NR_000002.1
+`
+
 func TestNameThatFitsTwoGenes(t *testing.T) {
 	var genes strings.Builder
 	sequences := map[string]string{}
@@ -87,6 +96,7 @@ func TestNameThatFitsTwoGenes(t *testing.T) {
 		}
 		sequences[g.sequence] = smallBases
 	}
+	genes.WriteString(numberedGenes)
 	sequences["other"] = smallBases[:19] + "C" + smallBases[20:]
 
 	xrefs := tabFile(t, "xref.tsv", "gene_stable_id|transcript_stable_id|protein_stable_id|db_name|xref_id\n"+
@@ -103,6 +113,7 @@ func TestNameThatFitsTwoGenes(t *testing.T) {
 		"/variant_recoder/homo_sapiens/twice:c.4G>T":  both,
 		name + "P69905:p.Ala2Ser":                     `400 .*g0 \(1:20\) and g3 \(3:20\)`,
 		name + "unrelated:c.4G>T":                     `400 .*g11 .* and g12 `,
+		name + "N:n.4del":                             `400 .*NR_000001 or NR_000002`,
 		name + "g15:c.4G>T":                           `400 .*g15 .* and g16 `,
 		name + "twice:c.4A>T":                         `400 .*does not match reference allele`,
 		name + "twice:c.4G>T?ambiguous_hgvs=1":        on("1") + `.*"seq_region_name":"2"`,

@@ -2,9 +2,11 @@ package database
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/genome/bio/genecopies"
 	"mirrornet/pkg/genome/bio/refseq"
 	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/genome/reader/feature"
@@ -23,7 +25,17 @@ func (s *shared) ofSymbol(ctx context.Context, r *feature.Reader, first *feature
 	genes := withoutCopies(s.assembly, append([]*feature.Gene{first}, others...),
 		func(g *feature.Gene) *assembly.Sequence { return g.At.On })
 
+	byID := map[string]*feature.Gene{}
 	for _, g := range genes {
+		byID[g.StableID] = g
+	}
+
+	for _, g := range genes {
+		original := byID[genecopies.Original(g.StableID)]
+		if original != nil && isNumberedCopy(g.Canonical, original.Canonical) {
+			continue
+		}
+
 		locus, err := s.ofGene(ctx, r.DB, g)
 		if err != nil {
 			return nil, err
@@ -32,6 +44,19 @@ func (s *shared) ofSymbol(ctx context.Context, r *feature.Reader, first *feature
 	}
 	return loci, nil
 }
+
+// isNumberedCopy reports whether a transcript's ID is another's with a number, as NM_000009_2 is. The annotation file
+// has then placed one gene twice. The gene's ID alone does not tell, because unrelated genes of one symbol get numbers
+// too.
+func isNumberedCopy(transcript, other string) bool {
+	suffix, hasPrefix := strings.CutPrefix(transcript, version.ReplaceAllString(other, ""))
+	return hasPrefix && copyNumber.MatchString(suffix)
+}
+
+var (
+	version    = regexp.MustCompile(`\.\d+$`)
+	copyNumber = regexp.MustCompile(`^(\.\d+)?[-_]\d+(\.\d+)?$`) // the version may stand on either side
+)
 
 // byIDs places the transcripts that share a cross-reference, with one locus for each sequence.
 func (s *shared) byIDs(ctx context.Context, r *feature.Reader, ids []string) (loci []placed, _ error) {
