@@ -179,8 +179,8 @@ func nodeScript(ts *testscript.TestScript, _ bool, _ []string) {
 			Drains: drains.List(),
 			Announcements: []region.Outcome{{Node: "africa-1", Region: "africa", Digest: "0123456789ab", Use: region.Refused,
 				Notes: []string{"url matches none"}}},
-			Keys: []adminapi.KeyHolder{{Node: "asia-1", NodeInfo: adminapi.NodeInfo{Keys: []string{"aaaaaaaa"}}},
-				{Node: "europe-1", NodeInfo: adminapi.NodeInfo{Keys: []string{"bbbbbbbb", "aaaaaaaa"}}}},
+			Keys: []adminapi.KeyHolder{{Node: "asia-1", Keys: []string{"aaaaaaaa"}},
+				{Node: "europe-1", Keys: []string{"bbbbbbbb", "aaaaaaaa"}}},
 		})
 	})
 	guarded := admin.New(reqguard.Guard{Token: token, TokenFile: "its.token", Reads: true})

@@ -65,7 +65,7 @@ func newBrute(t *testing.T, dir, database, points string) *brute {
 		networks: map[string]netip.Prefix{}, trips: map[string]float64{}}
 	for line := range strings.Lines(continents) {
 		name, list, _ := strings.Cut(strings.TrimSpace(line), ":")
-		for _, country := range strings.Fields(list) {
+		for country := range strings.FieldsSeq(list) {
 			b.continents[country] = name
 		}
 	}
@@ -105,7 +105,7 @@ func newBrute(t *testing.T, dir, database, points string) *brute {
 	if b.database, err = maxminddb.OpenBytes(data); err != nil {
 		t.Fatal(err)
 	}
-	for _, p := range strings.Fields(
+	for p := range strings.FieldsSeq(
 		`0.0.0.0/8 10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.0.0.0/24 192.0.2.0/24 192.88.99.0/24
 		192.168.0.0/16 198.18.0.0/15 198.51.100.0/24 203.0.113.0/24 224.0.0.0/4 240.0.0.0/4
 		::/3 4000::/2 8000::/1 2001::/23 2001:db8::/32 3fff::/20`) {

@@ -130,7 +130,7 @@ func TestStaleAliasEndsWithItsWindow(t *testing.T) {
 	then := time.Unix(1, 0)
 	f := &httpcache.Response{Reuse: rfc9111.Reuse{Verdict: rfc9111.StaleWhileRevalidate}, Entry: &store.Response{
 		Status: 200, ResponseTime: then, Header: http.Header{"Cache-Control": {"max-age=1, stale-while-revalidate=9"}}}}
-	p := &plan{Request: httpcache.Request{Method: "GET"}}
+	p := &plan{Method: "GET"}
 
 	for age, want := range map[time.Duration]time.Duration{9 * time.Second: time.Second, 9*time.Second + 1: 0} {
 		if got := aliasLifetime(&exchange{start: then.Add(age)}, p, f); got != want {

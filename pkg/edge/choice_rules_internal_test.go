@@ -7,7 +7,6 @@ import (
 
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
-	"mirrornet/pkg/route"
 )
 
 func dispatcherOfEurope(mode Mode) *dispatcher {
@@ -15,7 +14,7 @@ func dispatcherOfEurope(mode Mode) *dispatcher {
 }
 
 func exchangeWithMap(m *region.Map) *exchange {
-	return &exchange{snapshot: &topology.Snapshot{World: route.World{Map: m}}}
+	return &exchange{snapshot: &topology.Snapshot{Map: m}}
 }
 
 func TestOnlyAChoiceIsReadAsARegion(t *testing.T) {

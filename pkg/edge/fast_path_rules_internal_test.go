@@ -44,7 +44,7 @@ func newAliasScene() *aliasScene {
 		r: httptest.NewRequest(http.MethodGet, "/a", nil),
 		ex: &exchange{start: now, dataset: standard, snapshot: new(topology.Snapshot),
 			decision: route.Decision{Action: route.Serve}},
-		p:    &plan{Request: httpcache.Request{Key: entry.Key}},
+		p:    &plan{Key: entry.Key},
 		resp: &httpcache.Response{Hit: true, Entry: entry, Reuse: rfc9111.Reuse{Verdict: rfc9111.Fresh, TTL: time.Minute}},
 
 		header: http.Header{"Age": {"0"}, "Cache-Status": {"node; hit; ttl=60"}, "Content-Length": {"4"}},

@@ -133,7 +133,7 @@ func (srv *apiServer) forward(r *http.Request, ex *exchange, p *plan, stored htt
 	}
 
 	if combined := ex.dataset.cache.Complete(r.Context(), &p.Request, got.Answer); combined != nil {
-		return miss.Reply{Result: httpcache.Result{Response: combined}}, nil
+		return miss.Reply{Response: combined}, nil
 	}
 
 	got.Answer.Response.Body.Close()

@@ -144,7 +144,7 @@ func TestHeadersNameThreeDifferentRegions(t *testing.T) {
 	rs := &responder{mode: None, region: "europe"}
 	for scheme, base := range map[string]string{"http": "http://useast.test:81", "https": "https://useast.test"} {
 		x := &exchange{scheme: scheme, query: "b=1 2", dataset: &dataset{prefix: "/datasets/old"},
-			snapshot: &topology.Snapshot{World: route.World{Map: m}},
+			snapshot: &topology.Snapshot{Map: m},
 			decision: route.Decision{Region: "asia", Nearest: "useast"}}
 
 		got := http.Header{}

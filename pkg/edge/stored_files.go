@@ -136,7 +136,7 @@ func (s fileSelection) requestFor(stored string) *httpcache.Request {
 		return nil
 	}
 
-	p := plan{Request: httpcache.Request{Dataset: ds.namespace, Method: http.MethodGet, Target: target}}
+	p := plan{Dataset: ds.namespace, Method: http.MethodGet, Target: target}
 	p.Origins = ds.origins.Load()
 	p.keyByPath(ds.cache)
 	return &p.Request

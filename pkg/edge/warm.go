@@ -16,7 +16,6 @@ import (
 	"mirrornet/pkg/cache/warm"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
-	"mirrornet/pkg/transport/fetch"
 )
 
 const (
@@ -101,7 +100,7 @@ func (e *Edge) WarmUp(ctx context.Context, old *Predecessor) {
 	done := false
 	if old != nil {
 		base, err := url.Parse(old.URL)
-		done = err == nil && job.pull(ctx, topology.Donor{Source: fetch.Source{Name: predecessorName, URL: base},
+		done = err == nil && job.pull(ctx, topology.Donor{Name: predecessorName, URL: base,
 			Region: e.id.Region, Token: old.Token}, localBandwidth, noKeys())
 	}
 	if !done {

@@ -60,8 +60,7 @@ func (d *dispatcher) serveElements(
 	out, err := d.encodeElements(ctx, s, call, try, r.Header)
 	err = preferAbsence(ctx, err)
 
-	var refused *ensembl.Error
-	if errors.As(err, &refused) {
+	if _, ok := errors.AsType[*ensembl.Error](err); ok {
 		res.begun = mode == elements.Part
 		if res.begun {
 			setCommonHeaders(w, s)

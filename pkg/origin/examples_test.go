@@ -56,7 +56,7 @@ func TestExamplesThatWork(t *testing.T) {
 		{},
 	} {
 		targets := func(s string) (list []string) {
-			for _, what := range strings.Fields(s) {
+			for what := range strings.FieldsSeq(s) {
 				list = append(list, "/said/"+what)
 			}
 			return list

@@ -23,7 +23,7 @@ var inputParams = []string{liftParam, eitherOrderParam}
 // ignoredParam returns the error for the first of inputParams that a query or a body sets, or nil.
 func ignoredParam(query apispec.Values, body map[string]json.RawMessage) *ensembl.Error {
 	for _, name := range inputParams {
-		if batch.Flag(ensembl.Call{Request: apispec.Request{Query: query}, Body: body}, name) {
+		if batch.Flag(ensembl.Call{Query: query, Body: body}, name) {
 			return ensembl.BadRequest("%s works only with this server's own data, because an upstream server may ignore "+
 				"it. Send the variants to a server that has their genome", name)
 		}

@@ -75,7 +75,7 @@ func checkOpenAPI(t *testing.T, b []byte) {
 				}
 				declared[p.In+p.Name] = true
 			}
-			for _, seg := range strings.Split(path, "/") {
+			for seg := range strings.SplitSeq(path, "/") {
 				if strings.HasPrefix(seg, "{") && !declared["path"+strings.Trim(seg, "{}")] {
 					t.Errorf("%s %s: %s is not declared", method, path, seg)
 				}

@@ -10,7 +10,7 @@ import (
 func TestIssuedWithinOutlastsARestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		before := NewLog(LogConfig{})
-		before.issue(record{Request: Request{Prefixes: []string{"/lookup/"}}})
+		before.issue(record{Prefixes: []string{"/lookup/"}})
 		saved := marshal(before.records[0].record)
 		time.Sleep(time.Hour)
 
@@ -34,8 +34,8 @@ func TestIssuedWithinOutlastsARestart(t *testing.T) {
 func TestCheckAge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := NewLog(LogConfig{Node: "a"})
-		for _, r := range []record{{Request: Request{Prefixes: []string{"/lookup/"}}},
-			{Request: Request{All: true, Soft: true}}, {Request: Request{All: true}, Only: "a"}} {
+		for _, r := range []record{{Prefixes: []string{"/lookup/"}},
+			{All: true, Soft: true}, {All: true, Only: "a"}} {
 			l.issue(r)
 			time.Sleep(time.Hour)
 		}
@@ -54,9 +54,9 @@ func TestNoOtherRecordHidesARecentPurge(t *testing.T) {
 
 	recent := record{Request: lookups, Time: now.UnixMilli()}
 	old := record{Request: lookups, Time: now.Add(-24 * time.Hour).UnixMilli()}
-	oldAll := record{Request: Request{All: true}, Time: old.Time}
-	recentAll := record{Request: Request{All: true}, Time: recent.Time}
-	ownDrop := record{Request: Request{All: true}, Time: recent.Time, Only: "a"}
+	oldAll := record{All: true, Time: old.Time}
+	recentAll := record{All: true, Time: recent.Time}
+	ownDrop := record{All: true, Time: recent.Time, Only: "a"}
 
 	tests := []struct {
 		name    string

@@ -135,7 +135,7 @@ func (a *Archive) checkMark(ctx context.Context) {
 
 func (a *Archive) dropResponses(where string) {
 	a.config.Logger.Warn("the saved purge log is incomplete, so this node drops its stored responses", "in", where)
-	a.config.Log.issue(record{Only: a.config.Log.config.Node, Request: Request{All: true}})
+	a.config.Log.issue(record{Only: a.config.Log.config.Node, All: true})
 }
 
 // markUnsaved makes the next process distrust the cache. It returns errUnmarked if the folder refuses the mark.
@@ -350,7 +350,7 @@ func (s *savedLog) write(ctx context.Context, log *Log) error {
 		}
 		s.base = whole.Version
 		s.baseSum = sha256.Sum256(base)
-		part = &savedPart{delta: delta{Version: whole.Version}}
+		part = &savedPart{Version: whole.Version}
 	}
 
 	part.After = s.base

@@ -11,7 +11,7 @@ import (
 
 // issueTag purges a tag, and returns the stamp after it.
 func issueTag(l *Log, tag string) Stamp {
-	l.issue(record{Request: Request{Tags: []string{tag}}})
+	l.issue(record{Tags: []string{tag}})
 	return l.Position().Stamp()
 }
 

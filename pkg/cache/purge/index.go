@@ -78,7 +78,7 @@ func (idx index) remove(r Request, step uint64) {
 }
 
 func (idx index) match(dataset string, selectors []selector) (latest lastPurge) {
-	latest = idx.last[scoped{selector: selector{kind: everything}}]
+	latest = idx.last[scoped{kind: everything}]
 	try := func(s selector) {
 		last := idx.last[scoped{dataset, s}]
 		latest.hard = max(latest.hard, last.hard)

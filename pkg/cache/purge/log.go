@@ -226,7 +226,7 @@ func (l *Log) enterEpoch(epoch uint64) {
 	l.step++
 	l.dropAllBefore()
 	if hadPurges {
-		l.appendOwn(&record{Request: Request{All: true}})
+		l.appendOwn(&record{All: true})
 	}
 }
 

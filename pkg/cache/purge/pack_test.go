@@ -12,7 +12,7 @@ import (
 func largeDelta(lists ...[]string) *delta {
 	log := NewLog(LogConfig{})
 	for _, tags := range lists {
-		log.issue(record{Request: Request{Tags: slices.Sorted(slices.Values(tags))}})
+		log.issue(record{Tags: slices.Sorted(slices.Values(tags))})
 	}
 	return log.since(version{}, allRecords)
 }

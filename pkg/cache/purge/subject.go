@@ -30,7 +30,7 @@ type Subject struct {
 // selectors returns what the Request of a record purges.
 func (r Request) selectors() (list []scoped) {
 	if r.All {
-		list = append(list, scoped{selector: selector{kind: everything}})
+		list = append(list, scoped{kind: everything})
 	}
 
 	for _, item := range r.Tags {

@@ -3,6 +3,7 @@ package respond
 import (
 	"bytes"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -31,9 +32,7 @@ func TestAgainstServeContent(t *testing.T) {
 		}
 	})
 	mux.HandleFunc("/oracle", func(w http.ResponseWriter, r *http.Request) {
-		for name, values := range header {
-			w.Header()[name] = values
-		}
+		maps.Copy(w.Header(), header)
 		http.ServeContent(w, r, "", modified, bytes.NewReader(body))
 	})
 	server := httptest.NewTestServer(t, mux)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strconv"
@@ -44,9 +45,7 @@ func hdr(lines ...string) http.Header {
 func stored(body []byte, more ...string) Source {
 	h := hdr("Content-Type: application/json", `ETag: "abc"`, "Last-Modified: "+at(-3600), "Date: "+at(0),
 		"Cache-Control: max-age=60", "Age: 5")
-	for name, values := range hdr(more...) {
-		h[name] = values
-	}
+	maps.Copy(h, hdr(more...))
 	return Source{Status: 200, Header: h, Body: store.NewBody(body)}
 }
 

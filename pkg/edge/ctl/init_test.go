@@ -182,7 +182,7 @@ func TestPublicAddress(t *testing.T) {
 		{"198.51.100.7", "10.0.0.2:7946", "198.51.100.7:7946"},
 		{"198.51.100.7", "10.8.0.1:7946", ""},
 	} {
-		i := invitation{local: netip.MustParseAddr("10.0.0.2"), Offer: invite.Offer{Seen: netip.MustParseAddr(c.seen)}}
+		i := invitation{local: netip.MustParseAddr("10.0.0.2"), Seen: netip.MustParseAddr(c.seen)}
 		if got := i.publicAddress(c.listen); got != c.want {
 			t.Errorf("%v: got %q", c, got)
 		}
@@ -197,7 +197,7 @@ func TestOriginOnTheInvitersLoopback(t *testing.T) {
 	}
 
 	for own, want := range map[netip.Addr]int{remote: 2, inviter.Addr(): 0} {
-		s := setup{invitation: &invitation{local: own, Offer: invite.Offer{Seen: own, Members: []netip.AddrPort{inviter}}}}
+		s := setup{invitation: &invitation{local: own, Seen: own, Members: []netip.AddrPort{inviter}}}
 		if got := s.invitationWarnings(cfg); len(got) != want {
 			t.Errorf("at %s: %q", own, got)
 		}

@@ -52,8 +52,6 @@ func networkPage(v status.Visit) func(*Pages, http.ResponseWriter, *http.Request
 	return func(p *Pages, w http.ResponseWriter, r *http.Request) { p.Network(w, r, v) }
 }
 
-func far(km float64) *float64 { return &km }
-
 var noon = time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)
 
 // full returns the visit of a client in Tokyo to the region europe.
@@ -80,9 +78,9 @@ func full() status.Visit {
 		Decision: status.Explanation{Action: "redirect", Region: "asia", Nearest: "asia",
 			Reason: "asia is the nearest region",
 			Place:  status.Place{City: "Tokyo", Country: "JP"},
-			Candidates: []status.Candidate{{Region: "asia", Serving: true, Chosen: true, DistanceKm: far(5315.2),
+			Candidates: []status.Candidate{{Region: "asia", Serving: true, Chosen: true, DistanceKm: new(5315.2),
 				Reason: "chosen by its rule"},
-				{Region: "europe", Serving: true, DistanceKm: far(9493.4), Reason: "farther"},
+				{Region: "europe", Serving: true, DistanceKm: new(9493.4), Reason: "farther"},
 				{Region: "useast", Reason: "unreachable"}}},
 		StayURL: "http://rest.example.org/?redirect=no",
 		Catalogue: &apispec.Catalogue{Endpoints: []apispec.Endpoint{

@@ -20,8 +20,8 @@ func mirrorReport(views string, inDataset bool) *status.Report {
 		var started, since int64
 		var state apispec.UpstreamState
 		if _, err := fmt.Sscan(strings.ReplaceAll(view, ":", " "), &started, &state, &since); err == nil {
-			origins[0].Upstream = &status.Upstream{UpstreamStatus: apispec.UpstreamStatus{State: state,
-				Started: time.Unix(started, 0).UTC(), Since: time.Unix(since, 0).UTC()}}
+			origins[0].Upstream = &status.Upstream{State: state,
+				Started: time.Unix(started, 0).UTC(), Since: time.Unix(since, 0).UTC()}
 		}
 
 		figures := &status.Figures{Origins: origins, Datasets: []status.Dataset{{Name: "default", Origins: origins}}}

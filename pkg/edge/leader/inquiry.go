@@ -69,7 +69,7 @@ func (k *Keeper) catalogueOf(source fetch.Source, got label) *Version {
 	}
 
 	return k.inquiries.catalogues.get(got.keyAt(source.Name), func(ctx context.Context) *Version {
-		asked := origin{observation: observation{version: last.version}, source: source, etag: last.etag}
+		asked := origin{version: last.version, source: source, etag: last.etag}
 		latest, err := k.download(ctx, asked, inquiryTimeout, nil)
 		if err != nil {
 			return last.version

@@ -69,7 +69,7 @@ func TestWhetherANodeIsBehindItsSibling(t *testing.T) {
 func TestFollowingAnotherNode(t *testing.T) {
 	sibling := func(s state) *peer { return s.as(siblingPeer) }
 	region := func(s state) *peer { return s.as(regionPeer) }
-	keyless := func(v *Version) *peer { return &peer{leadReport: leadReport{Leader: 2}, kind: siblingPeer, version: v} }
+	keyless := func(v *Version) *peer { return &peer{Leader: 2, kind: siblingPeer, version: v} }
 
 	plain, published := serving("a", r115), serving("a", serial1)
 	standIn := serving("b", r114).awaiting(r115)
@@ -83,7 +83,7 @@ func TestFollowingAnotherNode(t *testing.T) {
 		leader string
 		data   *Version
 	}{
-		{"an empty node", state{record: record{Leader: "a"}}, seeing(down(nil), down(nil)),
+		{"an empty node", state{Leader: "a"}, seeing(down(nil), down(nil)),
 			sibling(serving("b", r116)), "b", r116},
 		{"a sibling", plain, seeing(up(r115), up(r116)), sibling(serving("b", r116)), "b", r116},
 		{"it lists more origins", plain, seeing(down(r115)), sibling(serving("b", r116)), "a", r116},
@@ -116,7 +116,7 @@ func TestFollowingAnotherNode(t *testing.T) {
 		{"it compares none, same key", published, seeing(down(serial1), down(nil)), keyless(serial2), "b", serial2},
 		{"it serves a promoted sample", published, seeing(up(serial1), regional(down(nil))),
 			&peer{kind: siblingPeer, version: sample110,
-				leadReport: leadReport{Leader: 2, switchHistory: chosenSample.switchHistory}}, "b", sample110},
+				Leader: 2, switchHistory: chosenSample.switchHistory}, "b", sample110},
 	} {
 		s := c.before
 		s.followPeer(c.event, c.other)

@@ -77,9 +77,9 @@ func TestNoRequestWaitsForAServerWithoutACatalogue(t *testing.T) {
 }
 
 func TestMissedDeadlineMarksOnlyAMissingPoll(t *testing.T) {
-	waitedFor := &origin{observation: observation{name: "a"}, round: 1}
-	other := &origin{observation: observation{name: "b"}, round: 1}
-	justPolled := &origin{observation: observation{name: "c"}, round: 2}
+	waitedFor := &origin{name: "a", round: 1}
+	other := &origin{name: "b", round: 1}
+	justPolled := &origin{name: "c", round: 2}
 
 	p := &poller{Keeper: &Keeper{origins: []*origin{waitedFor, other, justPolled}}}
 	p.recordMissedDeadline("a", 1)

@@ -52,7 +52,7 @@ func (k *Keeper) Restore() {
 // restored returns the state of a node that has saved a record and a catalogue. version may be nil.
 func restored(r record, version *Version) state {
 	if version == nil {
-		return state{record: record{HadRealData: r.HadRealData}}
+		return state{HadRealData: r.HadRealData}
 	}
 
 	r.Key = cmp.Or(r.Key, version.key())

@@ -199,7 +199,7 @@ func (k *Keeper) downloadFromNode(
 	ctx context.Context, node fetch.Source, wait time.Duration, h http.Header,
 ) (downloaded, error) {
 	node.Life = 0 // the node sends nothing while it follows
-	known := origin{source: node, observation: observation{version: k.Current()}}
+	known := origin{source: node, version: k.Current()}
 	if known.version != nil {
 		known.etag = `"` + known.version.Hash + `"`
 	}

@@ -23,7 +23,7 @@ func FuzzLeadReport(f *testing.F) {
 			t.Fatalf("accepted version %d", report.Version)
 		}
 
-		s, e := state{record: record{Leader: "a"}}, event{origins: []observation{{name: "a"}, {name: "b"}}}
+		s, e := state{Leader: "a"}, event{origins: []observation{{name: "a"}, {name: "b"}}}
 
 		want := "a"
 		if report.Leader == 2 {

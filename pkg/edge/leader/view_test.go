@@ -303,7 +303,7 @@ func TestFirstLeaderIsAwaitedAfterSeveralStandIns(t *testing.T) {
 	}
 
 	for i := range 20 {
-		s.leave(formerData{data: data{edition: edition{Release: strconv.Itoa(i)}}})
+		s.leave(formerData{Release: strconv.Itoa(i)})
 	}
 	s.prune(first)
 	if s.awaits(first) || len(s.Left) != 16 || s.Left[0].Release != "4" {

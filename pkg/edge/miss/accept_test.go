@@ -61,7 +61,7 @@ func TestWhichResponsesAreAccepted(t *testing.T) {
 			p.Key, p.Method, p.Header, p.Endpoint = "key", "GET", http.Header{}, new(apispec.Endpoint)
 			p.Policy.StaleIfError = time.Hour
 
-			at := attempt{step: step{kind: c.kind}}
+			at := attempt{kind: c.kind}
 			if c.stored {
 				m.Cache.Store.Put(t.Context(), &store.Response{Key: "key", Status: 200, ResponseTime: time.Now()}, time.Hour)
 				at.stored = m.Cache.LookUp(t.Context(), p)

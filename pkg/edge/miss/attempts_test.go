@@ -352,7 +352,7 @@ func TestStepsAfterTheOriginsAreLost(t *testing.T) {
 
 func TestShieldIsAskedIfTheOutageWasKnown(t *testing.T) {
 	scene{origins: allDown}.run(t, func(s *stage) {
-		if !s.parentMayHelp(attempt{step: step{kind: parentOrShield, sources: []fetch.Source{{Shield: true}}}}) {
+		if !s.parentMayHelp(attempt{kind: parentOrShield, sources: []fetch.Source{{Shield: true}}}) {
 			t.Error("the shield is skipped")
 		}
 	})
@@ -378,7 +378,7 @@ func TestSourceWithoutHealthChecksIsUp(t *testing.T) {
 
 func TestErrorResponseFromTheCacheIsNoStaleCopy(t *testing.T) {
 	var p progress
-	p.record(attempt{}, Reply{Result: httpcache.Result{Response: &httpcache.Response{FwdStatus: 500}}}, nil)
+	p.record(attempt{}, Reply{Response: &httpcache.Response{FwdStatus: 500}}, nil)
 
 	if !p.failure.exists() || p.otherCopy.exists() {
 		t.Errorf("got the failure %+v and the copy %+v", p.failure, p.otherCopy)

@@ -115,7 +115,7 @@ func TestWhichCopiesOfAParentAreTooOld(t *testing.T) {
 				a.Response.Body = new(httpcache.Buffered)
 			}
 
-			reserve, err := s.acceptCached(attempt{step: step{kind: parentOrShield}}, a)
+			reserve, err := s.acceptCached(attempt{kind: parentOrShield}, a)
 			if reserve != c.reserve || !errors.Is(err, c.want) {
 				t.Errorf("%s: got %t and %v, want %t and %v", c.name, reserve, err, c.reserve, c.want)
 			}
@@ -125,7 +125,7 @@ func TestWhichCopiesOfAParentAreTooOld(t *testing.T) {
 
 func TestOnlyAnEndpointsStoredAnswerIsGuarded(t *testing.T) {
 	scene{}.run(t, func(s *stage) {
-		at := attempt{step: step{kind: parentOrShield}, progress: progress{stored: s.storeStaleCopy()}}
+		at := attempt{kind: parentOrShield, stored: s.storeStaleCopy()}
 
 		if _, err := s.acceptCached(at, answerOf(fetch.Source{Kind: fetch.Parent}, 404)); err != nil {
 			t.Errorf("a 404 outside the catalogue: got %v", err)
@@ -165,7 +165,7 @@ func TestWhatAStandbyWithOtherDataMayAnswer(t *testing.T) {
 				a.Response.Body = new(httpcache.Buffered)
 			}
 
-			if _, err := s.accept(attempt{step: step{kind: regions}}, a, nil); !errors.Is(err, c.want) {
+			if _, err := s.accept(attempt{kind: regions}, a, nil); !errors.Is(err, c.want) {
 				t.Errorf("%s: got %v, want %v", c.name, err, c.want)
 			}
 		})
@@ -179,7 +179,7 @@ func TestCacheStatusTellsWhyACopyIsPreferred(t *testing.T) {
 			a := answerOf(fetch.Source{Kind: fetch.Region, Name: "standby"}, status)
 			a.Response.Header.Set(header.Release, "116")
 
-			_, err := s.accept(attempt{progress: progress{stored: s.storeStaleCopy()}}, a, nil)
+			_, err := s.accept(attempt{stored: s.storeStaleCopy()}, a, nil)
 			if got := copyPreferred(err); got == nil || got.detail != want {
 				t.Errorf("%d: got %+v, want the detail %q", status, got, want)
 			}

@@ -89,7 +89,7 @@ func TestStaleCopyIsBetterThanAStandbysData(t *testing.T) {
 		m.Catalogue, m.Safe = newKeeper(), true
 		m.View = m.Catalogue.View()
 
-		at := attempt{step: step{kind: ownOrigins}}
+		at := attempt{kind: ownOrigins}
 		if c.hasCopy {
 			at.otherCopy.Response = new(httpcache.Response)
 		}

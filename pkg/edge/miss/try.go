@@ -29,7 +29,7 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 
 	if m.background {
 		resp, err := m.Cache.Await(ctx, flight)
-		return Reply{Result: httpcache.Result{Response: resp}, reserve: err == nil && resp.Reserve}, err
+		return Reply{Response: resp, reserve: err == nil && resp.Reserve}, err
 	}
 
 	res, err := m.Cache.Join(ctx, flight)

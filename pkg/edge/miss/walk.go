@@ -222,7 +222,7 @@ func (m *miss) bestCopy(soFar progress) Reply {
 		stale.FwdStatus = refused.status
 		stale.Detail = refused.detail
 	}
-	return Reply{Result: httpcache.Result{Response: stale}}
+	return Reply{Response: stale}
 }
 
 // giveUp returns the best that is left after the last step.

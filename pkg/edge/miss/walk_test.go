@@ -62,7 +62,7 @@ func TestErrorOfTheOriginsIsKept(t *testing.T) {
 	}{{regions, 502, 502}, {regions, 503, 502}, {ownOrigins, 500, 500}, {regions, 504, 500}, {regions, 200, 500}} {
 		got := Reply{Answer: &fetch.Answer{Response: &http.Response{StatusCode: c.status, Body: http.NoBody}}}
 
-		p.record(attempt{step: step{kind: c.kind}}, got, nil)
+		p.record(attempt{kind: c.kind}, got, nil)
 		if p.failure.status() != c.want || p.otherCopy.exists() != (c.status == 200) {
 			t.Errorf("%+v: the error is %d, and a copy exists: %t", c, p.failure.status(), p.otherCopy.exists())
 		}

@@ -13,7 +13,7 @@ import (
 func TestFaults(t *testing.T) {
 	const serving = string(health.Serving)
 	serial := func(n int64) *status.Published { return &status.Published{Serial: n} }
-	badDisk := &status.Upstream{UpstreamStatus: apispec.UpstreamStatus{DiskFailing: true}}
+	badDisk := &status.Upstream{DiskFailing: true}
 
 	for name, test := range map[string]struct {
 		origin status.Origin

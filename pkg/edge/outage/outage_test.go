@@ -16,7 +16,7 @@ func TestHitsAreCountedBetweenTheMirrorsTimes(t *testing.T) {
 		if ended != 0 {
 			o.Ended = at(ended)
 		}
-		return &status.Upstream{UpstreamStatus: apispec.UpstreamStatus{Outage: o}}
+		return &status.Upstream{Outage: o}
 	}
 
 	var c Counter

@@ -17,7 +17,7 @@ import (
 // readFlags reads the minimal file with flags in the form "name=value name=value".
 func readFlags(flags string) (Config, error) {
 	given := map[string]string{}
-	for _, flag := range strings.Fields(flags) {
+	for flag := range strings.FieldsSeq(flags) {
 		name, value, _ := strings.Cut(flag, "=")
 		given[name] = value
 	}
@@ -78,12 +78,12 @@ func TestValuesAtTheirLimits(t *testing.T) {
 			return err
 		}
 
-		for _, value := range strings.Fields(test.good) {
+		for value := range strings.FieldsSeq(test.good) {
 			if err := read(value); err != nil {
 				t.Errorf("%s %s: %v", test.setting, value, err)
 			}
 		}
-		for _, value := range strings.Fields(test.bad) {
+		for value := range strings.FieldsSeq(test.bad) {
 			if err := read(value); !strings.HasPrefix(fmt.Sprint(err), minimal+": "+test.setting) {
 				t.Errorf("%s %s: %v", test.setting, value, err)
 			}

@@ -153,7 +153,7 @@ func (l *loader) planConversion(ctx context.Context, f *singleFile) error {
 		}
 
 		entry := genomedb.Entry{Name: d.Name, Owner: d.Owner, Kind: d.Kind, SchemaVersion: d.SchemaVersion}
-		planned := plannedDump{dumpFolder: dumpFolder{entry: entry, dir: f.path}, converted: converted}
+		planned := plannedDump{entry: entry, dir: f.path, converted: converted}
 		for _, stored := range schema[d.Name] {
 			l.planStoredTable(&planned, stored, f.version)
 		}

@@ -48,7 +48,7 @@ func TestTablesThatNeedAFile(t *testing.T) {
 		"ontology":  "ontology term relation closure",
 	} {
 		for table := range strings.FieldsSeq(tables + " other") {
-			planned := plannedDump{dumpFolder: dumpFolder{entry: genomedb.Entry{Kind: kind}},
+			planned := plannedDump{entry: genomedb.Entry{Kind: kind},
 				tables: []plannedTable{{Table: &mysqldump.Table{Name: table}}}}
 
 			if err := newLoader(Config{}).missing(&planned); (err == nil) != (table == "other") {

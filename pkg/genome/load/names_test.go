@@ -54,7 +54,7 @@ func TestSchemaVersionFitsTheRelease(t *testing.T) {
 		named, selected int
 		fits            bool
 	}{{0, 0, true}, {0, 115, true}, {0, 62, true}, {115, 7, true}, {0, 114, false}, {0, 168, false}} {
-		s := plannedDump{dumpFolder: dumpFolder{release: c.named}}
+		s := plannedDump{release: c.named}
 
 		got, err := schemaVersion(s, map[string][]string{metaVersion: {"115"}}, selection{release: c.selected})
 		if (err == nil && got == 115) != c.fits {

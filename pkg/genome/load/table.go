@@ -57,8 +57,7 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 			err = l.build(ctx, &state, t, true)
 		}
 	}
-	var d *duplicate
-	if errors.As(err, &d) {
+	if d, ok := errors.AsType[*duplicate](err); ok {
 		if d.key.Kind == mysqldump.Primary {
 			return state, l.explain(t, d)
 		}
@@ -255,8 +254,7 @@ func (b *builder) finish(ctx context.Context) error {
 		idx := &b.indexes[i]
 		b.l.reportStep("indexing")
 		root, err := idx.entries.Build(b.l.partial.file)
-		var d *sqlitefile.Duplicate
-		if errors.As(err, &d) {
+		if d, ok := errors.AsType[*sqlitefile.Duplicate](err); ok {
 			return &duplicate{idx.key, d.Key, *idx}
 		}
 		if err := errors.Join(err, idx.entries.Close(), ctx.Err()); err != nil {

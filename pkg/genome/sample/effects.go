@@ -41,7 +41,7 @@ func (v *variations) predict(p placed, i int, s span, other string) effect.Conse
 		v.ready[p.stables[i]] = ready
 	}
 	start, end := p.at(s)
-	return ready.Predict(&effect.Variant{Range: effect.Range{Start: start, End: end},
+	return ready.Predict(&effect.Variant{Start: start, End: end,
 		Ref: p.onForwardStrand(string(p.seq[s.from:s.to])), Alt: p.onForwardStrand(other), Rules: effect.RulesOf(Release)})
 }
 

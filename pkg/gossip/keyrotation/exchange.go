@@ -79,8 +79,8 @@ type outcome struct {
 func (o outcome) confirmed() bool { return o.State == rollout.Confirmed }
 
 func unconfirmed(p rollout.Peer, detail string) outcome {
-	return outcome{NodeResult: rollout.NodeResult{Node: printable(p.Node), Region: printable(p.Region),
-		State: rollout.Unconfirmed, Detail: detail}}
+	return outcome{Node: printable(p.Node), Region: printable(p.Region),
+		State: rollout.Unconfirmed, Detail: detail}
 }
 
 // ask sends a request to a member, and repeats it while the member is handing over or silent.

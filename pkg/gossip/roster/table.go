@@ -48,7 +48,7 @@ type contact struct {
 }
 
 func recordOf(n gossip.Node) record {
-	return record{Name: n.Name, contact: contact{Region: string(n.Region), Addr: n.Addr, URL: n.Advertise}}
+	return record{Name: n.Name, Region: string(n.Region), Addr: n.Addr, URL: n.Advertise}
 }
 
 func (r *record) removed() bool { return r.Removed != 0 }

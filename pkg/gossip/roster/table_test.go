@@ -40,17 +40,17 @@ func TestRecordsHaveATotalOrder(t *testing.T) {
 func TestValidRecords(t *testing.T) {
 	longest := "http://" + strings.Repeat("x", maxURL-len("http://"))
 	for r, want := range map[record]bool{
-		{contact: contact{URL: "https://a"}}:   true,
-		{contact: contact{URL: longest}}:       true,
-		{contact: contact{URL: longest + "x"}}: false,
-		{contact: contact{URL: "ftp://a"}}:     false,
-		{contact: contact{URL: "http://a:b"}}:  false,
-		{contact: contact{Region: "Asia"}}:     false,
-		{Generation: maxGeneration}:            true,
-		{Generation: maxGeneration + 1}:        false,
-		{Removed: -1}:                          false,
+		{URL: "https://a"}:              true,
+		{URL: longest}:                  true,
+		{URL: longest + "x"}:            false,
+		{URL: "ftp://a"}:                false,
+		{URL: "http://a:b"}:             false,
+		{Region: "Asia"}:                false,
+		{Generation: maxGeneration}:     true,
+		{Generation: maxGeneration + 1}: false,
+		{Removed: -1}:                   false,
 
-		{contact: contact{Addr: netip.MustParseAddrPort("[fe80::1%eth0]:1")}}: false,
+		{Addr: netip.MustParseAddrPort("[fe80::1%eth0]:1")}: false,
 	} {
 		r.Name = "asia-1"
 		if r.valid() != want {

@@ -51,7 +51,7 @@ func TestAdviceNamesRecordedCopy(t *testing.T) {
 
 func TestProgressTakesFewLines(t *testing.T) {
 	var out strings.Builder
-	p := &progress{run: &Run{Config: Config{Stderr: &out}}}
+	p := &progress{run: &Run{Stderr: &out}}
 
 	// The site sends half of the data in 10 minutes, and then stalls.
 	for second := range int64(3600) {

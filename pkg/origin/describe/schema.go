@@ -98,8 +98,7 @@ func (s *schemas) object(t reflect.Type) obj {
 
 // fields adds the fields of a struct, including embedded ones. Fields embedded through a pointer are optional.
 func (s *schemas) fields(t reflect.Type, always bool, properties obj, required *[]string) {
-	for i := range t.NumField() {
-		f := t.Field(i)
+	for f := range t.Fields() {
 		tag, tagged := f.Tag.Lookup("json")
 		name, options, _ := strings.Cut(tag, ",")
 		if f.Anonymous && !tagged {

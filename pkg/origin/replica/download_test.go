@@ -17,7 +17,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/protocol/published"
 )
 
@@ -96,7 +95,7 @@ func TestRetriesOfAFile(t *testing.T) {
 
 			d := &downloader{meter: newMeter(0), progress: &tracker{}, note: t.Logf, sources: []Source{source},
 				failures: map[Source]int{}}
-			f := file{File: manifest.File{Path: "a", Size: 1, SHA256: hexSum(nil)}}
+			f := file{Path: "a", Size: 1, SHA256: hexSum(nil)}
 			err := d.fetch(t.Context(), f, filepath.Join(t.TempDir(), "a"))
 
 			if got != c.want || !errors.As(err, new(unavailableError)) {
@@ -152,7 +151,7 @@ func TestResumeKeepsWholeBlocks(t *testing.T) {
 	for length, want := range map[int64]int64{blockSize - 1: 0, blockSize: blockSize, large - 1: 2 * blockSize,
 		large: large, large + 1: large} {
 		must(t, os.Truncate(path, length))
-		if got := resumable(path, file{File: manifest.File{Size: large}}); got != want {
+		if got := resumable(path, file{Size: large}); got != want {
 			t.Errorf("%d of %d bytes are kept, want %d", got, length, want)
 		}
 	}

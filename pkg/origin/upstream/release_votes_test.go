@@ -16,7 +16,7 @@ func TestVotesForAnotherRelease(t *testing.T) {
 		{"116", "115", slowVotes},
 		{"100", "99", slowVotes},
 	} {
-		state := knownRelease{Release: Release{Name: tt.from}, known: true}
+		state := knownRelease{Name: tt.from, known: true}
 		now, votes := time.Unix(0, 0), 0
 
 		for state.Name != tt.to && votes <= slowVotes {

@@ -71,7 +71,7 @@ func TestGenerationsOfASeriesOfAnswers(t *testing.T) {
 		{times(6, "116") + "115", 120 * time.Second, "116 1 true"},
 		{times(6, "116") + times(6, "117"), 0, "116 2 true"},
 	} {
-		state, now := knownRelease{Release: Release{Name: "115"}, known: true}, time.Unix(0, 0)
+		state, now := knownRelease{Name: "115", known: true}, time.Unix(0, 0)
 		for answer := range strings.FieldsSeq(c.answers) {
 			release := Release{Name: answer[:3], Data: strings.Replace(answer[3:], "*", "sample", 1)}
 			now = now.Add(c.every)

@@ -71,7 +71,7 @@ func (d Data) NoDumps(owner, kind string) Lack {
 	case d.OnServer:
 		return No(kind, owner, "Its operator can import the dump into the database server, and restart the origin")
 	case d.Annotated && !isShared && owner == d.Species:
-		return Lack{Kind: kind, Need: Need{Species: []string{owner}}, Unloadable: true,
+		return Lack{Kind: kind, Species: []string{owner}, Unloadable: true,
 			Remedy: cannotAdd + ": it comes from Ensembl's dumps, which do not fit a genome from an annotation file"}
 	}
 
@@ -90,7 +90,7 @@ func (d Data) NoDumps(owner, kind string) Lack {
 	}
 
 	load := d.loadDumps(kinds, owner)
-	lack := Lack{Kind: kind, Need: Need{Species: []string{owner}, Kinds: strings.Split(kinds, ",")}}
+	lack := Lack{Kind: kind, Species: []string{owner}, Kinds: strings.Split(kinds, ",")}
 
 	switch {
 	case d.Sample:
@@ -206,7 +206,7 @@ func (d Data) reloadWith(what string, flags ...any) Lack {
 
 	lead := "Its operator can repeat the genome's load with " + what + " and any other flags that it had" + atSource +
 		", which replaces the genome and drops the cross-references that the command does not name"
-	return Lack{Kind: "core", Need: Need{Species: []string{d.Species}, Replaces: true}, Remedy: recommend(lead, load)}
+	return Lack{Kind: "core", Species: []string{d.Species}, Replaces: true, Remedy: recommend(lead, load)}
 }
 
 // AddRefSeq tells how to give /vep the RefSeq transcripts of the species.

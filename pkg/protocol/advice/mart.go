@@ -54,7 +54,7 @@ func (d Data) NoCoreTables() Lack {
 		lead = "The genome's files have none. " + d.otherAssembly() + " If Ensembl has the species, its operator can " +
 			"replace the genome and all its genes with that dump"
 	}
-	return Lack{Kind: "core", Need: Need{Species: []string{d.Species}, Kinds: []string{"core"}, Replaces: true},
+	return Lack{Kind: "core", Species: []string{d.Species}, Kinds: []string{"core"}, Replaces: true,
 		Remedy: recommend(lead+atSource+dropsAdded, d.loadDumps("core", d.Species))}
 }
 
@@ -92,7 +92,7 @@ func (d Data) NoDNA() Lack {
 // paralogues, other is the species itself.
 func (d Data) NoHomologies(other string) Lack {
 	species := slices.Compact([]string{d.Species, other})
-	lack := Lack{Kind: "homologies", Need: Need{Species: species}}
+	lack := Lack{Kind: "homologies", Species: species}
 
 	switch {
 	case d.OnServer:
@@ -131,7 +131,7 @@ func (d Data) NoHomologiesApart(other, division string) Lack {
 	remedy := recommend("These files are on another of Ensembl's sites than the loaded ones, and would replace them. "+
 		"Its operator can serve them from a second data folder",
 		slices.Concat(genes, db), slices.Concat(homologies, db), slices.Concat(command{"serve"}, db))
-	return Lack{Kind: "homologies", Need: Need{Species: []string{d.Species, other}, Replaces: true}, Remedy: remedy}
+	return Lack{Kind: "homologies", Species: []string{d.Species, other}, Replaces: true, Remedy: remedy}
 }
 
 // AddMartToMirror tells how to give a mirror the local data that BioMart needs.

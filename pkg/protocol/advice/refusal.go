@@ -28,7 +28,7 @@ type Lack struct {
 
 // No returns a lack that no dump in the served folder can mend. species may be empty.
 func No(kind, species, remedy string) Lack {
-	return Lack{Kind: kind, Need: Need{Species: strings.Fields(species)}, Remedy: remedy}
+	return Lack{Kind: kind, Species: strings.Fields(species), Remedy: remedy}
 }
 
 // Of returns the lack under the name of a kind of data that its remedy gives.

@@ -56,7 +56,7 @@ func WithDownload(program string, args []string) string {
 
 // NoGroups returns the lack of some groups of tables in the species' core database.
 func (d Data) NoGroups(groups []string) Lack {
-	return Lack{Kind: "groups", Need: Need{Species: []string{d.Species}, Kinds: []string{"core"}, Groups: groups},
+	return Lack{Kind: "groups", Species: []string{d.Species}, Kinds: []string{"core"}, Groups: groups,
 		Remedy: recommend("Its operator can complete the species", append(d.loadDumps("core", d.Species), "--skip-tracks"))}
 }
 

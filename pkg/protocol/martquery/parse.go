@@ -52,7 +52,7 @@ func Parse(document string) (*Query, error) {
 		return nil, errors.New("the query is not XML; write <Query><Dataset name=\"…\">…</Dataset></Query>")
 	}
 
-	p := parser{scanner: scanner{text: document}}
+	p := parser{text: document}
 	for !p.ended {
 		t, err := p.next()
 		if err != nil {

@@ -29,7 +29,7 @@ func judgeEntrance(c client, resp *http.Response, body []byte, took time.Duratio
 		return result{}, x509.CertificateInvalidError{Reason: x509.Expired}
 	}
 
-	r := result{sample: sample{outcome: succeeded}, took: took, body: Answer{Process: ReadAnswer(body).Process}}
+	r := result{outcome: succeeded, took: took, body: Answer{Process: ReadAnswer(body).Process}}
 	if r.body.Process != "" {
 		r.text = string(body)
 		return r, nil

@@ -30,7 +30,7 @@ func TestUrgency(t *testing.T) {
 
 		{"on demand", target{Target: onDemand, machine: serving}, resting},
 		{"on demand, new", target{Target: onDemand, machine: machine{state: Unknown}}, resting},
-		{"on demand, no RTT", target{Target: Target{OnDemand: true, FirstProbes: 1}, machine: serving}, routine},
+		{"on demand, no RTT", target{OnDemand: true, FirstProbes: 1, machine: serving}, routine},
 		{"on demand, a failed probe", target{Target: onDemand, machine: failing}, urgent},
 		{"on demand, a late request", target{Target: onDemand, machine: serving, suspect: true}, routine},
 		{"on demand, slow", target{Target: onDemand, machine: serving, slowness: slowness{latency: 1}}, routine},
@@ -80,7 +80,7 @@ func TestNextProbe(t *testing.T) {
 
 func TestEntranceGetsTimeForAHandshake(t *testing.T) {
 	for kind, want := range map[Kind]time.Duration{Edge: 1200 * time.Millisecond, Entrance: 1800 * time.Millisecond} {
-		distant := &target{Target: Target{Kind: kind}, rtt: 300 * time.Millisecond}
+		distant := &target{Kind: kind, rtt: 300 * time.Millisecond}
 		if got := New(Config{}).paceOf(distant, time.Second).timeout(); got != want {
 			t.Errorf("%s: timeout %v, want %v", kind, got, want)
 		}

@@ -169,7 +169,7 @@ func (h *Health) probeTraced(ctx context.Context, c client, t Target, limit time
 		} else if t.Kind == Entrance {
 			err = errors.New(publicCause(err))
 		}
-		return result{sample: sample{outcome: failed, err: err.Error()}, instead: instead, usedHead: r.usedHead,
+		return result{outcome: failed, err: err.Error(), instead: instead, usedHead: r.usedHead,
 			connected: conn.connected(), timedOut: r.timedOut, wrongName: r.wrongName,
 			noRoute: t.Kind == Entrance && h.lacksIPv6Route(t.URL)}
 	}

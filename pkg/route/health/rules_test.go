@@ -84,7 +84,7 @@ func TestProbeTimesFollowTheRoundTrip(t *testing.T) {
 
 func TestTimeoutOfASlowTargetFollowsItsLatency(t *testing.T) {
 	h := New(Config{})
-	slow := &target{Target: Target{Patience: 30 * time.Second}, machine: newMachine(defaultRules, t0)}
+	slow := &target{Patience: 30 * time.Second, machine: newMachine(defaultRules, t0)}
 
 	for _, step := range []struct{ took, latency, limit time.Duration }{{16, 16, 30}, {3, 12, 25}, {10, 10, 21}} {
 		h.probedSlowly(slow, result{took: step.took * time.Second, began: t0}, t0)
@@ -160,7 +160,7 @@ func TestOnlyTheSameServerPassesOnItsSlowness(t *testing.T) {
 	h.targets["a"] = &target{server: server{address: "a"}, slowness: slowness{latency: time.Second}}
 
 	for address, want := range map[string]bool{"a": true, "b": false} {
-		added := &target{Target: Target{Patience: time.Minute}, server: server{address: address}}
+		added := &target{Patience: time.Minute, server: server{address: address}}
 		h.inheritSlowness(added)
 		if added.slowness.slow() != want {
 			t.Errorf("at %s: want %v", address, want)

@@ -73,7 +73,7 @@ func (h *Health) probePastTimeout(ctx context.Context, c client, p probePlan, on
 	reported := make(chan struct{})
 	timer := time.AfterFunc(p.timeout, func() {
 		defer close(reported)
-		onTimeout(result{sample: sample{outcome: failed, err: noResponse(p.timeout).Error()}, timedOut: true,
+		onTimeout(result{outcome: failed, err: noResponse(p.timeout).Error(), timedOut: true,
 			usedHead: p.spec.useHead, connected: conn.connected()})
 	})
 

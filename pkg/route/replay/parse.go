@@ -136,8 +136,8 @@ func (l *Log) trusted(a netip.Addr) bool {
 // the earliest valid address.
 func (l *Log) forwardedFor(client netip.Addr, field string) netip.Addr {
 	list := strings.Split(field, ",")
-	for i := len(list) - 1; i >= 0; i-- {
-		a, err := netip.ParseAddr(strings.TrimSpace(list[i]))
+	for _, element := range slices.Backward(list) {
+		a, err := netip.ParseAddr(strings.TrimSpace(element))
 		if err != nil {
 			break
 		}

@@ -36,7 +36,7 @@ type apiOptions struct {
 // apiMain measures the origin on one core, with SQLite and with MariaDB. MariaDB shares the other core with the
 // load generator. A plain net/http server with a 1 kB response shows the machine's speed.
 func apiMain(ctx context.Context, args []string) error {
-	o := apiOptions{options: options{serverCore: 0, loadCore: 1}}
+	o := apiOptions{serverCore: 0, loadCore: 1}
 	var rows string
 	f := flag.NewFlagSet("bench api", flag.ExitOnError)
 	f.StringVar(&o.program, "origin", "bin/origin", "path of the origin binary")

@@ -63,7 +63,7 @@ func restFaults() []fault {
 			"rest: POST /lookup/id can be split by element: …no_such_id"},
 	}
 
-	for _, path := range strings.Fields(`/lookup/symbol/homo_sapiens /archive/id /sequence/region/homo_sapiens
+	for path := range strings.FieldsSeq(`/lookup/symbol/homo_sapiens /archive/id /sequence/region/homo_sapiens
 		/variation/homo_sapiens /vep/homo_sapiens/id /vep/homo_sapiens/hgvs`) {
 		faults = append(faults, fault{"other form of " + path, replying("POST /rest"+path, 200, `[{"other":1}]`),
 			"rest: POST " + path + ` can be split by element: …[{"other":1}]`})

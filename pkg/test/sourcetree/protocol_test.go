@@ -37,7 +37,7 @@ func TestEachHeaderIsOneConstant(t *testing.T) {
 			continue
 		}
 
-		for _, text := range strings.Split(tr.programText(name), "\n") {
+		for text := range strings.SplitSeq(tr.programText(name), "\n") {
 			if !slices.Contains(headersIn(text), text) {
 				continue
 			}

@@ -21,7 +21,7 @@ func TestEachFolderIsInTheMapAndSaysWhatItImports(t *testing.T) {
 		doc := strings.ReplaceAll(readPage(t, "pkg/"+folder+"/doc.go"), "\n//", "")
 		rule := regexp.MustCompile(`[^.]* import [^.]*`).FindString(doc)
 
-		for _, name := range strings.Fields(imported) {
+		for name := range strings.FieldsSeq(imported) {
 			if !strings.Contains(rule, name) && folder != "test" {
 				t.Errorf("pkg/%s/doc.go does not say that it may import %s", folder, name)
 			}

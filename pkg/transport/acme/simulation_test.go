@@ -56,7 +56,7 @@ type testNode struct {
 func (s *simulation) start(name string, change func(*testNode)) *testNode {
 	n := &testNode{simulation: s, keys: [][]byte{[]byte("key")}, delay: time.Second}
 	n.config = Config{
-		Account: Account{Directory: "https://127.0.0.1/unused"}, Dir: s.t.TempDir(), Logger: slog.New(slog.DiscardHandler),
+		Directory: "https://127.0.0.1/unused", Dir: s.t.TempDir(), Logger: slog.New(slog.DiscardHandler),
 		Network: n, Challenges: NewChallenges(n, nil), Keys: func() [][]byte { return n.keys },
 		Names: func() []string { return []string{"a.test", "b.test"} },
 	}

@@ -65,8 +65,7 @@ func TestResume(t *testing.T) {
 					t.Fatalf("%v", err)
 				}
 				if err != nil {
-					var fe *Error
-					if !errors.As(err, &fe) {
+					if _, ok := errors.AsType[*Error](err); !ok {
 						t.Errorf("%v is no Error", err)
 					}
 					a, err = c.Resume(context.Background(), []Source{first, serve(n, "good", good)}, req, 4, `"v1"`, 10)

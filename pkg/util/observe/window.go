@@ -73,7 +73,7 @@ func (m *Metrics) Sample(now time.Time) Window {
 }
 
 func (m *Metrics) sample(now time.Time) sample {
-	s := sample{Window: Window{At: now, Hits: map[string]uint64{}, Reasons: map[string]uint64{}},
+	s := sample{At: now, Hits: map[string]uint64{}, Reasons: map[string]uint64{},
 		durations: m.distribution()}
 	m.series.Range(func(_, v any) bool {
 		c := v.(*Series)

@@ -168,7 +168,7 @@ func (r *Results) Complete(ctx context.Context, src Source) error {
 
 // clone returns the results for a background revalidation.
 func (r *Results) clone() *Results {
-	return &Results{Job: r.Job, InBackground: true, state: state{Elements: slices.Clone(r.Elements)}}
+	return &Results{Job: r.Job, InBackground: true, Elements: slices.Clone(r.Elements)}
 }
 
 // fetchBeside fetches in the background, and takes the results over unless ctx ends first. A quick failure is a result

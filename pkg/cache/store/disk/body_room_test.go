@@ -82,7 +82,7 @@ func TestHowAGrowingBodyGetsRoom(t *testing.T) {
 
 		long := longFiles{bytes: c.held * oneMiB}
 		if c.oldest > 0 {
-			long.finished = []longFile{{fileUsage: fileUsage{bytes: c.oldest * oneMiB}}}
+			long.finished = []longFile{{bytes: c.oldest * oneMiB}}
 		}
 
 		var client fairqueue.Client

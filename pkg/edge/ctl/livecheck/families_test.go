@@ -25,7 +25,7 @@ func TestRegionLacksAFamilyThatOthersHave(t *testing.T) {
 		c.Node.Regions = []status.Region{{Name: "asia", State: test.stateOfAsia}, c.region}
 		c.setup.Addresses = addresses(test.europe)
 		c.Node.Keys = []adminapi.KeyHolder{
-			{Node: "asia-1", NodeInfo: adminapi.NodeInfo{Addresses: strings.Fields(test.asia)}},
+			{Node: "asia-1", Addresses: strings.Fields(test.asia)},
 		}
 
 		got := ""

@@ -29,7 +29,7 @@ import (
 var thisMachine = []netip.Addr{netip.MustParseAddr("127.0.0.1")}
 
 func newChecker() *checker {
-	c := &checker{Config: Config{Timeout: time.Minute}, region: status.Region{Name: "europe", State: "serving"}}
+	c := &checker{Timeout: time.Minute, region: status.Region{Name: "europe", State: "serving"}}
 	c.Node.Node, c.Node.Region = "europe-1", "europe"
 	c.Node.Nodes = []status.Node{{Name: "europe-1", Region: "europe", Self: true}, {Name: "asia-1", Region: "asia"}}
 	return c
@@ -69,7 +69,7 @@ func TestRecords(t *testing.T) {
 		c.region.State = test.regionState
 		c.setup.Addresses = addresses("192.0.2.1 2001:db8::1")
 		c.Node.Keys = []adminapi.KeyHolder{
-			{Node: "asia-1", NodeInfo: adminapi.NodeInfo{Addresses: []string{"192.0.2.2", "2001:db8::2"}}},
+			{Node: "asia-1", Addresses: []string{"192.0.2.2", "2001:db8::2"}},
 		}
 
 		s := site{url: &url.URL{Host: "a.example.test"}, canonical: test.canonical, addresses: addresses(test.records)}
@@ -143,7 +143,7 @@ func TestGossipCheckFollowsTheListOfMembers(t *testing.T) {
 	c.Node.Nodes = append(c.Node.Nodes, status.Node{Name: "asia-1", Absent: true})
 	c.peers = func() []peer {
 		report := status.Report{Nodes: []status.Node{{Name: "europe-1", Membership: "alive"}}}
-		return []peer{{Node: gossip.Node{Name: "africa-1", State: gossip.Alive}, report: report}}
+		return []peer{{Name: "africa-1", State: gossip.Alive, report: report}}
 	}
 	expect(t, c.judgeGossip(t.Context()), Warning, "no response from asia-1")
 }
@@ -175,7 +175,7 @@ func TestAddressFamilySeenByOtherNodes(t *testing.T) {
 	c.region.URL = "https://europe.example.test"
 	c.peers = func() []peer {
 		regions := []status.Region{{Name: "europe", NoIPv6: true}}
-		return []peer{{Node: gossip.Node{Name: "asia-1"}, report: status.Report{Regions: regions}}}
+		return []peer{{Name: "asia-1", report: status.Report{Regions: regions}}}
 	}
 
 	s := site{url: &url.URL{Scheme: "https", Host: "europe.example.test"}}
@@ -258,7 +258,7 @@ func FuzzResponse(f *testing.F) {
 		c := newChecker()
 		c.isHit(cacheStatus)
 
-		v := visit{response: response{Response: &http.Response{StatusCode: http.StatusOK}, body: []byte(body)}}
+		v := visit{Response: &http.Response{StatusCode: http.StatusOK}, body: []byte(body)}
 		v.from, v.err = v.report()
 
 		r := c.judgeVisit(site{url: &url.URL{Host: "europe.example.test"}}, v)

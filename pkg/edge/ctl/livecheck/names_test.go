@@ -19,7 +19,7 @@ func checkerBesideAsia(own string) *checker {
 
 	c := newChecker()
 	c.Node.State, c.setup.Addresses = "serving", addresses(own)
-	c.Node.Keys = []adminapi.KeyHolder{{Node: "asia-1", NodeInfo: adminapi.NodeInfo{Addresses: strings.Fields(ofAsia)}}}
+	c.Node.Keys = []adminapi.KeyHolder{{Node: "asia-1", Addresses: strings.Fields(ofAsia)}}
 	c.Delegation.Addresses = map[region.Name][]netip.Addr{"asia": addresses(ofAsia)}
 	return c
 }
@@ -63,7 +63,7 @@ func TestStandInForTheOnlyNodeWithIPv4(t *testing.T) {
 		c := checkerBesideAsia("2001:db8::1")
 		c.Node.Nodes = append(c.Node.Nodes, status.Node{Name: "europe-2", Region: "europe", State: state})
 		c.Node.Keys = append(c.Node.Keys,
-			adminapi.KeyHolder{Node: "europe-2", NodeInfo: adminapi.NodeInfo{Addresses: []string{"192.0.2.3"}}})
+			adminapi.KeyHolder{Node: "europe-2", Addresses: []string{"192.0.2.3"}})
 
 		for _, got := range judgeLeadingToAsia(c, "192.0.2.2") {
 			expect(t, got, want, "")
@@ -101,7 +101,7 @@ func TestAdviceForANameThatLeadsToAnotherRegion(t *testing.T) {
 }
 
 func TestWithheldAddressNeedsNoRecord(t *testing.T) {
-	for _, record := range strings.Fields(bothFamilies) {
+	for record := range strings.FieldsSeq(bothFamilies) {
 		got := checkerBesideAsia(bothFamilies).judgeName(regionalSite(record))
 
 		expect(t, got, Warning, "withhold")

@@ -38,7 +38,7 @@ func loseAsia(r *status.Report) {
 // lab makes the report that of one edge before a mirror, and returns the mirror's status.
 func lab(r *status.Report, state apispec.UpstreamState) *status.Upstream {
 	r.Regions, r.Nodes = r.Regions[1:2], r.Nodes[1:2]
-	r.Origins[0].Upstream = &status.Upstream{UpstreamStatus: apispec.UpstreamStatus{State: state, Since: noon}}
+	r.Origins[0].Upstream = &status.Upstream{State: state, Since: noon}
 	return r.Origins[0].Upstream
 }
 

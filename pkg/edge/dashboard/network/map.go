@@ -160,7 +160,7 @@ func (m *mapView) addPin(class, name string, at geo.Point, to region.Name) {
 		return
 	}
 
-	p := &pin{spot: spot{name: name, important: true}, Class: class, Title: name, to: to}
+	p := &pin{name: name, important: true, Class: class, Title: name, to: to}
 	p.x, p.y = worldmap.Project(at)
 	m.Pins = append(m.Pins, p)
 }

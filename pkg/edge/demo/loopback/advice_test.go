@@ -36,7 +36,7 @@ func TestEdgeWithoutADemoNamesTheOffset(t *testing.T) {
 	}
 
 	for want, isMake := range map[string]bool{"OFFSET=": true, "--offset ": false} {
-		d := &demo{Config: Config{Make: isMake, Edge: "edge", Dir: dir, Offset: MaxOffset}}
+		d := &demo{Make: isMake, Edge: "edge", Dir: dir, Offset: MaxOffset}
 
 		err := d.oneEdge(t.Context(), "asia")
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -156,7 +156,7 @@ func TestWhenTrafficIsOn(t *testing.T) {
 // An edge that starts later has another Config than the running demo.
 func TestProbesFollowTheRunningDemo(t *testing.T) {
 	for _, running := range []bool{true, false} {
-		d := demo{Config: Config{Dir: t.TempDir(), Traffic: !running}}
+		d := demo{Dir: t.TempDir(), Traffic: !running}
 		if err := writeGeo(filepath.Join(d.Dir, geoFile), running); err != nil {
 			t.Fatal(err)
 		}

@@ -3,6 +3,7 @@ package data_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"path"
@@ -126,9 +127,7 @@ func throughProxy(next http.HandlerFunc, change func(*http.Request, *httptest.Re
 		next(withoutInterim{got}, r)
 		change(r, got)
 
-		for name, values := range got.Header() {
-			w.Header()[name] = values
-		}
+		maps.Copy(w.Header(), got.Header())
 		w.WriteHeader(got.Code)
 		w.Write(got.Body.Bytes())
 	}

@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -219,9 +220,7 @@ func TestCompressedResponseIsResumed(t *testing.T) {
 			}
 			all := httptest.NewRecorder()
 			api(all, r)
-			for name, v := range all.Header() {
-				w.Header()[name] = v
-			}
+			maps.Copy(w.Header(), all.Header())
 			w.Write(all.Body.Bytes()[:all.Body.Len()*2/3])
 			panic(http.ErrAbortHandler)
 		})

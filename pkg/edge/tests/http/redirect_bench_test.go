@@ -3,6 +3,7 @@ package http_test
 import (
 	"bytes"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"strconv"
@@ -115,9 +116,7 @@ func constant(e *rig.Edge, all bool) http.Handler {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
-		for name, value := range fields {
-			h[name] = value
-		}
+		maps.Copy(h, fields)
 		w.WriteHeader(http.StatusTemporaryRedirect)
 		w.Write(body)
 	})

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -173,9 +174,7 @@ func (f *front) request(base, target string, u user, fields http.Header) (made u
 	if err != nil {
 		return user{}, "", err
 	}
-	for name, v := range fields {
-		r.Header[name] = v
-	}
+	maps.Copy(r.Header, fields)
 	r.Header.Set(u.field, u.value)
 	resp, err := f.client.Do(r)
 	if err != nil {

@@ -34,7 +34,7 @@ func Of(v *effect.Variant) Edit {
 // Stored is like [Of] for alleles as Ensembl stores them: on either strand, and with "-" for no bases.
 func Stored(start, strand int, ref, alt string) Edit {
 	ref, alt = forward(ref, strand), forward(alt, strand)
-	return Of(&effect.Variant{Range: effect.Range{Start: start, End: start + len(ref) - 1}, Ref: ref, Alt: alt})
+	return Of(&effect.Variant{Start: start, End: start + len(ref) - 1, Ref: ref, Alt: alt})
 }
 
 func forward(bases string, strand int) string {

@@ -19,7 +19,7 @@ func Example() {
 		fmt.Println(err)
 		return
 	}
-	v := effect.Variant{Range: effect.Range{Start: 10, End: 10}, Ref: "G", Alt: "A"}
+	v := effect.Variant{Start: 10, End: 10, Ref: "G", Alt: "A"}
 	c := p.Predict(&v)
 	names := p.Name(&v, genome)
 	fmt.Println(c.Terms, c.Terms.Worst().Impact(), c.Codons, c.AminoAcids)

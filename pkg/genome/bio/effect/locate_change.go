@@ -24,7 +24,7 @@ func (t target) locate() (Located, error) {
 	case n.Type == hgvs.Insertion && length != 2:
 		return Located{}, errorf("Could not parse the HGVS notation %s: an insertion needs two adjacent positions", n.Text)
 	case n.Type == hgvs.Insertion:
-		return Located{Variant: Variant{Range: Range{t.End, t.Start}, Alt: onStrand(n.Alt, t.strand)}}, nil
+		return Located{Range: Range{t.End, t.Start}, Alt: onStrand(n.Alt, t.strand)}, nil
 	case length < 1:
 		return Located{}, errorf("Could not parse the HGVS notation %s: the end position is before the start", n.Text)
 	case n.Type == hgvs.Repeat && length <= maxSpelledOut:
@@ -91,7 +91,7 @@ func (t target) structural() (Located, error) {
 	case t.End-t.Start >= maxNameSpan:
 		return Located{}, errorf("Region requested must be smaller than %d", maxNameSpan)
 	}
-	return Located{Variant: Variant{Range: t.Range, Kind: kind}}, nil
+	return Located{Range: t.Range, Kind: kind}, nil
 }
 
 // read returns the bases of an interval on the strand of t.

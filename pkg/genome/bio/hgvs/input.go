@@ -73,12 +73,12 @@ func readLine(text, line string) (Input, error) {
 	if firstErr == nil {
 		firstErr = syntaxError(text)
 	}
-	return Input{Name: Name{Text: text}}, firstErr
+	return Input{Text: text}, firstErr
 }
 
 // read parses the parts of a name.
 func (p parts) read(text string) (Input, error) {
-	in := Input{Name: Name{Text: text, Numbering: p.numbering}}
+	in := Input{Text: text, Numbering: p.numbering}
 
 	head := strings.TrimRight(p.head, " :.")
 	change := p.change

@@ -21,7 +21,7 @@ func TestEveryResidue(t *testing.T) {
 }
 
 func TestEveryBase(t *testing.T) {
-	for _, base := range strings.Split("ACGTUMRWSYKVHDBN", "") {
+	for base := range strings.SplitSeq("ACGTUMRWSYKVHDBN", "") {
 		if n, err := Parse("1:g.4_5ins" + strings.ToLower(base)); err != nil || n.Alt != base {
 			t.Errorf("%s is read as %q, %v", base, n.Alt, err)
 		}

@@ -19,7 +19,7 @@ func (a *Annotation) Describe(gff3 Input) (found int, err error) {
 
 	lines := bufio.NewScanner(textfile.UnixLines(gff3.Text))
 	lines.Buffer(make([]byte, bufferSize), maxLineLength)
-	current := row{attributes: attributes{names: map[string]*attributeName{}}}
+	current := row{names: map[string]*attributeName{}}
 
 	for line := 1; lines.Scan(); line++ {
 		namesGene := bytes.Contains(lines.Bytes(), []byte("ID=gene:"))

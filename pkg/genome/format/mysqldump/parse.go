@@ -29,7 +29,7 @@ func ParseSchema(file string, r io.Reader) (Schema, error) {
 	if len(src) > maxSchema {
 		return Schema{}, &Error{file, 1, fmt.Errorf("the schema is larger than %d MiB", maxSchema>>20)}
 	}
-	p := &parser{lexer: lexer{file: file, src: string(src), line: 1}}
+	p := &parser{file: file, src: string(src), line: 1}
 	if err := p.advance(); err != nil {
 		return Schema{}, err
 	}

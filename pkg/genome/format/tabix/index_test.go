@@ -125,7 +125,7 @@ func TestSearchesInAnyOrder(t *testing.T) {
 func TestIndexesOfTheTabixProgram(t *testing.T) {
 	const pseudoBin = 37450 // has counts in place of offsets
 
-	x := index{Columns: Columns{Sequence: 1, Start: 2}}
+	x := index{Sequence: 1, Start: 2}
 	x.add("1", 5, 5, chunk{0, 4})
 	x.sequences[0].bins[pseudoBin] = bin{chunks: []chunk{{0, 4}, {1 << 40, 1 << 40}}}
 	valid := x.encode()

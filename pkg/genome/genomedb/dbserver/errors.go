@@ -105,8 +105,7 @@ func (e *handshakeTimeoutError) Temporary() bool { return true }
 
 // connectionFailed reports whether err is a connection error and not a query error.
 func connectionFailed(err error) bool {
-	var server *mysql.MySQLError
-	if errors.As(err, &server) {
+	if server, ok := errors.AsType[*mysql.MySQLError](err); ok {
 		switch server.Number {
 		case shutdownInProgress, queryInterrupted, connectionKilled:
 			return true

@@ -163,7 +163,7 @@ func TestSearchEndsWhereAnIDIsFound(t *testing.T) {
 			found := locate(t, reg, feature.Filter{}, strings.Fields(c.ids)...)
 			stop()
 
-			for _, id := range strings.Fields(c.ids) {
+			for id := range strings.FieldsSeq(c.ids) {
 				types = append(types, found[id].Type)
 			}
 			if got := strings.Join(types, " "); got != c.types {

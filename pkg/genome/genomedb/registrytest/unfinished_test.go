@@ -37,7 +37,7 @@ func createTables(t *testing.T, s *mariadbtest.Server, database, kind string, em
 	t.Helper()
 
 	statements := "CREATE DATABASE IF NOT EXISTS " + database + ";"
-	for _, table := range strings.Fields(tablesOf[kind]) {
+	for table := range strings.FieldsSeq(tablesOf[kind]) {
 		statements += "CREATE TABLE " + database + "." + table + " (canonical_translation_id INT) ENGINE=MyISAM;"
 		if !slices.Contains(empty, table) {
 			statements += "INSERT INTO " + database + "." + table + " VALUES (1);"
@@ -132,7 +132,7 @@ func TestSignsOfAnUnfinishedImport(t *testing.T) {
 
 			var refused []string
 			for _, d := range r.Databases() {
-				for _, table := range strings.Fields(tablesOf[d.Kind]) {
+				for table := range strings.FieldsSeq(tablesOf[d.Kind]) {
 					if d.CheckFilled(table) != nil && strings.Contains(log, "table="+table+"\n") {
 						refused = append(refused, table)
 					}

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/genome/format/fastatext"
 	"mirrornet/pkg/genome/format/gff"
 	"mirrornet/pkg/genome/format/mysqldump"
 	"mirrornet/pkg/genome/load/geneset"
@@ -49,9 +48,9 @@ func testDatabase(t *testing.T) *Database {
 		Assembly: "A1", AssemblyName: "A1.p2", Accession: "GCA_000000001.1", MitochondrialCode: 2,
 	}
 	sequences := []*geneset.Sequence{
-		{Header: fastatext.Header{Name: "MT"}, ID: 1, Length: 60},
-		{Header: fastatext.Header{Name: "1"}, ID: 2, Length: 200},
-		{Header: fastatext.Header{Name: "1_alt"}, ID: 3, Length: 30},
+		{Name: "MT", ID: 1, Length: 60},
+		{Name: "1", ID: 2, Length: 200},
+		{Name: "1_alt", ID: 3, Length: 30},
 	}
 
 	set, err := geneset.Build(t.Context(),

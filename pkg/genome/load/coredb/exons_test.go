@@ -32,7 +32,7 @@ func TestPhasesAtTheEndsOfTheCDS(t *testing.T) {
 }
 
 func exonOf(start, end uint32) gff.Exon {
-	return gff.Exon{Segment: gff.Segment{Start: start, End: end, Strand: 1}}
+	return gff.Exon{Start: start, End: end, Strand: 1}
 }
 
 func TestTranscriptsShareOnlyEqualExons(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 func TestLongestWholeCDSIsCanonical(t *testing.T) {
 	coding := func(length int) *gff.Transcript {
-		exon := gff.Exon{Segment: gff.Segment{Start: 1, End: 900, Strand: 1}}
+		exon := gff.Exon{Start: 1, End: 900, Strand: 1}
 		return &gff.Transcript{Biotype: "protein_coding", Exons: []gff.Exon{exon}, CDS: &gff.CDS{Start: 1, End: length}}
 	}
 

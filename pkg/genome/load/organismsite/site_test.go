@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/md5"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -73,9 +74,7 @@ func (s *testSite) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.requests += path.Base(r.URL.Path) + " " + r.Header.Get("Range") + "\n"
 	}
 	if get && r.URL.Path == dnaPath {
-		for name, text := range s.overwrite {
-			s.files[name] = text
-		}
+		maps.Copy(s.files, s.overwrite)
 	}
 
 	body := s.files[r.URL.Path]

@@ -55,7 +55,7 @@ func TestSummaryCountsEveryKindOfRecord(t *testing.T) {
 	text := header + "22 0 t N <DEL> . . END=3\n22 1 none A . . . .\n" + strings.Repeat(first, 198) +
 		"22 2 . T G,A . q10 AF=0.1,0.2\n22 3 w GA G . PASS .\n22 4 n N G . . .\n22 9 end ta T . . .\n" +
 		"22 11 u N <INS> . . .\n"
-	for _, name := range strings.Fields("a a b c d e f") {
+	for name := range strings.FieldsSeq("a a b c d e f") {
 		text += name + " 1 . A G . . .\n"
 	}
 

@@ -77,7 +77,7 @@ func Alleles(v *variation.Variant, rec *vcf.Record) []string {
 
 // minimalForms trims the bases that both alleles share, once from the left and once from the right.
 func minimalForms(start int, ref, alt string) [2]effect.Variant {
-	v := effect.Variant{Range: effect.Range{Start: start, End: start + len(ref) - 1}, Ref: ref, Alt: alt}
+	v := effect.Variant{Start: start, End: start + len(ref) - 1, Ref: ref, Alt: alt}
 	left := v.Trim()
 	for v.Ref != "" && strings.HasSuffix(v.Alt, v.Ref[len(v.Ref)-1:]) {
 		v.Ref, v.Alt = v.Ref[:len(v.Ref)-1], v.Alt[:len(v.Alt)-1]

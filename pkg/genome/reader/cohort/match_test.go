@@ -39,7 +39,7 @@ func TestRecordsMatchVariants(t *testing.T) {
 		{11, 1, "A/C", "10 . A C", ""},
 		{11, 1, "G/T", "10 . AGC ATC", "T"},
 	} {
-		v := &variation.Variant{Located: assembly.Located{Start: c.start, Strand: c.strand}, Alleles: c.alleles}
+		v := &variation.Variant{Start: c.start, Strand: c.strand, Alleles: c.alleles}
 		rec := recordOf(t, c.record)
 
 		got, match := strings.Join(Alleles(v, rec), ","), Known{c.start: {v}}.Match(rec, false)

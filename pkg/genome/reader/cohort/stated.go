@@ -1,6 +1,7 @@
 package cohort
 
 import (
+	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -21,9 +22,7 @@ func (f *Frequencies) add(c *vcf.Collection, records []*record, ref string) {
 	infos := make([]info, len(records))
 	for i, rec := range records {
 		infos[i] = info{record: rec, collection: c, fields: map[string]string{}}
-		for key, value := range rec.InfoFields() {
-			infos[i].fields[key] = value
-		}
+		maps.Insert(infos[i].fields, rec.InfoFields())
 	}
 
 	for _, p := range c.InfoPopulations {

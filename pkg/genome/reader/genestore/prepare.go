@@ -31,7 +31,7 @@ const prepareBatch = 64
 // It prepares the sequences that have rows in the gene table. It leaves out those that borrow most of their bases, as a
 // patch borrows from its chromosome, because each would repeat that chromosome's genes.
 func Prepare(ctx context.Context, core *genomedb.Database, out Output) error {
-	p := &preparer{Reader: Reader{DB: core}, out: out}
+	p := &preparer{DB: core, out: out}
 
 	// A load has its process to itself, so all cores but the caller's are idle.
 	ctx = workahead.WithIdleCores(ctx, func() int { return runtime.GOMAXPROCS(0) - 1 })

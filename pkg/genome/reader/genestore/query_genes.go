@@ -249,7 +249,7 @@ func edits(all []feature.Attribute, codes ...string) (list []effect.Edit) {
 			continue
 		}
 		if start, end, text, ok := cdna.ParseEdit(a.Value); ok {
-			list = append(list, effect.Edit{Range: effect.Range{Start: int(start), End: int(end)}, Seq: text})
+			list = append(list, effect.Edit{Start: int(start), End: int(end), Seq: text})
 		}
 	}
 

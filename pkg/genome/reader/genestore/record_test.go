@@ -26,14 +26,14 @@ func randomText(r *rand.Rand, letters string, n int) string {
 func randomGene(t testing.TB, r *rand.Rand) *Gene {
 	var exons []exon
 	for start := 1 + r.IntN(1e9); len(exons) < 6; start += 100 {
-		x := exon{Range: effect.Range{Start: start, End: start + 3 + r.IntN(40)}}
+		x := exon{Start: start, End: start + 3 + r.IntN(40)}
 		x.bases = randomText(r, []string{"ACGT", "ACGT", "ACGTNRY"}[r.IntN(3)], length(x.Range))
 		exons = append(exons, x)
 	}
 
-	g := &Gene{Key: r.Int64(), Transcripts: []annotation.Transcript{}, Gene: annotation.Gene{GeneID: "G\x00ü",
+	g := &Gene{Key: r.Int64(), Transcripts: []annotation.Transcript{}, GeneID: "G\x00ü",
 		GeneVersion: r.IntN(3), Symbol: "S", SymbolSource: "HGNC", HGNC: "HGNC:1",
-		GeneRange: effect.Range{Start: exons[0].Start, End: exons[5].End}}}
+		GeneRange: effect.Range{Start: exons[0].Start, End: exons[5].End}}
 	if r.IntN(4) == 0 {
 		g.Omitted = []Omitted{{ID: "O", Reason: "a reason", Parts: []effect.Range{{Start: 90, End: 100}, {Start: 1, End: 5}}}}
 	}
@@ -50,7 +50,7 @@ func randomGene(t testing.TB, r *rand.Rand) *Gene {
 			made.CCDS, made.RefSeq, made.SwissProt = "CCDS1.1", []string{"NM_1", "NM_2"}, []string{"P1"}
 			made.TrEMBL, made.UniParc, made.Isoform = []string{"A1"}, []string{"UPI1"}, []string{"P1-2"}
 			made.Attributes = []annotation.Attribute{{Code: "TSL", Value: "tsl1"}, {Code: "empty"}}
-			made.Domains = []annotation.Domain{{Range: effect.Range{Start: 2, End: 9}, Program: "Pfam", ID: "PF1"}}
+			made.Domains = []annotation.Domain{{Start: 2, End: 9, Program: "Pfam", ID: "PF1"}}
 		}
 		g.Transcripts = append(g.Transcripts, made)
 	}
@@ -73,7 +73,7 @@ func randomModel(r *rand.Rand, id string, exons []exon) *effect.Transcript {
 		m.Spliced, m.MatureMiRNA = "", []effect.Range{{Start: 1, End: 3}}
 		return m
 	case 1:
-		m.RNAEdits = []effect.Edit{{Range: effect.Range{Start: 2, End: 1}, Seq: "GG"}}
+		m.RNAEdits = []effect.Edit{{Start: 2, End: 1, Seq: "GG"}}
 		m.Spliced = m.Spliced[:1] + "GG" + m.Spliced[1:]
 	}
 
@@ -84,7 +84,7 @@ func randomModel(r *rand.Rand, id string, exons []exon) *effect.Transcript {
 	m.Protein = string(translate(m, []byte(m.Spliced)))
 	if r.IntN(2) == 0 { // a protein may be shorter or longer than its translation
 		m.Protein = m.Protein[:r.IntN(len(m.Protein)+1)] + randomText(r, "MUX*", r.IntN(9))
-		m.ProteinEdits = []effect.Edit{{Range: effect.Range{Start: 1, End: 1}, Seq: "U"}}
+		m.ProteinEdits = []effect.Edit{{Start: 1, End: 1, Seq: "U"}}
 	}
 	return m
 }
@@ -141,7 +141,7 @@ func TestIndexFindsOverlaps(t *testing.T) {
 		t.Fatalf("%+v, %v", ix, err)
 	}
 
-	for start := 0; start < 2600; start++ {
+	for start := range 2600 {
 		end := start + r.IntN(3)
 
 		var want []int

@@ -11,7 +11,7 @@ import (
 func TestExonPartsOfSingleBases(t *testing.T) {
 	on := &assembly.Sequence{Length: 100}
 	exon := func(key, start, end, strand int64) Exon {
-		return Exon{Feature: Feature{On: on, Start: start, End: end, Strand: strand, key: key}}
+		return Exon{On: on, Start: start, End: end, Strand: strand, key: key}
 	}
 	type translation = cdna.Translation[int64]
 	from := func(first, start, last, end int64) translation {

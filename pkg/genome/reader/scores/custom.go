@@ -187,7 +187,7 @@ func (tr *track) open() (*Source, error) {
 
 	one.values = []value{{csq: tr.name}}
 	for _, field := range tr.fields {
-		one.values = append(one.values, value{Output: Output{Name: field}, csq: tr.name + "_" + field})
+		one.values = append(one.values, value{Name: field, csq: tr.name + "_" + field})
 	}
 
 	files := filesByChromosome(one, tr.file)

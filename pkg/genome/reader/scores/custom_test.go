@@ -55,13 +55,13 @@ func commandLine(t *testing.T) (CommandLine, *[]string) {
 }
 
 func smallAt(start int, ref, alt string) effect.Variant {
-	return effect.Variant{Range: effect.Range{Start: start, End: start + len(ref) - 1}, Ref: ref, Alt: alt}
+	return effect.Variant{Start: start, End: start + len(ref) - 1, Ref: ref, Alt: alt}
 }
 
 func TestCustomRecords(t *testing.T) {
 	line, warnings := commandLine(t)
 	snv := smallAt(100, "A", "G")
-	deletion := effect.Variant{Range: effect.Range{Start: 101, End: 200}, Kind: effect.Deletion}
+	deletion := effect.Variant{Start: 101, End: 200, Kind: effect.Deletion}
 
 	for _, c := range []struct {
 		argument string

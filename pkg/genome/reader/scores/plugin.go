@@ -177,7 +177,7 @@ func (p *plugin) follow(s *settings, key, text string) error {
 		s.values = nil
 		for name := range strings.SplitSeq(text, ":") {
 			name = strings.TrimPrefix(name, "am_")
-			v := value{Output: Output{Name: "am_" + name}, cell: column(name)}
+			v := value{Name: "am_" + name, cell: column(name)}
 			v.others = []string{v.Name}
 			s.values = append(s.values, v)
 		}
@@ -236,7 +236,7 @@ func (p *plugin) follow(s *settings, key, text string) error {
 // spliceAIValue returns a value that a pattern finds after the allele of each of SpliceAI's entries.
 func spliceAIValue(name, pattern string) value {
 	entries := cell{column: setting{text: "INFO"}, key: "SpliceAI", pattern: `(?:^|,)[^|,]*\|` + pattern}
-	return value{Output: Output{Name: name, Type: Text}, cell: entries}
+	return value{Name: name, Type: Text, cell: entries}
 }
 
 // passOrFail tells whether any number in a text such as 0.1|0.7 reaches a cutoff.

@@ -61,7 +61,7 @@ func folder(t testing.TB, text string) string {
 }
 
 func variant(start int, ref, alt string) effect.Variant {
-	return effect.Variant{Range: effect.Range{Start: start, End: start + len(ref) - 1}, Ref: ref, Alt: alt}
+	return effect.Variant{Start: start, End: start + len(ref) - 1, Ref: ref, Alt: alt}
 }
 
 func TestScores(t *testing.T) {
@@ -95,7 +95,7 @@ func TestScores(t *testing.T) {
 		{"CADD", "7", variant(99, "GA", "GC"), none, "1", "cadd_phred=12.30 cadd_raw=0.5"},
 		{"CADD", "7", variant(110, "T", "A"), none, "1", ""},
 		{"CADD", "8", variant(100, "A", "C"), none, "1", ""},
-		{"CADD", "7", effect.Variant{Range: effect.Range{Start: 1, End: 1000}, Kind: effect.Deletion}, none, "1", ""},
+		{"CADD", "7", effect.Variant{Start: 1, End: 1000, Kind: effect.Deletion}, none, "1", ""},
 		{"AlphaMissense", "7", variant(100, "A", "C"), first, "1", "am_pathogenicity=0.1234 am_class=likely_benign"},
 		{"AlphaMissense", "7", variant(100, "A", "C"), second, "1", "am_pathogenicity=0.5 am_class=ambiguous"},
 		{"AlphaMissense", "7", variant(100, "A", "C"), upstream, "1", ""},

@@ -20,12 +20,12 @@ func float(f float64) sql.NullFloat64 { return sql.NullFloat64{Float64: f, Valid
 var oddFeatures = []Feature{
 	{ID: math.MaxInt64, Start: math.MinInt32, End: math.MaxInt32},
 	{ID: 3, VariantID: 7, Start: 5, End: 4, Strand: -1, Alleles: "-/T", Ancestral: present(""),
-		Details: Details{Name: "CM007", Somatic: true, MinorAllele: present("é"), MinorFrequency: float(0)}},
+		Name: "CM007", Somatic: true, MinorAllele: present("é"), MinorFrequency: float(0)},
 	{ID: 2, VariantID: 7, Start: 5, End: 5, Strand: 1, Alleles: strings.Repeat("A", 500) + "/-", Sets: "1,20",
-		Consequences: "intron_variant", Ancestral: present("A"), Details: Details{Name: "rs699", Source: 1, Class: 2,
-			Displayed: true, MinorFrequency: float(0.000199681), Clinical: "benign", Evidence: "368,370"}},
+		Consequences: "intron_variant", Ancestral: present("A"), Name: "rs699", Source: 1, Class: 2,
+		Displayed: true, MinorFrequency: float(0.000199681), Clinical: "benign", Evidence: "368,370"},
 	{ID: math.MinInt64, VariantID: math.MaxInt64, Sequence: math.MaxUint32, Start: math.MaxInt32, End: math.MinInt32,
-		Details: Details{Name: "123456789012345678901234567890", MinorFrequency: float(-1.2345678901234567e-300)}},
+		Name: "123456789012345678901234567890", MinorFrequency: float(-1.2345678901234567e-300)},
 }
 
 func writeFeatures(t testing.TB, features []Feature) (*memoryTable, error) {
@@ -66,7 +66,7 @@ func (m *memoryTable) variants(t testing.TB) *Variants {
 
 func named(names ...string) (list []Variant) {
 	for i, name := range names {
-		list = append(list, Variant{ID: int64(i + 1), Details: Details{Name: name}})
+		list = append(list, Variant{ID: int64(i + 1), Name: name})
 	}
 	return list
 }
@@ -306,7 +306,7 @@ func FuzzFeatureRoundTrip(f *testing.F) {
 		}
 
 		want := Feature{ID: id, VariantID: id, Start: int64(start), End: int64(end), Alleles: alleles,
-			Details: Details{Name: name, MinorFrequency: float(frequency)}}
+			Name: name, MinorFrequency: float(frequency)}
 		table, err := writeFeatures(t, []Feature{want})
 		must(t, err)
 

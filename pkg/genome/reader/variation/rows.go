@@ -212,7 +212,7 @@ func selectPlace(ctx context.Context, db *genomedb.Database, p *assembly.Place, 
 	}
 
 	read := func(scanRow func(...any) error) (*variantstore.Feature, scan.Position, bool, error) {
-		f := &variantstore.Feature{Details: variantstore.Details{Somatic: somatic}}
+		f := &variantstore.Feature{Somatic: somatic}
 		err := scanRow(&f.ID, &f.VariantID, &f.Start, &f.End, &f.Strand, &f.Name, &f.Source, &f.Alleles, &f.Consequences,
 			&f.Clinical, &f.MinorAllele, &f.MinorFrequency, &f.Sets, &f.Displayed)
 		return f, scan.Position{Start: f.Start, End: f.End, Key: f.ID}, true, err

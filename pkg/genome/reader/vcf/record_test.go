@@ -81,7 +81,7 @@ func TestCollectionsOfASpecies(t *testing.T) {
 	for names, want := range map[[2]string]bool{
 		{"Homo_sapiens", "grch38"}: true, {"human", ""}: true, {"human", "GRCh37"}: false, {"mouse", "GRCh38"}: false,
 	} {
-		all := vcf.Collections{{Settings: vcf.Settings{Species: names[0], Assembly: names[1]}}}
+		all := vcf.Collections{{Species: names[0], Assembly: names[1]}}
 		if got := len(all.Of(species)) == 1; got != want {
 			t.Errorf("%v: got %v", names, got)
 		}

@@ -43,8 +43,8 @@ func TestEveryFieldOfTheSettings(t *testing.T) {
 }
 
 func TestPopulationsOfASampleWithOrWithoutItsPrefix(t *testing.T) {
-	c := vcf.Collection{Settings: vcf.Settings{SamplePrefix: "s:", PopulationPrefix: "p:",
-		SamplePopulations: map[string][]string{"s:A": {"CEU", "EUR"}, "A": {"AFR"}, "B": {"SAS"}}}}
+	c := vcf.Collection{SamplePrefix: "s:", PopulationPrefix: "p:",
+		SamplePopulations: map[string][]string{"s:A": {"CEU", "EUR"}, "A": {"AFR"}, "B": {"SAS"}}}
 
 	for sample, want := range map[string][]string{"A": {"p:CEU", "p:EUR"}, "B": {"p:SAS"}, "C": nil} {
 		if got := c.PopulationsOf(sample); !slices.Equal(got, want) {

@@ -113,7 +113,7 @@ func TestColumnsOfKnownVariants(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	want := annotation.Known{Range: effect.Range{Start: 5, End: 6}, Strand: 1, Alleles: "AC/T",
+	want := annotation.Known{Start: 5, End: 6, Strand: 1, Alleles: "AC/T",
 		ClinicalByAllele: "T:benign", ClinicalImpact: "oncogenic", Synonyms: "OMIM::1",
 		Frequencies: []annotation.Frequency{{Population: "AFR", Frequency: 0.5}}}
 	const line = "6 5 AC/T T:benign oncogenic OMIM::1 0.5"

@@ -92,7 +92,7 @@ func (b *builder) regulatory(v perlstorable.Value) *annotation.Regulatory {
 	if kind.IsHash() {
 		kind = kind.Get("so_name")
 	}
-	return &annotation.Regulatory{Regulatory: effect.Regulatory{ID: b.text(v.Get("stable_id")), Range: place(v)},
+	return &annotation.Regulatory{ID: b.text(v.Get("stable_id")), Range: place(v),
 		Type: b.text(kind)}
 }
 

@@ -52,7 +52,7 @@ func TestTranscript(t *testing.T) {
 		Exons:   []effect.Range{{Start: 1001, End: 1010}, {Start: 2001, End: 2012}},
 		Spliced: "CCCATGTGAAAAGCATAAGGGG", CodingStart: 4, CodingEnd: 18,
 		ProteinID: "ENSP1", ProteinVersion: 3, Protein: "MUKA",
-		ProteinEdits: []effect.Edit{{Range: effect.Range{Start: 2, End: 2}, Seq: "U"}},
+		ProteinEdits: []effect.Edit{{Start: 2, End: 2, Seq: "U"}},
 	}
 	if diff := cmp.Diff(want, got.Transcript); diff != "" {
 		t.Error(diff)
@@ -67,7 +67,7 @@ func TestTranscript(t *testing.T) {
 		"references": {got.RefSeq, []string{"NM_1.1", "NM_2.1"}},
 		"UniProt": {[][]string{got.SwissProt, got.TrEMBL, got.UniParc, got.Isoform},
 			[][]string{{"P1.1"}, nil, {"UPI1"}, {"P1-1"}}},
-		"domains": {got.Domains, []annotation.Domain{{Range: effect.Range{Start: 2, End: 3}, Program: "Pfam", ID: "PF1"}}},
+		"domains": {got.Domains, []annotation.Domain{{Start: 2, End: 3, Program: "Pfam", ID: "PF1"}}},
 		"others": {[]any{got.CCDS, got.Source, got.Canonical, got.Start, got.End},
 			[]any{"CCDS1.1", "havana", true, 1001, 2012}},
 	} {
@@ -149,8 +149,8 @@ func TestRegulation(t *testing.T) {
 	c := open(t, "testdata/homo_sapiens/110_GRCh38", Options{})
 	r, err := c.Regulatory(t.Context(), "7", 1100, 1200)
 	if err != nil || len(r) != 1 ||
-		*r[0] != (annotation.Regulatory{Regulatory: effect.Regulatory{ID: "ENSR1",
-			Range: effect.Range{Start: 900, End: 1100}}, Type: "enhancer"}) {
+		*r[0] != (annotation.Regulatory{ID: "ENSR1",
+			Start: 900, End: 1100, Type: "enhancer"}) {
 		t.Errorf("the regulatory features are %+v, %v", r, err)
 	}
 	m, err := c.Motifs(t.Context(), "7", 1006, 1200)
@@ -175,7 +175,7 @@ func TestKnown(t *testing.T) {
 			}
 			if diff := cmp.Diff(annotation.Known{
 				Sequence: map[string]string{"indexed": "7"}[name],
-				Name:     "rs3", Range: effect.Range{Start: 1005, End: 1005}, Strand: 1, Alleles: "A/C/G", Phenotype: true,
+				Name:     "rs3", Start: 1005, End: 1005, Strand: 1, Alleles: "A/C/G", Phenotype: true,
 				MinorAllele: "C", MinorFrequency: 0.012, ClinicalSignificance: []string{"benign", "likely_benign"},
 				PubMed: []string{"123", "456"},
 				Frequencies: []annotation.Frequency{{Population: "AFR", Allele: "C", Frequency: 0.02},

@@ -32,8 +32,7 @@ func ending(t *testing.T, err error) string {
 }
 
 func TestExitCodeOfARun(t *testing.T) {
-	type counts = prefetch.Counts
-	done, stop := prefetch.Result{Counts: counts{Fetched: 6, Present: 4}}, errors.New("stop")
+	done, stop := prefetch.Result{Fetched: 6, Present: 4}, errors.New("stop")
 
 	for _, c := range []struct {
 		result  prefetch.Result
@@ -42,12 +41,12 @@ func TestExitCodeOfARun(t *testing.T) {
 		want    string
 	}{
 		{done, nil, disk.Stats{}, "0 "},
-		{prefetch.Result{Counts: counts{Unknown: 1}}, nil, disk.Stats{},
+		{prefetch.Result{Unknown: 1}, nil, disk.Stats{},
 			"3 origin: the listed requests are unknown or refused"},
-		{prefetch.Result{Counts: counts{Unknown: 1, Failed: 1}}, nil, disk.Stats{}, "1 origin: the listed lines"},
+		{prefetch.Result{Unknown: 1, Failed: 1}, nil, disk.Stats{}, "1 origin: the listed lines"},
 		{prefetch.Result{FailedBatches: 1}, nil, disk.Stats{}, "1 origin: the listed lines"},
 		{done, stop, disk.Stats{}, "1 origin: stop; batches are left"},
-		{prefetch.Result{Counts: counts{Present: 3}}, stop, disk.Stats{}, "1 origin: stop; 7 requests are left"},
+		{prefetch.Result{Present: 3}, stop, disk.Stats{}, "1 origin: stop; 7 requests are left"},
 		{done, nil, disk.Stats{Errors: 1, Refused: 2, Dropped: 4}, "1 origin: 7 writes"},
 		{done, nil, disk.Stats{Dropped: 1}, "1 origin: 1 write "},
 		{done, nil, disk.Stats{TooLarge: 1}, "1 origin: the cache"},
@@ -64,7 +63,7 @@ func TestExitCodeOfARun(t *testing.T) {
 
 func TestReportOfARun(t *testing.T) {
 	line := func(n int, text string) []prefetch.Problem {
-		return []prefetch.Problem{{Position: prefetch.Position{File: "f", Line: n}, Text: text}}
+		return []prefetch.Problem{{File: "f", Line: n, Text: text}}
 	}
 
 	synctest.Test(t, func(t *testing.T) {
@@ -83,7 +82,7 @@ func TestReportOfARun(t *testing.T) {
 				diskTier.Limit = 900 << 20
 			}
 		}
-		r.end(prefetch.Result{Counts: prefetch.Counts{Fetched: 790, Present: 200, Unknown: 6, Failed: 4},
+		r.end(prefetch.Result{Fetched: 790, Present: 200, Unknown: 6, Failed: 4,
 			FailedBatches: 2, Pages: 1, Problems: line(3, "unknown")}, nil)
 
 		const want = `f:1: a heading

@@ -222,7 +222,7 @@ func folderOf(own *datasource.Source) (f *autoload.Folder, divisions []string, e
 		return nil, nil, errors.New("it has no release of Ensembl's dumps")
 	}
 
-	f = &autoload.Folder{Edition: autoload.Edition{Release: release}, Dir: own.DB, Refresh: own.Refresh}
+	f = &autoload.Folder{Release: release, Dir: own.DB, Refresh: own.Refresh}
 	for _, species := range genome.SearchOrder() {
 		data := genome.Advice(species.Name)
 		divisions = append(divisions, data.Division)

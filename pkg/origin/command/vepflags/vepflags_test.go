@@ -21,7 +21,7 @@ func command() (*pflag.FlagSet, *Line) {
 	for _, name := range []string{"format", "species", "fasta", "db", "dsn", "memory"} {
 		set.String(name, "", "")
 	}
-	for _, name := range strings.Fields(`failed shift_3prime shift_genomic hgvs refseq merged ccds uniprot xref_refseq
+	for name := range strings.FieldsSeq(`failed shift_3prime shift_genomic hgvs refseq merged ccds uniprot xref_refseq
 		mane tsl appris domains mirna numbers canonical protein variant_class`) {
 		set.Bool(name, false, "")
 	}

@@ -73,7 +73,7 @@ func TestStructuralEffects(t *testing.T) {
 	s := search{module: newModule(nil), call: ensembl.Call{Genome: goldentest.SampleGenome(t)},
 		slice: assembly.Slice{On: &assembly.Sequence{Name: "7"}}}
 	for class := range structuralAlleles {
-		site := &variation.Site{Located: assembly.Located{Start: 43_000, End: 46_000}, Class: class}
+		site := &variation.Site{Start: 43_000, End: 46_000, Class: class}
 		s.hits = append(s.hits, &hit{Site: site, result: &beaconVariant{}})
 	}
 	if err := s.addStructuralEffects(t.Context()); err != nil {

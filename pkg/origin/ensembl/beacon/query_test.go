@@ -105,7 +105,7 @@ func TestAllelesForPrediction(t *testing.T) {
 func TestScoreIsAFiniteNumber(t *testing.T) {
 	var values []scores.Value
 	for _, text := range []string{"-", "NaN", "-Inf", "2.5", "3"} {
-		values = append(values, scores.Value{Output: scores.Output{Name: "raw"}, Text: text})
+		values = append(values, scores.Value{Name: "raw", Text: text})
 	}
 
 	if got := score(values, "raw"); got == nil || *got != 2.5 || score(values, "phred") != nil {

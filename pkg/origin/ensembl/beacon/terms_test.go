@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/genome/reader/variation"
 )
 
@@ -37,7 +36,7 @@ func TestClassesOfStructuralVariants(t *testing.T) {
 		{"copy_number_gain", "CNV", "DUP"},
 		{"copy_number_loss", "CNV", "DEL"},
 	} {
-		site := &variation.Site{Located: assembly.Located{Start: 10, End: 20, Strand: 1}, Class: c.class}
+		site := &variation.Site{Start: 10, End: 20, Strand: 1, Class: c.class}
 
 		var types []string
 		for kind := range strings.FieldsSeq("CNV DEL DEL:ME DUP DUP:TANDEM INS INS:ME INV") {

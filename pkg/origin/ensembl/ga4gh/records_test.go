@@ -76,7 +76,7 @@ func TestFiltersOfReferenceSets(t *testing.T) {
 		`{}`: "a b", `{"assemblyId": "b"}`: "b", `{"md5checksum": "1"}`: "a", `{"accession": "y"}`: "a",
 		`{"assemblyId": "b", "md5checksum": "1"}`: "", `{"pageSize": 1}`: "a", `{"pageToken": 1}`: "b",
 	} {
-		r := &request{Call: ensembl.Call{ReferenceSets: sets}}
+		r := &request{ReferenceSets: sets}
 		if err := json.Unmarshal([]byte(body), &r.body.Object); err != nil {
 			t.Fatal(err)
 		}

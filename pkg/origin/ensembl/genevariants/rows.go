@@ -40,7 +40,7 @@ const unknownConsequence = "sequence_variant"
 
 // allele returns the allele of a row that has bases.
 func (r *row) allele() effect.Variant {
-	return effect.Variant{Range: effect.Range{Start: r.Start, End: r.End}, Ref: strings.Trim(r.Ref, "-"),
+	return effect.Variant{Start: r.Start, End: r.End, Ref: strings.Trim(r.Ref, "-"),
 		Alt: strings.Trim(r.Alt, "-")}
 }
 

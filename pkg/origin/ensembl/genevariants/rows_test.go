@@ -65,7 +65,7 @@ func TestRowsOfAVariant(t *testing.T) {
 func TestLimits(t *testing.T) {
 	set := newRowSet("g")
 	set.rows = make([]*row, maxRows)
-	if set.add(&annotation.Known{Alleles: "A/C", Range: effect.Range{Start: 1, End: 1}}, "") == nil {
+	if set.add(&annotation.Known{Alleles: "A/C", Start: 1, End: 1}, "") == nil {
 		t.Error("a row beyond the limit was added")
 	}
 

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"sync"
 
-	"mirrornet/pkg/genome/bio/effect"
 	"mirrornet/pkg/genome/reader/annotation"
 	"mirrornet/pkg/origin/ensembl"
 )
@@ -200,7 +199,7 @@ func (t *table) overlaps(ctx context.Context, upstream ensembl.Upstream, species
 }
 
 func (v *overlapEntry) known() *annotation.Known {
-	return &annotation.Known{Name: v.ID, Range: effect.Range{Start: v.Start, End: v.End}, Strand: v.Strand,
+	return &annotation.Known{Name: v.ID, Start: v.Start, End: v.End, Strand: v.Strand,
 		Alleles: strings.Join(v.Alleles, "/"), ClinicalSignificance: v.Clinical}
 }
 

@@ -37,7 +37,7 @@ func TestEditsOnBothStrands(t *testing.T) {
 	} {
 		for strand, want := range map[int]string{1: c.forward, -1: c.reverse} {
 			part := codingPart{assembly.Slice{Start: 101, End: 106, Strand: strand}, 9}
-			v := &variation.Variant{Located: assembly.Located{Start: c.start, End: c.end}}
+			v := &variation.Variant{Start: c.start, End: c.end}
 
 			got := ""
 			if e := selenoprotein().newEdit(part, v, c.allele); e != nil {

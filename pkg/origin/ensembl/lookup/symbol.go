@@ -21,7 +21,7 @@ func findSymbols(ctx context.Context, c ensembl.Call, labels []string) (map[stri
 	}
 	out := make(map[string]*feature.Object, len(genes))
 	for label, g := range genes {
-		out[label] = &feature.Object{Location: feature.Location{Species: c.Path["species"], Kind: "core", Type: "Gene"},
+		out[label] = &feature.Object{Species: c.Path["species"], Kind: "core", Type: "Gene",
 			Reader: r, Gene: g}
 	}
 

@@ -36,7 +36,7 @@ func TestReadsOfEachFeature(t *testing.T) {
 		"constrained":      {Shared: []string{"compara"}},
 	} {
 		for name := range strings.FieldsSeq(features) {
-			call := ensembl.Call{Request: apispec.Request{Query: apispec.ParseQuery("feature=" + name)}}
+			call := ensembl.Call{Query: apispec.ParseQuery("feature=" + name)}
 			if got := Module().Endpoints[0].Reads(call); !reflect.DeepEqual(got, want) {
 				t.Errorf("%s reads %+v, want %+v", name, got, want)
 			}

@@ -115,7 +115,7 @@ func annotationsOf(
 
 // find returns the genes with the given external name or stable ID.
 func find(ctx context.Context, core *feature.Reader, name string) ([]*feature.Gene, error) {
-	search := xref.Searcher{Reader: xref.Reader{DB: core.DB}, Assembly: core.Assembly}
+	search := xref.Searcher{DB: core.DB, Assembly: core.Assembly}
 	hits, err := search.Search(ctx, name, nil, "gene")
 	if err != nil {
 		return nil, err

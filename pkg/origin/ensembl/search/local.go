@@ -58,7 +58,7 @@ func searchLocally(ctx context.Context, c ensembl.Call) (*localSearch, error) {
 	}
 
 	species, _ := c.Genome.Resolve(c.Path["species"]) // the finder has checked it
-	s := &localSearch{findings: findings{query: q, species: species.Name},
+	s := &localSearch{query: q, species: species.Name,
 		genome: species, core: reader.DB, assembly: reader.Assembly, genes: genes}
 	return s, s.run(ctx)
 }

@@ -52,7 +52,7 @@ func TestLookupsOfAnUpstreamServer(t *testing.T) {
 			return json.Unmarshal([]byte(responses[path]), value)
 		}
 
-		s := upstreamSearch{findings{query: query{text: c.text, limit: defaultLimit}, species: "bird"}, upstream}
+		s := upstreamSearch{findings{text: c.text, limit: defaultLimit, species: "bird"}, upstream}
 		if err := s.run(t.Context()); err != nil {
 			t.Fatalf("%s: %v", c.text, err)
 		}

@@ -141,7 +141,7 @@ var kinds = map[string]effect.Kind{
 
 // variant reconstructs the allele of a recorded consequence.
 func (e element) variant(c recorded, flags map[string]bool) effect.Variant {
-	v := effect.Variant{Range: effect.Range{Start: e.Start, End: e.End}, Kind: kinds[c.Allele]}
+	v := effect.Variant{Start: e.Start, End: e.End, Kind: kinds[c.Allele]}
 	if _, mate, ok := strings.Cut(e.Alleles, "["); ok {
 		v.Kind, v.Break = effect.Breakpoint, v.Range
 		if sequence, place, _ := strings.Cut(strings.TrimSuffix(mate, "["), ":"); strings.Contains(c.Allele, "[") {

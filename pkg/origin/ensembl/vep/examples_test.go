@@ -215,7 +215,7 @@ func (e *examples) asFile(q *request, input string) (results []string, err error
 		lines = append(lines, ensembl.Line{Text: text, Number: i + 1})
 	}
 
-	s := &stream{judgedStream: judgedStream{request: q}, list: "variants",
+	s := &stream{request: q, list: "variants",
 		file: output.NewFile(e.call, &q.data, q.outputOptions())}
 	s.followAssembly(new(ensembl.Lines), s.list)
 

@@ -26,7 +26,7 @@ func TestTranscriptFieldsMatchSchema(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		transcript := &annotation.Transcript{Prepared: p, Canonical: true, Gene: annotation.Gene{Symbol: `a"b`}}
+		transcript := &annotation.Transcript{Prepared: p, Canonical: true, Symbol: `a"b`}
 		q := defaultRequest(source.SpeciesData{})
 		q.output = output.Options{HGVS: true, Numbers: true, Canonical: true}
 		q.data.Source = oneTranscript{&madeUp{}, transcript, "ATGGCTA" + c.base + "GGCTGCTTAA"}
@@ -42,7 +42,7 @@ func TestTranscriptFieldsMatchSchema(t *testing.T) {
 		d := json.NewDecoder(bytes.NewReader(b))
 		d.DisallowUnknownFields()
 		want := []*result.Transcript{{
-			Feature: result.Feature{Terms: []string{"missense_variant"}, Impact: "MODERATE", Allele: "G"},
+			Terms: []string{"missense_variant"}, Impact: "MODERATE", Allele: "G",
 
 			ID: c.id, Strand: 1, Biotype: "protein_coding", Symbol: `a"b`, Canonical: 1, Exon: "1/1",
 			CDNAStart: 8, CDNAEnd: 8, CDSStart: 8, CDSEnd: 8, ProteinStart: 3, ProteinEnd: 3,

@@ -38,7 +38,7 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 		}
 
 		file := req.newFile(c)
-		s := &stream{judgedStream: judgedStream{request: req}, list: list, file: file, notify: c.Notify}
+		s := &stream{request: req, list: list, file: file, notify: c.Notify}
 
 		tables := input.TableOptions{Remark: s.local.Remark, Offer: s.local.OfferColumns}
 		if !asksForLift(c) {
@@ -380,7 +380,7 @@ func (s *stream) readHeader(ctx context.Context, comments []string, first ensemb
 
 // parse extracts the variant from a line. Of a VCF line, it keeps the record.
 func (s *stream) parse(line ensembl.Line) inputLine {
-	in := inputLine{Line: output.Line{Number: line.Number}}
+	in := inputLine{Number: line.Number}
 	in.Text, in.err = input.Element(line, s.list)
 	if s.local.KeepInput {
 		in.verbatim = cmp.Or(line.Whole, in.Text)

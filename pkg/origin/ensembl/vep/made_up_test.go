@@ -86,10 +86,10 @@ func newMadeUp(t *testing.T) *madeUp {
 	add("7", 0, effect.Transcript{ID: "ENST03", Biotype: "retained_intron", Strand: 1,
 		Exons: []effect.Range{variant.RangeOf(101, 230)}}, annotation.Transcript{Gene: alpha}, "TSL=tslNA")
 
-	add("7", 20_000, coding("4", -1), annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG02", Symbol: "Su(H)"},
+	add("7", 20_000, coding("4", -1), annotation.Transcript{GeneID: "ENSG02", Symbol: "Su(H)",
 		SwissProt: []string{"Q04.1"}})
 	add("7", 40_000, effect.Transcript{ID: "ENST05", Biotype: "miRNA", Strand: 1, Exons: exons[:1],
-		MatureMiRNA: []effect.Range{variant.RangeOf(30, 35)}}, annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG03"}},
+		MatureMiRNA: []effect.Range{variant.RangeOf(30, 35)}}, annotation.Transcript{GeneID: "ENSG03"},
 		"ncRNA=3:15 (5.3)5")
 
 	// The record has two more bases in its 5' UTR than the genome, and A for the G of c.4.
@@ -97,15 +97,15 @@ func newMadeUp(t *testing.T) *madeUp {
 	edited.ID, edited.Version, edited.ProteinID, edited.ProteinVersion = "NM_09.2", 0, "NP_09.1", 0
 	edited.RNAEdits = []effect.Edit{{Range: variant.RangeOf(3, 2), Seq: "GG"}, {Range: variant.RangeOf(14, 14), Seq: "A"}}
 	edited.CodingStart, edited.CodingEnd, edited.Protein = 13, 87, "MTWQELSKGPHHDYINCVRFEEWL"
-	add("7", 60_000, edited, annotation.Transcript{Gene: annotation.Gene{GeneID: "9"}, Collection: "RefSeq",
+	add("7", 60_000, edited, annotation.Transcript{GeneID: "9", Collection: "RefSeq",
 		BAMEdit: "ok"}, "rseq_mrna_nonmatch")
-	add("7", 60_000, coding("8", 1), annotation.Transcript{Gene: annotation.Gene{Symbol: "EPSILON"}, Uncurated: true})
+	add("7", 60_000, coding("8", 1), annotation.Transcript{Symbol: "EPSILON", Uncurated: true})
 
-	add("X", 10_000, coding("6", 1), annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG04", Symbol: "GAMMA"},
+	add("X", 10_000, coding("6", 1), annotation.Transcript{GeneID: "ENSG04", Symbol: "GAMMA",
 		Predictions: predictionsOfAla2Thr})
 
 	// DELTA lies on two chromosomes. Its preferred transcript is short, has TTG for Leu6, and a stop within its protein.
-	delta, odd := annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG05", Symbol: "DELTA"}}, coding("71", 1)
+	delta, odd := annotation.Transcript{GeneID: "ENSG05", Symbol: "DELTA"}, coding("71", 1)
 	odd.Exons, odd.CodingEnd, odd.Protein = skipping.Exons, skipping.CodingEnd, "MAWQELSKGPE*XL"
 	odd.RNAEdits = []effect.Edit{{Range: variant.RangeOf(26, 28), Seq: "TTG"}}
 	add("X", 30_000, odd, delta)
@@ -162,8 +162,8 @@ func (m *madeUp) Named(_ context.Context, name string) (list []annotation.Placed
 // Regulatory returns those of two features at 80101-80200 and 80191-80200, which 7 and X both have.
 func (*madeUp) Regulatory(_ context.Context, on string, start, end int) (list []*annotation.Regulatory, _ error) {
 	for _, f := range []*annotation.Regulatory{
-		{Regulatory: effect.Regulatory{ID: "R2_" + on, Range: variant.RangeOf(80_101, 80_200)}, Type: "promoter"},
-		{Regulatory: effect.Regulatory{ID: "R1_" + on, Range: variant.RangeOf(80_191, 80_200)}, Type: "enhancer"},
+		{ID: "R2_" + on, Range: variant.RangeOf(80_101, 80_200), Type: "promoter"},
+		{ID: "R1_" + on, Range: variant.RangeOf(80_191, 80_200), Type: "enhancer"},
 	} {
 		if overlapsOn(on, f.Range, on, start, end) {
 			list = append(list, f)
@@ -175,10 +175,10 @@ func (*madeUp) Regulatory(_ context.Context, on string, start, end int) (list []
 // Motifs returns those of two motifs on 7. The first requires the A of ATG, and prefers its T.
 func (*madeUp) Motifs(_ context.Context, on string, start, end int) (list []*annotation.Motif, _ error) {
 	for _, m := range []*annotation.Motif{
-		{Motif: effect.Motif{ID: "M9", Range: variant.RangeOf(80_111, 80_113), Strand: 1,
-			Matrix: [][4]float64{{2, -9, -9, -9}, {-1, -1, -1, 1.5}, {}}}, Number: 9, MatrixID: "PFM9",
+		{ID: "M9", Range: variant.RangeOf(80_111, 80_113), Strand: 1,
+			Matrix: [][4]float64{{2, -9, -9, -9}, {-1, -1, -1, 1.5}, {}}, Number: 9, MatrixID: "PFM9",
 			Factors: []string{"A::B", "C"}},
-		{Motif: effect.Motif{ID: "M10", Range: variant.RangeOf(80_113, 80_116), Strand: -1}, Number: 10, MatrixID: "PFM10"},
+		{ID: "M10", Range: variant.RangeOf(80_113, 80_116), Strand: -1, Number: 10, MatrixID: "PFM10"},
 	} {
 		if overlapsOn("7", m.Range, on, start, end) {
 			list = append(list, m)

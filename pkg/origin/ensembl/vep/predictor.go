@@ -103,7 +103,7 @@ func (p *Predictor) predict(ctx context.Context, from Sources, inputs []string) 
 // defaultRequest returns a request with the default options of /vep. It has no sources yet.
 func defaultRequest(species source.SpeciesData) request {
 	filter := source.Filter{Upstream: source.DefaultDistance, Downstream: source.DefaultDistance}
-	return request{data: source.Data{SpeciesData: species}, options: options{filter: filter}}
+	return request{data: source.Data{SpeciesData: species}, filter: filter}
 }
 
 // predictionOf annotates a variant, and copies the result out of the annotator's buffers.

@@ -66,7 +66,7 @@ func TestMostSevereConsequenceInAGene(t *testing.T) {
 
 func TestEachCodeOfALineIsToldOnce(t *testing.T) {
 	var told []string
-	s := &stream{judgedStream: judgedStream{request: &request{}}}
+	s := &stream{request: &request{}}
 	s.warn(variant.OptionIgnored, "a")
 	s.warn(variant.OptionIgnored, "b")
 	s.notify = func(n ensembl.Notice) { told = append(told, fmt.Sprint(n.Line, " ", n.Code, " ", n.Message)) }

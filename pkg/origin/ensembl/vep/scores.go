@@ -100,8 +100,8 @@ var ownFields = sync.OnceValue(func() map[string]string {
 
 // names adds the JSON field names of a struct to taken.
 func names(t reflect.Type, taken map[string]string) {
-	for i := range t.NumField() {
-		if f := t.Field(i); f.Anonymous {
+	for f := range t.Fields() {
+		if f.Anonymous {
 			names(f.Type, taken)
 		} else {
 			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")

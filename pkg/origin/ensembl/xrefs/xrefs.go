@@ -278,7 +278,7 @@ func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	s := xref.Searcher{Reader: xref.Reader{DB: r.DB}, Assembly: r.Assembly}
+	s := xref.Searcher{DB: r.DB, Assembly: r.Assembly}
 	var external *string
 	if c.Query.Has("external_db") {
 		external = new(c.Query.Get("external_db"))

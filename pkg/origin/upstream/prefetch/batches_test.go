@@ -3,6 +3,7 @@ package prefetch
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -175,9 +176,7 @@ func TestRetriesOfARequest(t *testing.T) {
 			began, got := time.Now(), ""
 			mirror := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				got += fmt.Sprint(time.Since(began), " ", r.Header.Get("Cache-Control"), " ")
-				for name, values := range c.header {
-					w.Header()[name] = values
-				}
+				maps.Copy(w.Header(), c.header)
 				w.WriteHeader(c.status)
 			})
 

@@ -121,7 +121,7 @@ func (r *rig) writeDbSNP(w *bufio.Writer, random *rand.Rand) {
 
 func (r *rig) writeGnomAD(w *bufio.Writer, random *rand.Rand) {
 	var groups, fields []string
-	for _, group := range strings.Split(",_afr,_ami,_amr,_asj,_eas,_fin,_mid,_nfe,_remaining,_sas,_raw", ",") {
+	for group := range strings.SplitSeq(",_afr,_ami,_amr,_asj,_eas,_fin,_mid,_nfe,_remaining,_sas,_raw", ",") {
 		groups = append(groups, group, group+"_XX", group+"_XY")
 	}
 	for _, g := range groups {

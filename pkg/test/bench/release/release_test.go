@@ -87,7 +87,7 @@ func TestBadFlags(t *testing.T) {
 }
 
 func TestKeepReusesWhatIsStillValid(t *testing.T) {
-	b, builds := &bench{options: options{dir: t.TempDir()}, progress: io.Discard}, 0
+	b, builds := &bench{dir: t.TempDir(), progress: io.Discard}, 0
 
 	for _, step := range []struct {
 		name, recipe, origin string

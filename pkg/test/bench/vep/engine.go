@@ -81,8 +81,8 @@ func lineHandler(ctx context.Context, reg *genomedb.Registry) (func(context.Cont
 		if e.Spec.ID != "vep_region_post" {
 			continue
 		}
-		l, err := e.Lines(ctx, ensembl.Call{Genome: reg, Request: apispec.Request{Endpoint: &e.Spec,
-			Path: map[string]string{"species": "human"}, Query: apispec.ParseQuery("hgvs=1")}})
+		l, err := e.Lines(ctx, ensembl.Call{Genome: reg, Endpoint: &e.Spec,
+			Path: map[string]string{"species": "human"}, Query: apispec.ParseQuery("hgvs=1")})
 		return l.Prepare, err
 	}
 	return nil, errors.New("no such endpoint: vep_region_post")

@@ -75,9 +75,9 @@ func (p *page) confirmDialog() {
 }
 
 func (p *page) find(id network.RequestID) *request {
-	for i := len(p.requests) - 1; i >= 0; i-- {
-		if p.requests[i].id == id {
-			return p.requests[i]
+	for _, r := range slices.Backward(p.requests) {
+		if r.id == id {
+			return r
 		}
 	}
 	return nil

@@ -87,8 +87,7 @@ func (w *oracle) handle(t *testing.T, e ensembl.Endpoint, r apispec.Request, bod
 		}
 	}
 	a, err := e.Handle(t.Context(), c)
-	var refused *ensembl.Error
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*ensembl.Error](err); ok {
 		return http.StatusText(refused.Status), refused.Message
 	}
 	if err != nil {

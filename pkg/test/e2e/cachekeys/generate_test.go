@@ -3,6 +3,7 @@ package cachekeys
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -24,9 +25,7 @@ type intent struct {
 
 func (s intent) clone() intent {
 	path := map[string]string{}
-	for n, v := range s.path {
-		path[n] = v
-	}
+	maps.Copy(path, s.path)
 	s.path, s.query = path, slices.Clone(s.query)
 	s.list, s.member = slices.Clone(s.list), slices.Clone(s.member)
 	return s

@@ -133,7 +133,7 @@ func variantOf(line string) (sequence string, v effect.Variant) {
 	fields := strings.Fields(line)
 	start, _ := strconv.Atoi(fields[1])
 
-	v = effect.Variant{Range: effect.Range{Start: start, End: start + len(fields[3]) - 1}, Ref: fields[3], Alt: fields[4]}
+	v = effect.Variant{Start: start, End: start + len(fields[3]) - 1, Ref: fields[3], Alt: fields[4]}
 	if len(v.Ref) != len(v.Alt) {
 		v = v.Trim()
 	}

@@ -46,7 +46,7 @@ func (c *cluster) follow(b block) {
 	var output string
 	var forwarded *pod // the pod whose ports are on loopback
 
-	for _, line := range strings.Split(strings.TrimSpace(b.commands), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(b.commands), "\n") {
 		inPod := execPattern.FindStringSubmatch(line)
 		forward := forwardPattern.FindStringSubmatch(line)
 		deleted := waitPattern.FindStringSubmatch(line)
@@ -73,7 +73,7 @@ func (c *cluster) follow(b block) {
 	}
 
 	refuseWarnings(c.t, output)
-	for _, want := range strings.Split(b.output, "\n") {
+	for want := range strings.SplitSeq(b.output, "\n") {
 		if !strings.Contains(output, want) {
 			c.t.Fatalf("the output of\n%shas no %q:\n%s", b.commands, want, output)
 		}

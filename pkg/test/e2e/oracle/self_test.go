@@ -131,7 +131,7 @@ func TestProteinNames(t *testing.T) {
 		must(t, err)
 		r := tr.readingsOf(e)[0]
 
-		for _, name := range strings.Fields(names.right + " " + names.wrong) {
+		for name := range strings.FieldsSeq(names.right + " " + names.wrong) {
 			named, err := tr.readProteinName(name)
 			holds := err == nil && named.holdsFor(r)
 			if holds != slices.Contains(strings.Fields(names.right), name) {
@@ -158,7 +158,7 @@ func TestNames(t *testing.T) {
 		}
 	}
 
-	for _, change := range strings.Fields(`c.4C>T c.0del c.22del c.9+1del c.10+14del c.10-1del c.5_4insA c.4_6insA
+	for change := range strings.FieldsSeq(`c.4C>T c.0del c.22del c.9+1del c.10+14del c.10-1del c.5_4insA c.4_6insA
 		c.4insA c.4delC c.*-1del n.4del g.4del c.4delins`) {
 		if e, _, err := g.readName("plus:" + change); err == nil {
 			t.Errorf("%s is read as %v", change, e)

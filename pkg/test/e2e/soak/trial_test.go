@@ -161,7 +161,7 @@ func batchOf(ids []string) request {
 }
 
 func jsonRequest(kind, target, body string) request {
-	return request{Request: checker.Request{Target: target, Accept: jsonType, Body: body}, kind: kind}
+	return request{Target: target, Accept: jsonType, Body: body, kind: kind}
 }
 
 // The silence that the first client of a stall bears.

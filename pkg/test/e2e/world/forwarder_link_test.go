@@ -58,7 +58,7 @@ func (l *link) carry(size int, now time.Time) (arrival time.Time, fits bool) {
 func (f *forwarder) linkOf(from, to *endpoint) *link {
 	l := f.links[direction{from, to}]
 	if l == nil {
-		l = &link{shape: shape{delay: oneWay(from, to)}}
+		l = &link{delay: oneWay(from, to)}
 		f.links[direction{from, to}] = l
 	}
 	return l

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"net"
 	"net/http"
 	"net/netip"
@@ -107,9 +108,7 @@ func (s *wholeServer) get(major int, path string, header http.Header) error {
 
 	request, _ := http.NewRequest(http.MethodGet, "https://"+s.fastPath.Addr().String()+path, nil)
 	request.Host = host
-	for name, values := range header {
-		request.Header[name] = values
-	}
+	maps.Copy(request.Header, header)
 
 	response, err := (&http.Client{Transport: transport, Timeout: time.Minute}).Do(request)
 	if err != nil {

@@ -49,7 +49,7 @@ func TestSampleHasAllTerms(t *testing.T) {
 					length int
 					alt    string
 				}{{1, "T"}, {1, "A"}, {1, ""}, {3, ""}, {0, "GCA"}, {3, "GCATTG"}} {
-					v := effect.Variant{Range: effect.Range{Start: at, End: at + change.length - 1}, Alt: change.alt}
+					v := effect.Variant{Start: at, End: at + change.length - 1, Alt: change.alt}
 					v.Ref = text[at-p.Start+10:][:change.length]
 					if v.Ref != v.Alt {
 						seen |= p.Predict(&v).Terms
@@ -161,7 +161,7 @@ func TestParts(t *testing.T) {
 
 func TestKnown(t *testing.T) {
 	human := source(t, fixture.OpenSample(t), "human")
-	at := annotation.Known{Name: "rs699", Range: effect.Range{Start: 43810, End: 43810}, Strand: 1, Alleles: "C/A",
+	at := annotation.Known{Name: "rs699", Start: 43810, End: 43810, Strand: 1, Alleles: "C/A",
 		MinorAllele: "A", MinorFrequency: 0.1873, PubMed: []string{"1", "26318936"}}
 	for _, q := range []struct {
 		start, end int

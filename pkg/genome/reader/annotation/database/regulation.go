@@ -36,7 +36,7 @@ func (s *shared) loadRegulatory(ctx context.Context, at assembly.Slice) (*featur
 				return
 			}
 
-			r := &annotation.Regulatory{Regulatory: effect.Regulatory{ID: row.id, Range: row.Range}, Type: row.kind}
+			r := &annotation.Regulatory{ID: row.id, Range: row.Range, Type: row.kind}
 			f.add(r, placeOf(row.Start, row.End, row.key))
 		})
 	return f, int64(len(f.list)) * int64(unsafe.Sizeof(annotation.Regulatory{})+96), err
@@ -52,7 +52,7 @@ func (s *Source) Motifs(ctx context.Context, sequence string, start, end int) ([
 	// Most motifs of an interval touch no variant, so only these get their matrices and bases.
 	list := make([]*annotation.Motif, len(rows))
 	for i, row := range rows {
-		list[i] = &annotation.Motif{Motif: effect.Motif{ID: row.id, Range: row.Range, Strand: row.strand},
+		list[i] = &annotation.Motif{ID: row.id, Range: row.Range, Strand: row.strand,
 			Number: int(row.key), MatrixID: row.kind}
 		if err := s.describeMotif(ctx, sequence, list[i]); err != nil {
 			return nil, err

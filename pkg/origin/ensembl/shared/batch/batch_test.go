@@ -11,7 +11,7 @@ import (
 
 func call(t *testing.T, body, query string) ensembl.Call {
 	t.Helper()
-	c := ensembl.Call{Request: apispec.Request{Query: apispec.ParseQuery(query)}}
+	c := ensembl.Call{Query: apispec.ParseQuery(query)}
 	if err := json.Unmarshal([]byte(body), &c.Body); err != nil {
 		t.Fatal(err)
 	}

@@ -79,7 +79,7 @@ func BySymbol(ctx context.Context, c ensembl.Call) ([]string, feature.Location, 
 }
 
 func search(ctx context.Context, c ensembl.Call, r *feature.Reader, kind string) (ids []string, err error) {
-	s, symbol := xref.Searcher{Reader: xref.Reader{DB: r.DB}, Assembly: r.Assembly}, c.Path["symbol"]
+	s, symbol := xref.Searcher{DB: r.DB, Assembly: r.Assembly}, c.Path["symbol"]
 	var external *string
 	if name := c.Query.Get("external_db"); name != "" {
 		external = &name

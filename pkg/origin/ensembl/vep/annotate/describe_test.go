@@ -56,7 +56,7 @@ func TestMatch(t *testing.T) {
 		{"-/A", 11, "CA/CAA", 10, 1, "[{0 CAA}]"},
 		{"A/AA", 11, "-/A", 12, 1, "[{0 A}]"},
 	} {
-		k := &annotation.Known{Alleles: c.theirs, Range: effect.Range{Start: c.theirStart}, Strand: c.strand}
+		k := &annotation.Known{Alleles: c.theirs, Start: c.theirStart, Strand: c.strand}
 		ref, alt, _ := strings.Cut(c.alleles, "/")
 		if got := fmt.Sprint(match([]alleleedit.Edit{alleleedit.Stored(c.start, 1, ref, alt)}, k)); got != c.want {
 			t.Errorf("%s on %d and %s on %d share %s, want %s", c.alleles, c.start, c.theirs, c.theirStart, got, c.want)
@@ -79,7 +79,7 @@ func TestOnlyMessengerRNAsHaveARefSeqOffset(t *testing.T) {
 
 func TestValuesOfScores(t *testing.T) {
 	value := func(name string, kind scores.Type, text string) scores.Value {
-		return scores.Value{Output: scores.Output{Name: name, Type: kind}, Text: text}
+		return scores.Value{Name: name, Type: kind, Text: text}
 	}
 	first := []scores.Value{value("id", scores.Text, "007"), value("n", scores.Number, "007"),
 		value("huge", scores.Scalar, "1e999")}

@@ -39,7 +39,7 @@ func TestChoose(t *testing.T) {
 	g := &variant.Allele{Text: "G"}
 	transcript := func(a *variant.Allele, id, gene, attribute string, term effect.Term) *result.Consequence {
 		x := &annotation.Transcript{Prepared: &effect.Prepared{Transcript: &effect.Transcript{ID: id,
-			Biotype: "protein_coding"}}, Gene: annotation.Gene{GeneID: gene}}
+			Biotype: "protein_coding"}}, GeneID: gene}
 		if code, value, ok := strings.Cut(attribute, ":"); ok {
 			x.Attributes = []annotation.Attribute{{Code: code, Value: value}}
 		}

@@ -61,7 +61,7 @@ type subject struct {
 }
 
 func (an *Annotator) subjectOf(c *result.Consequence) subject {
-	s := subject{Target: scores.Target{Terms: c.Terms}, allele: c.Allele.Range}
+	s := subject{Terms: c.Terms, allele: c.Allele.Range}
 	t, on := c.Transcript, &c.OnTranscript
 	if t == nil {
 		return s

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"slices"
 
-	"mirrornet/pkg/genome/bio/effect"
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/reader/variation"
 	"mirrornet/pkg/origin/ensembl"
@@ -126,5 +125,5 @@ func (r *Reader) addNamed(ctx context.Context, name string, in IDLookup) {
 func placed(name, class string, p variation.Mapping) *variant.Variant {
 	return &variant.Variant{Input: name, Name: name, Sequence: p.On.Name, On: p.On, Strand: p.Strand, Stored: true,
 		Class: cmp.Or(p.Class, class), Alleles: p.Alleles,
-		Range: effect.Range{Start: int(p.Start), End: int(p.End)}}
+		Start: int(p.Start), End: int(p.End)}
 }

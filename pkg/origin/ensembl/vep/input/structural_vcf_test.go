@@ -110,7 +110,7 @@ func TestKindOfEachClass(t *testing.T) {
 	}
 
 	for _, kind := range []effect.Kind{effect.Deletion, effect.TandemDuplication, effect.Inversion} {
-		v := new(Reader).located("name", "7", 1, effect.Located{Variant: effect.Variant{Kind: kind}}, nil)
+		v := new(Reader).located("name", "7", 1, effect.Located{Kind: kind}, nil)
 		if len(v.Each) != 1 || v.Each[0].Kind != kind {
 			t.Errorf("a long HGVS name of the kind %d is %s", kind, formatVariant(v))
 		}
@@ -192,7 +192,7 @@ func TestLimitOfTheSize(t *testing.T) {
 		{100, 101, true, false}, {100, 102, true, true}, {100, defaultMaxSize + 1, false, false},
 		{100, defaultMaxSize + 2, false, true}, {2 * defaultMaxSize, defaultMaxSize + 2, false, false},
 	} {
-		r := &Reader{Data: &source.Data{SpeciesData: source.SpeciesData{MaxSize: c.limit}}}
+		r := &Reader{Data: &source.Data{MaxSize: c.limit}}
 		if got := r.whyTooLarge(&variant.Variant{Range: variant.RangeOf(1, c.length),
 			Structural: c.structural}); (got != "") != c.tooLarge {
 			t.Errorf("%+v: %q", c, got)

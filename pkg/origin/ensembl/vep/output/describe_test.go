@@ -20,8 +20,8 @@ func TestDomains(t *testing.T) {
 		{Range: at, Program: "Pfam", ID: "PF1"},
 		{Range: at, Program: "Low complexity (Seg)", ID: "seg"},
 		{Range: at, Program: "SMART", ID: "SM1"},
-		{Range: effect.Range{Start: 1, End: 9}, Program: "SMART", ID: "SM1"},
-		{Range: effect.Range{Start: 6, End: 9}, Program: "SMART", ID: "SM2"},
+		{Start: 1, End: 9, Program: "SMART", ID: "SM1"},
+		{Start: 6, End: 9, Program: "SMART", ID: "SM2"},
 	}}
 
 	want := []result.Domain{{Database: "Pfam", Name: "PF1"}, {Database: "SMART", Name: "SM1"},

@@ -21,7 +21,7 @@ type Header struct {
 // ReadHeader reads the comments that precede the line first. Without the line #CHROM, first tells the number of
 // samples. key is the INFO key of the consequences, or "" for CSQ.
 func ReadHeader(comments []string, first, key string) *Header {
-	h := &Header{Layout: Layout{key: key}, format: "##fileformat=VCFv4.2", meta: make([]string, 0, len(comments))}
+	h := &Header{key: key, format: "##fileformat=VCFv4.2", meta: make([]string, 0, len(comments))}
 	for _, line := range comments {
 		switch {
 		case strings.HasPrefix(line, "##fileformat=VCF"):

@@ -132,7 +132,7 @@ func (v *Variant) VCFStrings(genome effect.Bases) (list []string) {
 	}
 
 	for _, alt := range alts {
-		a := effect.Variant{Range: effect.Range{Start: place, End: place + len(ref) - 1}, Ref: ref, Alt: alt}
+		a := effect.Variant{Start: place, End: place + len(ref) - 1, Ref: ref, Alt: alt}
 		if fitsGenome && alt != ref && IsNucleotides(alt) {
 			a = anchored(a.Leftmost(genome), genome)
 		}

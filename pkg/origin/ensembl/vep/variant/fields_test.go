@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genome/bio"
-	"mirrornet/pkg/genome/bio/effect"
 )
 
 type bases string
@@ -58,7 +57,7 @@ func TestVCFStringsDependOnlyOnTheEditedSequence(t *testing.T) {
 			}
 		}
 
-		v := &Variant{Sequence: "1", Range: effect.Range{Start: start + 1, End: end}, Strand: 1 - 2*random.IntN(2)}
+		v := &Variant{Sequence: "1", Start: start + 1, End: end, Strand: 1 - 2*random.IntN(2)}
 		for i, a := range alleles {
 			if v.Strand < 0 {
 				a = string(bio.ReverseComplement([]byte(a)))
@@ -100,7 +99,7 @@ func TestVCFStringsAtLimits(t *testing.T) {
 		"a wrong reference":       {"GAACT", 4, 4, "A/-", "1-3-AA-A"},
 		"a spanning deletion":     {"GAAAT", 4, 4, "A/-/*", "1-1-GA-G 1-3-AA-*"},
 	} {
-		v := &Variant{Sequence: "1", Range: effect.Range{Start: c.start, End: c.end}, Strand: 1, Alleles: c.alleles}
+		v := &Variant{Sequence: "1", Start: c.start, End: c.end, Strand: 1, Alleles: c.alleles}
 		if got := strings.Join(v.VCFStrings(bases(c.sequence)), " "); got != c.want {
 			t.Errorf("%s: %s at %d is %s, want %s", name, c.alleles, c.start, got, c.want)
 		}

@@ -101,7 +101,7 @@ func (v *Variant) SetStructural() {
 
 // StructuralAllele returns an allele of a class. A breakend has no mate yet.
 func StructuralAllele(class string, at effect.Range) *Allele {
-	a := &Allele{Text: class, Number: 1, Variant: effect.Variant{Range: at, Kind: KindOf(class)}}
+	a := &Allele{Text: class, Number: 1, Range: at, Kind: KindOf(class)}
 	if a.Kind == effect.Breakpoint {
 		a.Break = at
 	}

@@ -153,7 +153,7 @@ func TestRetries(t *testing.T) {
 		sent     uint64
 	}{{[]int{200}, 1}, {[]int{503, 429, 200}, 1}, {[]int{503, 503, 503}, 0}, {[]int{401}, 0}, {[]int{307}, 0}} {
 		synctest.Test(t, func(t *testing.T) {
-			c := newClient(&options{Settings: tracing.Settings{Endpoint: "http://c.test", Headers: http.Header{}}},
+			c := newClient(&options{Endpoint: "http://c.test", Headers: http.Header{}},
 				slog.New(slog.DiscardHandler))
 			tries, began := 0, time.Now()
 			c.http.Transport = roundTripper(func(*http.Request) (*http.Response, error) {

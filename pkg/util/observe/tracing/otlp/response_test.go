@@ -8,14 +8,12 @@ import (
 	"testing"
 
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
-
-	"mirrornet/pkg/util/observe/tracing"
 )
 
 // uploadTwice sends two batches of three spans to a collector that responds with status 200 and body.
 func uploadTwice(t *testing.T, body string) (c *client, log string) {
 	var written strings.Builder
-	c = newClient(&options{Settings: tracing.Settings{Endpoint: "http://c.test", Headers: http.Header{}}},
+	c = newClient(&options{Endpoint: "http://c.test", Headers: http.Header{}},
 		slog.New(slog.NewTextHandler(&written, nil)))
 
 	requests := 0
