@@ -24,8 +24,8 @@ export async function exchange(call, signal) {
     };
   } catch (error) {
     signal.throwIfAborted();
-    if (timeout.aborted) throw new Error(`The server has not answered for ${patienceMinutes} minutes.`);
+    if (timeout.aborted) throw new Error(`The server has not answered for ${patienceMinutes} minutes.`, {cause: error});
     if (error instanceof ApiError && error.status) throw error;
-    throw new Error('The connection to the server was lost.');
+    throw new Error('The connection to the server was lost.', {cause: error});
   }
 }
