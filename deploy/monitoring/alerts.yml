@@ -79,12 +79,9 @@ groups:
 
       - alert: MirrornetSlowHits
         # One hit in ten takes over 0.5 s. Mirrored files do not count, because long downloads are no fault.
-        # The part after "or" is for nodes of a version that lacks the first metric.
         expr: |
           histogram_quantile(0.9, sum by (instance, le) (
-            rate(mirrornet_api_duration_seconds_bucket{cache="hit"}[5m])
-            or (rate(mirrornet_request_duration_seconds_bucket{cache="hit"}[5m])
-              unless on (instance) mirrornet_api_duration_seconds_count))) > 0.5
+            rate(mirrornet_api_duration_seconds_bucket{cache="hit"}[5m]))) > 0.5
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -92,16 +89,10 @@ groups:
 
       - alert: MirrornetSlowMisses
         # A node has more than one miss a second, and half of them take over 2 s. Mirrored files do not count.
-        # The parts after "or" are for nodes of a version that lacks the first metric.
         expr: |
           histogram_quantile(0.5, sum by (instance, le) (
-            rate(mirrornet_api_duration_seconds_bucket{cache=~".*miss|stale"}[5m])
-            or (rate(mirrornet_request_duration_seconds_bucket{cache=~".*miss|stale"}[5m])
-              unless on (instance) mirrornet_api_duration_seconds_count))) > 2
-          and sum by (instance) (
-            rate(mirrornet_api_duration_seconds_count{cache=~".*miss|stale"}[5m])
-            or (rate(mirrornet_request_duration_seconds_count{cache=~".*miss|stale"}[5m])
-              unless on (instance) mirrornet_api_duration_seconds_count)) > 1
+            rate(mirrornet_api_duration_seconds_bucket{cache=~".*miss|stale"}[5m]))) > 2
+          and sum by (instance) (rate(mirrornet_api_duration_seconds_count{cache=~".*miss|stale"}[5m])) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -211,10 +202,7 @@ groups:
 
       - alert: MirrornetCertificateExpiring
         # A certificate has less than 7 days left, and less than a sixth of its lifetime.
-        # The second part is for nodes of a version that lacks the first metric.
-        expr: >-
-          mirrornet_certificates_expiring > 0
-          or ((mirrornet_certificate_end_seconds > 0) - time() < 7 * 86400 unless mirrornet_certificates_expiring)
+        expr: mirrornet_certificates_expiring > 0
         for: 15m
         labels: {severity: critical}
         annotations:

@@ -150,17 +150,17 @@ tests:
 
   - interval: 1m
     input_series:
-      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="hit", le="0.5"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="a", cache="hit", le="0.5"}
         values: 0+80x90
-      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="hit", le="1"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="a", cache="hit", le="1"}
         values: 0+100x90
-      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="hit", le="+Inf"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="a", cache="hit", le="+Inf"}
         values: 0+100x90
-      - series: mirrornet_request_duration_seconds_bucket{instance="b", cache="hit", le="0.5"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="b", cache="hit", le="0.5"}
         values: 0+95x90
-      - series: mirrornet_request_duration_seconds_bucket{instance="b", cache="hit", le="1"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="b", cache="hit", le="1"}
         values: 0+100x90
-      - series: mirrornet_request_duration_seconds_bucket{instance="b", cache="hit", le="+Inf"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="b", cache="hit", le="+Inf"}
         values: 0+100x90
     alert_rule_test:
       - {alertname: MirrornetSlowHits, eval_time: 14m}
@@ -248,12 +248,6 @@ tests:
 
   - interval: 1m
     input_series:
-      - series: mirrornet_certificate_end_seconds{instance="a"}
-        values: 500000+0x90
-      - series: mirrornet_certificate_end_seconds{instance="b"}
-        values: 700000+0x90
-      - series: mirrornet_certificate_end_seconds{instance="c"}
-        values: 0+0x90
       - series: mirrornet_certificate_end_seconds{instance="short-lived"}
         values: 400000+0x90
       - series: mirrornet_certificates_expiring{instance="short-lived"}
@@ -267,8 +261,6 @@ tests:
       - alertname: MirrornetCertificateExpiring
         eval_time: 18m
         exp_alerts:
-          - exp_labels: {severity: critical, instance: a}
-            exp_annotations: {summary: "A certificate of a expires soon and has not been renewed."}
           - exp_labels: {severity: critical, instance: overdue}
             exp_annotations: {summary: "A certificate of overdue expires soon and has not been renewed."}
 
@@ -619,29 +611,29 @@ tests:
 
   - interval: 1m
     input_series:
-      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="uri-miss", le="2"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="a", cache="uri-miss", le="2"}
         values: 0+100x20
-      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="uri-miss", le="5"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="a", cache="uri-miss", le="5"}
         values: 0+600x20
-      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="uri-miss", le="+Inf"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="a", cache="uri-miss", le="+Inf"}
         values: 0+600x20
-      - series: mirrornet_request_duration_seconds_count{instance="a", cache="uri-miss"}
+      - series: mirrornet_api_duration_seconds_count{instance="a", cache="uri-miss"}
         values: 0+600x20
-      - series: mirrornet_request_duration_seconds_bucket{instance="fast", cache="uri-miss", le="2"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="fast", cache="uri-miss", le="2"}
         values: 0+500x20
-      - series: mirrornet_request_duration_seconds_bucket{instance="fast", cache="uri-miss", le="5"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="fast", cache="uri-miss", le="5"}
         values: 0+600x20
-      - series: mirrornet_request_duration_seconds_bucket{instance="fast", cache="uri-miss", le="+Inf"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="fast", cache="uri-miss", le="+Inf"}
         values: 0+600x20
-      - series: mirrornet_request_duration_seconds_count{instance="fast", cache="uri-miss"}
+      - series: mirrornet_api_duration_seconds_count{instance="fast", cache="uri-miss"}
         values: 0+600x20
-      - series: mirrornet_request_duration_seconds_bucket{instance="quiet", cache="uri-miss", le="2"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="quiet", cache="uri-miss", le="2"}
         values: 0+0x20
-      - series: mirrornet_request_duration_seconds_bucket{instance="quiet", cache="uri-miss", le="5"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="quiet", cache="uri-miss", le="5"}
         values: 0+6x20
-      - series: mirrornet_request_duration_seconds_bucket{instance="quiet", cache="uri-miss", le="+Inf"}
+      - series: mirrornet_api_duration_seconds_bucket{instance="quiet", cache="uri-miss", le="+Inf"}
         values: 0+6x20
-      - series: mirrornet_request_duration_seconds_count{instance="quiet", cache="uri-miss"}
+      - series: mirrornet_api_duration_seconds_count{instance="quiet", cache="uri-miss"}
         values: 0+6x20
     alert_rule_test:
       - {alertname: MirrornetSlowMisses, eval_time: 4m}

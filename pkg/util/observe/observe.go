@@ -115,7 +115,7 @@ func newAPIDuration(reg prometheus.Registerer) *prometheus.HistogramVec {
 		[]string{"cache"})
 	reg.MustRegister(histogram)
 
-	// A node that serves only files publishes it too. Otherwise, the alerts would take it for an older version.
+	// A node that serves only files publishes it too. So a dashboard can tell no requests from no data.
 	histogram.WithLabelValues("hit")
 	return histogram
 }

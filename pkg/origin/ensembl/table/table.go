@@ -29,7 +29,7 @@ type table struct {
 	biotypes string // whose biotype the filter tests: gene or transcript
 	filters  []apispec.Param
 	// isFASTA marks the table whose rows are FASTA records. It has its own path, because a POST can choose only a few
-	// formats in its URL, and edges older than 0.4.0 know no others.
+	// formats in its URL.
 	isFASTA bool
 
 	columns  []column
