@@ -14,7 +14,7 @@ func TestRollbackOfAnEdge(t *testing.T) { withLatest(t, rollBackEdge) }
 
 func rollBackEdge(t *testing.T, before, now version) {
 	ranges := []fileRequest{{"archive", "identity", 0, 1000}, {"archive", "identity", 5_000_000, 5_400_000}}
-	rollBack(t, newFileEdge(t), before, now, append(ranges, textRequests...))
+	rollBack(t, newFileEdge(t, freeAddress(t)), before, now, append(ranges, textRequests...))
 }
 
 // TestRollbackOfAMirror does the same with a mirror's folder.

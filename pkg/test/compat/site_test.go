@@ -92,8 +92,8 @@ type fileCache struct {
 	serve func(version) (stop func())
 }
 
-func newFileEdge(t *testing.T) *fileCache {
-	m := newNode(t)
+func newFileEdge(t *testing.T, siteAddress string) *fileCache {
+	m := newMembers(t, siteAddress, "europe-1")[0]
 	serve := func(v version) (stop func()) { return m.startEdge(v, append(diskFlags, "--catalogue=none")...) }
 
 	return &fileCache{m.machine, "http://" + m.edge + "/pub/%s", serve}

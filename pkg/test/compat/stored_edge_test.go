@@ -23,6 +23,10 @@ const (
 	freshForDecades = "public, max-age=1900000000"
 
 	purgedLookup = "/lookup/id/ENSG00000139618"
+
+	// storedSite is the same in each run, because an edge serves no stored file of a site at another address. Its port
+	// lies below those that other tests get.
+	storedSite = "127.0.0.1:10099"
 )
 
 // storeNode keeps what an edge leaves behind: its state folder, its keys, its disk tier and the items of memcached.
@@ -144,7 +148,7 @@ func storedRequests(r release) []fileRequest {
 
 // storeFiles keeps the disk tier of an edge in front of the site, with its long bodies and its parts of files.
 func storeFiles(t *testing.T, v version) {
-	c := newFileEdge(t)
+	c := newFileEdge(t, storedSite)
 	startServer(t, c.origin, func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", freshForDecades)
 		site(w, r)
@@ -160,7 +164,7 @@ func storeFiles(t *testing.T, v version) {
 // TestStoredFiles serves the site's files from a released edge's disk tier, while the site is down.
 func TestStoredFiles(t *testing.T) {
 	eachStored(t, firstWithFolders, func(t *testing.T, r release, now version) {
-		c := newFileEdge(t)
+		c := newFileEdge(t, storedSite)
 		c.unpack(r, filesArchive)
 
 		c.serve(now)
