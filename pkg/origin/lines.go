@@ -94,7 +94,7 @@ func (d *dispatcher) serveLines(
 			return err
 		}
 	}
-	call.Body = lines.object
+	call.Body, call.HasLength = lines.object, r.ContentLength > 0
 
 	try.read(call)
 	if err := try.before(ctx, &call); err != nil {

@@ -123,6 +123,8 @@ type Call struct {
 	Missing []string
 	// StandsIn means that the client expects the data of the upstream server, which has failed or would misread it.
 	StandsIn bool
+	// HasLength means that a batch of lines has stated its length, so its client does not wait for each result.
+	HasLength bool
 	// Notify, if set, is told each warning and error of a batch of lines. It may be called concurrently.
 	Notify func(Notice)
 	// Local holds options that no request can give, only a caller in this process. The module defines their type.

@@ -55,7 +55,7 @@ const sitePatterns = [
 ];
 
 // referencesDiffer reports whether the reference alleles of some variants suggest another assembly. The Perl server does
-// not check them. The rule is that of tally.showsOtherAssembly in pkg/origin/ensembl/vep/input, for each first base.
+// not check them. Most of the first bases must differ, and more of them than swapped alleles would explain.
 async function referencesDiffer(species, variants, settled, signal) {
   const stated = new Map();
 

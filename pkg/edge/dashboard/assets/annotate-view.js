@@ -13,7 +13,8 @@ import {Guard} from './spreadsheet.js';
 const problemTitles = {
   [errorCode]: 'Not annotated',
   ref_mismatch: 'The reference allele differs from the genome',
-  other_assembly: 'Probably of another assembly',
+  ref_unchecked: 'The genome has no known base at the position',
+  other_assembly: 'The list may be of another assembly, or miswritten',
   outside_sequence: 'Beyond the end of the sequence',
   other_transcript: 'Read on another transcript',
   other_version: 'Read on another version',

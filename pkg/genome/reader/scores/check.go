@@ -11,16 +11,12 @@ import (
 	"strings"
 )
 
-// This file tells whether a table can match the variants of a genome.
+// This file tells whether a table has the sequences and the IDs of a genome.
 
 // Genome is what [Source.Check] compares tables with.
 type Genome interface {
 	// Sequence returns the genome's own name for a sequence, or "" if it has none.
 	Sequence(ctx context.Context, name string) (string, error)
-	// Bases returns upper-case bases, with N for those that are unknown.
-	Bases(ctx context.Context, sequence string, start, end int) (string, error)
-	// OtherAssembly returns a sentence if the header of a table proves another assembly.
-	OtherAssembly(ctx context.Context, header []string) (string, error)
 	// HasID reports whether the genome has a wanted ID. setting is transcript, gene or refseq.
 	HasID(ctx context.Context, setting string, wanted func(id string) bool) (bool, error)
 }
@@ -40,14 +36,6 @@ func (s *Source) Label() string {
 // Check returns a warning for each reason why a table cannot match the genome. It reads the headers and the first rows.
 // param is the value of the source's parameter.
 func (s *Source) Check(ctx context.Context, genome Genome, param string) (warnings []string, _ error) {
-	contradiction, err := s.Contradiction(ctx, genome)
-	if err != nil {
-		return nil, err
-	}
-	if contradiction != "" {
-		warnings = append(warnings, contradiction)
-	}
-
 	var unused []string // about files of one sequence, of which a genome needs only some
 	for _, t := range s.tables {
 		shared, err := t.sharedSequences(ctx, genome)
@@ -83,9 +71,8 @@ func (t *table) sharesNoSequence() string {
 }
 
 const (
-	inspectedSequences = 10 // share the inspected rows, because two assemblies can begin alike
-	comparedAlleles    = 64 // each may cost a read of the genome
-	minMismatches      = 3  // fewer wrong alleles beside a right one may be slips
+	inspectedSequences = 10   // share the rows whose IDs are inspected
+	sampledSequences   = 1000 // each costs a lookup in the genome
 )
 
 // sharedSequences returns the first sequences that the genome has too, each under the genome's name.
@@ -102,7 +89,7 @@ func (t *table) sharedSequences(ctx context.Context, genome Genome) (shared []sp
 		if own != "" {
 			shared = append(shared, spelling{own, s.stored})
 		}
-		if len(shared) == inspectedSequences {
+		if len(shared) == sampledSequences {
 			break
 		}
 	}
@@ -137,33 +124,6 @@ func (t *table) firstRows(ctx context.Context, sequences []spelling, visit func(
 		}
 	}
 	return nil
-}
-
-// Contradiction returns a sentence if a table is of another assembly than the genome, so that a row would give its
-// values to another variant.
-func (s *Source) Contradiction(ctx context.Context, genome Genome) (string, error) {
-	for _, t := range s.tables {
-		shared, err := t.sharedSequences(ctx, genome)
-		if err != nil {
-			return "", err
-		}
-		if len(shared) == 0 && s.match != byName { // it gives no values
-			continue
-		}
-
-		reason, err := genome.OtherAssembly(ctx, t.header)
-		if reason == "" && err == nil {
-			reason, err = t.wrongBases(ctx, genome, shared)
-		}
-		if err != nil {
-			return "", err
-		}
-		if reason != "" {
-			return fmt.Sprintf("%s contradicts the genome. %s. Use a table of this assembly, or lift it over",
-				filepath.Base(t.name), reason), nil
-		}
-	}
-	return "", nil
 }
 
 // checkIDs compares the IDs of a table with the genome's.
@@ -205,64 +165,6 @@ func (s *Source) wayAround(setting string) string {
 	}
 	return "Name a column with the genome's IDs as " + setting + ": in the file of --scores"
 }
-
-// statedBases is the reference allele of a row.
-type statedBases struct {
-	sequence string
-	start    int
-	bases    string
-}
-
-// wrongBases returns a sentence if most reference alleles of the first rows are not the genome's.
-func (t *table) wrongBases(ctx context.Context, genome Genome, shared []spelling) (string, error) {
-	stated, err := t.firstAlleles(ctx, shared)
-	if err != nil {
-		return "", err
-	}
-
-	var compared, wrong int
-	for i := 0; i < len(stated); i += 1 + len(stated)/comparedAlleles {
-		a := stated[i]
-		found, err := genome.Bases(ctx, a.sequence, a.start, a.start+len(a.bases)-1)
-		if err != nil {
-			return "", err
-		}
-		if !isBases(found) {
-			continue
-		}
-
-		compared++
-		if found != a.bases {
-			wrong++
-		}
-	}
-
-	if 2*wrong <= compared || wrong < min(minMismatches, compared) {
-		return "", nil
-	}
-	return fmt.Sprintf("The reference allele differs in %d of %d compared rows", wrong, compared), nil
-}
-
-// firstAlleles returns the reference alleles of the first rows.
-func (t *table) firstAlleles(ctx context.Context, shared []spelling) (stated []statedBases, _ error) {
-	column := t.cells["ref"].at
-	if column == 0 || t.File == nil {
-		return nil, nil
-	}
-
-	err := t.firstRows(ctx, shared, func(on spelling, r *Row) {
-		a := statedBases{on.name, r.number(t.Columns().Start), strings.Clone(strings.ToUpper(at(r.cells, column)))}
-		if t.Columns().FromZero {
-			a.start++
-		}
-		if isBases(a.bases) && a.start > 0 {
-			stated = append(stated, a)
-		}
-	})
-	return slices.Compact(stated), err
-}
-
-func isBases(text string) bool { return text != "" && strings.Trim(text, "ACGT") == "" }
 
 // foreignID returns an ID of the first rows, if the genome has no ID of any of their kinds.
 func (t *table) foreignID(ctx context.Context, genome Genome, shared []spelling, setting string) (string, error) {

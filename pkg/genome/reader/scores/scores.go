@@ -132,8 +132,10 @@ func (s *Source) open(folder string) error {
 			}
 		}
 
+		// A lifted table may still name its old assembly. If the settings say otherwise, its alleles decide.
 		s.Assembly = cmp.Or(s.Assembly, t.detected)
-		if t.detected != "" && !strings.EqualFold(t.detected, s.Assembly) {
+		allelesDecide := s.assembly.text != "" && t.cells["ref"].at != 0
+		if s.namesOtherAssembly(t) && !allelesDecide {
 			return lineError(f.line,
 				"%s is for %s, and %s for %s: give each assembly a settings file and a server of its own", t.name,
 				t.detected, s.Name, s.Assembly)
@@ -144,6 +146,10 @@ func (s *Source) open(folder string) error {
 		}
 	}
 	return nil
+}
+
+func (s *Source) namesOtherAssembly(t *table) bool {
+	return t.detected != "" && s.Assembly != "" && !strings.EqualFold(t.detected, s.Assembly)
 }
 
 // checkAccessions fails if a table names a chromosome by the accession of another assembly. If the source has no

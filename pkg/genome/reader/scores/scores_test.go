@@ -212,8 +212,8 @@ func TestSettingsErrors(t *testing.T) {
 		"CADD:\n  file: cadd.tsv.gz\n  values: {a: 9}\n": "its columns are Chrom, " +
 			"Pos, Ref, Alt, RawScore, PHRED",
 		"CADD:\n  file: cadd.tsv.gz\n  position: Ref\n": "line 3: Ref is column 3, and ",
-		"CADD:\n  file: cadd.tsv.gz\n  assembly: hg19\n": "cadd.tsv.gz is for " +
-			"GRCh38, and CADD for GRCh37",
+		"My:\n  file: cadd.tsv.gz\n  assembly: hg19\n  match: position\n  values: {a: 5}\n": "cadd.tsv.gz is for " +
+			"GRCh38, and My for GRCh37",
 		"CADD:\n  file: cadd.tsv.gz\n  consequences: missense\n": "line 3: missense is not a " +
 			"consequence type",
 		"CADD:\n  file: cadd.tsv.gz\n  features: genes\n":                                 `line 3: features is "genes": write transcripts or all`,

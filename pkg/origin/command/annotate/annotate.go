@@ -279,12 +279,12 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 		return err
 	}
 
-	otherAssembly := cfg.fileOptions.Assembly.OtherAssembly()
+	refusal, finding := cfg.fileOptions.Assembly.Refusal()
 	switch {
 	case ctx.Err() != nil:
 		return fmt.Errorf("interrupted%s", cfg.notWrittenNote())
-	case otherAssembly != "":
-		return cfg.refuseAssembly(ctx, in, otherAssembly)
+	case refusal != "":
+		return cfg.refuseAssembly(ctx, in, refusal, finding)
 	case err != nil:
 		message := cfg.adaptAdvice(strings.TrimSpace(err.Error()))
 		if advice.EndsInCommand(message) || strings.Contains(message, "--input-columns") {

@@ -3,10 +3,13 @@ package annotate
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 
 	"mirrornet/pkg/genome/reader/assembly"
+	"mirrornet/pkg/origin/ensembl/vep"
 	"mirrornet/pkg/util/words"
 )
 
@@ -53,19 +56,32 @@ func (cfg *config) openLift(ctx context.Context) (*assembly.Liftover, *assembly.
 	return liftover, lift, nil
 }
 
-// refuseAssembly returns the error for an input of another assembly.
-func (cfg *config) refuseAssembly(ctx context.Context, in *input, reason string) error {
+// refuseAssembly returns the error for an input whose reference alleles or header contradict the genome.
+func (cfg *config) refuseAssembly(ctx context.Context, in *input, reason string, found vep.AssemblyFinding) error {
 	liftover, lift, err := cfg.openLift(ctx)
 	if err != nil {
 		return err
 	}
 
-	remedy := "Correct or remove --input-assembly."
-	if lift == nil {
-		remedy = fmt.Sprintf("If the variants are on %s after all, --input-assembly %[1]s annotates those that fit.\n%s",
-			cfg.loaded.Species.Assembly, cfg.adviseLift(liftover, reason))
+	lines := []string{fmt.Sprintf("%s was refused%s. %s.", in.name, cfg.notWrittenNote(), reason)}
+	if found.Remedy() != "" {
+		lines = append(lines, cfg.adaptAdvice(found.Remedy())+".")
 	}
-	return fmt.Errorf("%s was refused%s. %s.\n%s", in.name, cfg.notWrittenNote(), reason, remedy)
+
+	own := cfg.loaded.Species.Assembly
+	switch {
+	case lift != nil && found.MayBeOtherAssembly():
+		lines = append(lines, "Correct or remove --input-assembly.")
+	case lift != nil:
+		lines = append(lines, "Otherwise correct or remove --input-assembly.")
+	case found.MayBeOtherAssembly():
+		lines = append(lines,
+			fmt.Sprintf("If the variants are on %s after all, --input-assembly %[1]s annotates those that fit.", own),
+			cfg.adviseLift(liftover, reason))
+	default:
+		lines = append(lines, fmt.Sprintf("As the file is, --input-assembly %s annotates the variants that fit.", own))
+	}
+	return errors.New(strings.Join(lines, "\n"))
 }
 
 // namedAssembly finds the assembly that a title or a header names, in the reason for a refusal.

@@ -98,7 +98,8 @@ func (s *Source) openScoreFile(file string, onCache bool) error {
 
 		if !fits {
 			return cli.Configf("--scores: %s: %s is for %s %s, and the genome served has %q: "+
-				"use a table for one of these assemblies", file, table.Name, table.Species, table.Assembly, served)
+				"use a table for one of these assemblies. If it has been lifted to one, name that with assembly:", file,
+				table.Name, table.Species, table.Assembly, served)
 		}
 	}
 	return nil

@@ -33,7 +33,7 @@ func TestTitleNamesTheAssembly(t *testing.T) {
 		{text: "Chr,PosHg18,Ref,Alt" + row, named: "NCBI36"},
 		{text: "Chr,Position (mm10),Ref,Alt" + row, named: "GRCm38"},
 		{text: "Chr,Position (build 37),Ref,Alt" + row, named: "GRCh37"},
-		{text: "Chr,Coordinate (hg19),Ref,Alt" + strings.Repeat(row, 19), named: "GRCh37"},
+		{text: "Chr,Coordinate (hg19),Ref,Alt" + strings.Repeat(row, 7), named: "GRCh37"},
 		{text: "Chr,Pos (hg19),From,To,Gene" + row + ",ABC11", named: "GRCh37"},
 		{text: "n,CHR,POS_b37,REF,ALT\n1,7,14,G,C", named: "GRCh37"},
 		{text: "Locus (hg19),Ref,Alt\n7:14,G,C", named: "GRCh37"},
@@ -44,7 +44,7 @@ func TestTitleNamesTheAssembly(t *testing.T) {
 		{text: twoPositions, query: "input_columns=chr=1,pos=2,ref=4,alt=5", named: "GRCh37"},
 
 		{text: twoPositions, query: "input_columns=chr=1,pos=3,ref=4,alt=5"},
-		{text: "Chr,Coordinate (hg19),Ref,Alt" + strings.Repeat(row, 20)},
+		{text: "Chr,Coordinate (hg19),Ref,Alt" + strings.Repeat(row, 11)},
 		{text: "chr_hg19,pos_hg38,ref,alt" + row},
 		{text: "Chr,Pos (GRCh38),Ref,Alt" + row},
 		{text: "Chr,Pos (hg19 > hg38),Ref,Alt" + row},
@@ -130,7 +130,7 @@ func TestRefusedNamesCountInABatch(t *testing.T) {
 	for names, want := range map[string]bool{
 		`"7:g.14G>C", "7:g.14A>T", "7:14:A:T", "7:g.12A>C"`:    true,
 		`"7:14:G:C", "7:g.14A>T", "7:14:A:T", "7:g.12A>C"`:     true,
-		`"7:g.14G>C", "t11:c.4A>T", "t11:c.4A>C", "7:g.12A>C"`: false,
+		`"7:g.14G>C", "t11:c.4A>T", "t11:c.4A>C", "7:g.14G>A"`: false,
 		`"7:g.14G>C", "7:g.44A>T", "7:44:G:T", "7:g.44G>C"`:    false, // the genome has N
 	} {
 		handler, err := origin.New(origin.Config{Modules: []ensembl.Module{vep.Module()}, Genome: genome})

@@ -325,10 +325,10 @@ func TestGeneThatExtendsIntoAMissingFile(t *testing.T) {
 	folder := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/homo_sapiens")
 	h := withCache(t, goldentest.Genome(t), folder)
 
-	const missense = "7 87005037 87005037 C/T +"
+	const missense = "7 87005037 87005037 C/T +" // the test database has no bases there
 	for _, batch := range [][]string{{missense}, {missense, "7 86325374 86325374 A/G +"}} {
 		r := knownResults(t, h, "", batch...)[0]
-		if r.Severe != "" || !slices.Equal(r.Codes, []string{"cache_incomplete", "not_annotated"}) {
+		if r.Severe != "" || !slices.Equal(r.Codes, []string{"ref_unchecked", "cache_incomplete", "not_annotated"}) {
 			t.Errorf("%q: %+v", batch, r)
 		}
 	}

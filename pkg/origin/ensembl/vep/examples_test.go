@@ -217,10 +217,12 @@ func (e *examples) asFile(q *request, input string) (results []string, err error
 
 	s := &stream{request: q, list: "variants",
 		file: output.NewFile(e.call, &q.data, q.outputOptions())}
-	s.followAssembly(new(ensembl.Lines), s.list)
+	s.followAssembly(new(ensembl.Lines), e.call, s.list)
+	s.checker.ReadHeader([]string{"##assembly-verdict=none"}) // each line is an example of its own
 
 	header, err := s.readHeader(e.Context(), nil, lines[0])
 	e.must(err)
+	e.must(s.inspect(e.Context(), lines))
 	appendLine, err := s.prepareLines(e.Context(), lines)
 	e.must(err)
 

@@ -67,6 +67,9 @@ type FileOptions struct {
 // AssemblyCensus judges the assembly of an input by all its lines.
 type AssemblyCensus = input.Census
 
+// AssemblyFinding tells the likely cause for which an [AssemblyCensus] refuses an input.
+type AssemblyFinding = input.Finding
+
 // Table is a layout of TSV.
 type Table = output.Table
 

@@ -161,7 +161,7 @@ func TestHGVSBatch(t *testing.T) {
 	for _, result := range results {
 		got = append(got, fmt.Sprint(result.Input, result.Codes))
 	}
-	const want = "7:g.43810delG[not_annotated], 7:g.43810G>T[not_annotated], 7:g.43810C>A[], BRAF V776F[]"
+	const want = "7:g.43810delG[not_annotated], 7:g.43810G>T[not_annotated], 7:g.43810C>A[other_assembly], BRAF V776F[]"
 	if err != nil || strings.Join(got, ", ") != want {
 		t.Errorf("got %q, %v; want %s", got, err, want)
 	}

@@ -196,8 +196,6 @@ func TestLiftedFiles(t *testing.T) {
 		{name: "a match by chance", text: strings.Repeat("7 114 . A C\n", 5) + "7 114 . G C", want: "other_assembly"},
 
 		{name: "VCF of a list", format: apispec.VCF, text: "7-114-G-C", refused: "TSV"},
-		{name: "GRCh38's length", text: vcfFile("##contig=<ID=7,length=159345973>\n", "7 114 . G C"), refused: "header"},
-		{name: "GRCh38's name", text: vcfFile("##reference=hg38.fa\n", "7 114 . G C"), refused: "header"},
 		{name: "no mapping", query: "input_assembly=hg18", text: reversed, refused: "origin load --chain hg18="},
 	} {
 		got, err := runStream(t, genome, cmp.Or(c.query, fromGRCh37), cmp.Or(c.format, apispec.TSV), c.text)

@@ -57,7 +57,7 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 
 		l := ensembl.Lines{Given: given, Rewrite: tables.ReadTables, Header: s.readHeader, Prepare: s.prepareLines}
 		req.followMajority(&l, list)
-		s.followAssembly(&l, list)
+		s.followAssembly(&l, c, list)
 
 		if s.file != nil {
 			l.Format, l.Verbatim = s, !s.file.TSV || s.local.Appended
@@ -115,11 +115,10 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 		return nil, err
 	}
 
-	g := &lineGroup{stream: s, lines: lines, inputs: inputs, found: found}
-	verdicts := s.checker.Verdicts()
+	g := &lineGroup{stream: s, lines: lines, inputs: inputs, found: found, verdicts: s.takeVerdicts(lines)}
 
 	return func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
-		out, err := g.appendLine(ctx, dst, i, deferLong, verdicts.At(lines[i].Number))
+		out, err := g.appendLine(ctx, dst, i, deferLong)
 		if i == len(lines)-1 {
 			g.finish()
 		}
@@ -133,6 +132,8 @@ type lineGroup struct {
 	lines  []ensembl.Line
 	inputs []inputLine
 	found  input.IDLookup
+
+	verdicts input.Verdicts
 
 	worker *worker      // nil until a line needs it
 	counts input.Counts // for [FileOptions.Assembly]
@@ -152,9 +153,7 @@ func (g *lineGroup) finish() {
 }
 
 // appendLine appends the results of the i-th line.
-func (g *lineGroup) appendLine(
-	ctx context.Context, dst []byte, i int, deferLong bool, verdict input.Verdict,
-) ([]byte, error) {
+func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
 	line, in := &g.lines[i], &g.inputs[i]
 	switch {
 	case line.Row != "" && textfile.IsComment(line.Text):
@@ -169,11 +168,11 @@ func (g *lineGroup) appendLine(
 		g.worker.serve(g.request)
 	}
 
-	w, claims := g.worker, g.claimsOf(*line)
+	w := g.worker
 	w.annotator.Size = result.Size{DeferLong: deferLong}
 	err := g.read(ctx, line, in)
 	if g.isJudged && g.local.Assembly != nil {
-		g.counts.Add(w.reader.All, claims)
+		g.counts.Add(w.reader.All, input.Claims{Header: g.stated, Title: line.Doubt})
 	}
 
 	isFaultOfLine := err == nil || errors.As(err, new(*ensembl.Error))
@@ -184,7 +183,7 @@ func (g *lineGroup) appendLine(
 		return nil, err
 	}
 
-	w.reader.ApplyVerdict(w.reader.All, verdict, claims)
+	w.reader.ApplyVerdict(w.reader.All, g.verdicts.At(i), g.stated)
 	if v := firstMisfit(w.reader.All); v != nil {
 		return g.appendMisfit(dst, line, in, v)
 	}
@@ -349,14 +348,14 @@ type inputLine struct {
 // readHeader checks the header of a stream and returns that of the response. It implements [ensembl.Lines.Header].
 func (s *stream) readHeader(ctx context.Context, comments []string, first ensembl.Line) ([]byte, error) {
 	h := varfile.ReadHeader(comments, cmp.Or(first.Whole, first.Text), s.local.InfoKey)
-	if err := s.readClaims(ctx, comments, h, first); err != nil {
-		return nil, err
-	}
-
 	if s.data.Lift != nil {
-		if err := s.checkLiftedHeader(h); err != nil {
+		if err := s.readLiftedHeader(ctx, h); err != nil {
 			return nil, err
 		}
+	}
+
+	if err := s.readClaims(ctx, comments, h, first); err != nil {
+		return nil, err
 	}
 
 	if s.file == nil {

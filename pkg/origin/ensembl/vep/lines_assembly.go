@@ -2,7 +2,7 @@ package vep
 
 import (
 	"context"
-	"slices"
+	"sync"
 
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/vep/input"
@@ -11,30 +11,33 @@ import (
 
 // This file judges whether a stream is of another assembly. That takes as many lines as can be had:
 //
-//	input             its verdict
-//	a JSON batch      is that on all its elements
-//	a file            is that on all its lines, which are read once more if a sample raises a doubt
-//	a pipe            is that on its first alleles together, and then follows the recent samples
-//	any other stream  follows the recent samples, because its client may wait for each result
+//	input                   its verdict
+//	a JSON batch            is that on all its elements
+//	a file                  is that on all its lines, which are read once more if a sample raises a doubt
+//	a pipe, a body of a     is that on its first alleles together, and then follows the latest samples
+//	known length, or one
+//	with a doubtful header
+//	any other stream        follows the latest samples, because its client may wait for each result
 
 // judgedStream is a request whose lines get a verdict on their assembly.
 type judgedStream struct {
 	*request
 
-	checker      *input.AssemblyChecker
-	stated       *input.StatedAssembly // nil unless the header differs from the genome
-	isJudged     bool                  // nothing has overridden the verdict on the assembly
-	wasReadAgain bool                  // see [FileOptions.ReadAgain]
+	checker  *input.AssemblyChecker
+	stated   *input.StatedAssembly // nil unless the header differs from the genome
+	isJudged bool                  // nothing has overridden the verdict on the assembly
+
+	verdicts sync.Map // of each group between inspect and takeVerdicts, by the number of its first line
 }
 
 // followAssembly adds the verdict to the steps of a stream, whose Header must call readClaims.
-func (s *judgedStream) followAssembly(l *ensembl.Lines, list string) {
+func (s *judgedStream) followAssembly(l *ensembl.Lines, c ensembl.Call, list string) {
 	s.checker = input.NewAssemblyChecker(s.data, s.filter, s.input, list)
 	if l.Given != nil {
 		s.checker.JudgeTogether(input.WholeList)
 	}
-	if s.local.Assembly != nil {
-		s.checker.JudgeTogether(input.FirstLines)
+	if s.local.Assembly != nil || c.HasLength {
+		s.checker.JudgeTogether(input.FirstAlleles)
 	}
 
 	vote, recount := l.Survey, l.Inspect
@@ -69,51 +72,57 @@ func (s *judgedStream) readClaims(ctx context.Context, comments []string, h *var
 	// The alleles of the first lines may overrule them.
 	s.stated, err = input.CheckStatedAssembly(ctx, &s.data, h)
 	if s.stated != nil || first.Doubt != "" {
-		s.checker.JudgeTogether(input.FirstLines)
+		s.checker.JudgeTogether(input.FirstAlleles)
 	}
+	s.checker.Follow(s.input, s.stated)
 	return err
-}
-
-// claimsOf returns what contradicts the genome in the header, and in the title above a line.
-func (s *judgedStream) claimsOf(line ensembl.Line) input.Claims {
-	if !s.isJudged {
-		return input.Claims{}
-	}
-	return input.Claims{Header: s.stated, Title: line.Doubt}
 }
 
 // inspect samples a group of lines, and judges a whole file if they raise a doubt.
 func (s *judgedStream) inspect(ctx context.Context, lines []ensembl.Line) error {
-	if s.local.onlyCounts || s.wasReadAgain || !s.isJudged {
+	if s.local.onlyCounts || len(lines) == 0 {
 		return nil
 	}
 
-	doubts, err := s.checker.Inspect(ctx, lines)
-	if err != nil || s.local.ReadAgain == nil {
+	verdicts, doubts, err := s.checker.Inspect(ctx, lines)
+	if err != nil {
 		return err
 	}
 
-	hasClaim := func(line ensembl.Line) bool { return s.claimsOf(line).ContradictGenome() }
-	if !doubts && !slices.ContainsFunc(lines, hasClaim) {
-		return nil
+	if doubts && s.local.ReadAgain != nil {
+		whole, err := s.judgeFile(ctx)
+		if err != nil {
+			return err
+		}
+		verdicts = s.checker.Settle(whole)
 	}
-	return s.judgeFile(ctx)
+
+	s.verdicts.Store(lines[0].Number, verdicts)
+	return nil
 }
 
-// judgeFile ends the stream if its whole input is of another assembly.
-func (s *judgedStream) judgeFile(ctx context.Context) error {
-	s.wasReadAgain = true
+// takeVerdicts returns the verdicts on an inspected group, or nil if it is only counted.
+func (s *judgedStream) takeVerdicts(lines []ensembl.Line) input.Verdicts {
+	if s.local.onlyCounts || len(lines) == 0 {
+		return nil
+	}
 
+	verdicts, _ := s.verdicts.LoadAndDelete(lines[0].Number)
+	return verdicts.(input.Verdicts)
+}
+
+// judgeFile returns the verdict on the whole input, or the error that ends the stream if that is refused.
+func (s *judgedStream) judgeFile(ctx context.Context) (input.Verdict, error) {
 	// A table is read in the same way only if a command would be told about it.
 	whole, ignore := new(input.Census), func(string) {}
 	again := FileOptions{Assembly: whole, onlyCounts: true, Remark: ignore, OfferColumns: ignore}
 	if err := s.local.ReadAgain(ctx, again); err != nil {
-		return err
+		return input.Verdict{}, err
 	}
 
-	s.checker.Settle(s.local.Assembly.Adopt(whole))
-	if reason := whole.OtherAssembly(); reason != "" {
-		return ensembl.BadRequest("%s", reason)
+	verdict := s.local.Assembly.Adopt(whole)
+	if reason, _ := whole.Refusal(); reason != "" {
+		return verdict, ensembl.BadRequest("%s", reason)
 	}
-	return nil
+	return verdict, nil
 }

@@ -66,16 +66,12 @@ func (s *stream) liftsToVCF() bool {
 	return s.data.Lift != nil && isVCF
 }
 
-// checkLiftedHeader refuses a header that contradicts the parameter, and VCF as the output of another format.
-func (s *stream) checkLiftedHeader(h *varfile.Header) error {
-	if s.stated != nil && s.stated.Proven {
-		return ensembl.BadRequest("%s. Correct or remove %s", s.stated.Summary, input.AssemblyParam)
-	}
+// readLiftedHeader refuses VCF as the output of another format, and notes whether the mitochondrion needs no lift.
+func (s *stream) readLiftedHeader(ctx context.Context, h *varfile.Header) (err error) {
 	if s.liftsToVCF() && !h.Declared() {
 		return errLiftNeedsRecords
 	}
 
-	// A length that proves nothing needs no warning, because each lifted reference allele must fit the genome.
-	s.stated = nil
-	return nil
+	s.input.SharesMitochondrion, err = input.SharesMitochondrion(ctx, &s.data, h)
+	return err
 }

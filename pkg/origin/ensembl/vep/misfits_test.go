@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/origin"
@@ -21,13 +20,8 @@ import (
 // The sample genome has CAG at 7:43810.
 const fits, swapped, foreign = "7-43810-C-A", "7-43810-A-C", "7-43810-T-A"
 
-// These have no reference allele of a small variant.
-const (
-	block       = "7 43810 . C <NON_REF> . . END=43820"
-	rightAnchor = "7 43810 . C <DEL> . . END=43900"
-	wrongAnchor = "7 43810 . A <DEL> . . END=43900"
-	pastTheEnd  = "7 430000 . A <DEL> . . END=430900"
-)
+// wrongAnchor has no reference allele of a small variant.
+const wrongAnchor = "7 43810 . A <DEL> . . END=43900"
 
 func ask(h http.Handler, target string, list string, items []string, header ...string) *httptest.ResponseRecorder {
 	r := httptest.NewRequest(http.MethodGet, target, nil)
@@ -80,7 +74,8 @@ func TestMisfitsInABatch(t *testing.T) {
 		{"input_assembly=GRCh37", mostlyForeign, "400"},
 		{"either_order=1", []string{fits, swapped, "7 43810 43810 T/G -", "7-43810-CT-C", "7-43810-CAG-C", foreign},
 			"C/A C/A C/A -/T not_annotated " + mismatch},
-		{"", []string{fits, wrongAnchor, wrongAnchor, wrongAnchor}, "C/A" + strings.Repeat(" <DEL>ref_mismatch", 3)},
+		{"", []string{fits, wrongAnchor, wrongAnchor, wrongAnchor},
+			"C/Aother_assembly" + strings.Repeat(" <DEL>ref_mismatch,other_assembly", 3)},
 		{"either_order=1", []string{"7:43810:T:C", "7:43810:G:C"}, "C/T C/G"},
 	} {
 		if got := outcomes(ask(h, "/vep/human/region?"+c.query, "variants", c.items)); got != c.want {
@@ -138,40 +133,6 @@ func TestPositionsAreNoElementsOfABatch(t *testing.T) {
 				single.Code, isStored, isElement)
 		}
 	}
-}
-
-func TestVerdictOfAStream(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		server := fileServer(t)
-		const oldHeader = "##reference=hg19.fa\n"
-		lines := func(line string, n int) string { return strings.Repeat(line+"\n", n) }
-
-		for name, c := range map[string]struct {
-			query, body string
-			results     int
-		}{
-			"a header":             {"", oldHeader + lines(fits, 19) + "rs699\n", 1},
-			"an overruled header":  {"", oldHeader + lines(fits, 20), 20},
-			"an overridden header": {"?input_assembly=GRCh38", oldHeader + lines(fits, 2), 2},
-			"from the verdict on":  {"", lines(fits, 1) + lines(foreign, 3) + lines(fits, 2), 1},
-			"as a whole":           {"", "##assembly-verdict=whole\n" + lines(fits, 60) + lines(foreign, 70), 0},
-			"typing errors first":  {"", "##assembly-verdict=whole\n" + lines(foreign, 3) + lines(fits, 5), 5},
-
-			"an overturned verdict":     {"", lines(block, 47) + lines(foreign, 3) + lines(fits, 300), 296},
-			"overturned much later":     {"", lines(block, 2000) + lines(foreign, 300) + lines(fits, 300), 296},
-			"a verdict after blocks":    {"", lines(block, 60) + lines(foreign+"\n"+foreign+"\n"+fits, 50), 1},
-			"a header and blocks":       {"", oldHeader + lines(block, 47) + lines(foreign, 3) + lines(fits, 300), 300},
-			"wrong anchors":             {"", lines(wrongAnchor, 40) + lines(fits, 2), 42},
-			"a header and some anchors": {"", oldHeader + lines(wrongAnchor+"\n"+rightAnchor, 40), 0},
-			"anchors overrule a header": {"", oldHeader + lines(rightAnchor, 20), 20},
-			"anchors and a position":    {"", "##assembly-verdict=whole\n" + lines(wrongAnchor, 9) + pastTheEnd, 0},
-		} {
-			got := postFile(t, server, "/vep/human/region"+c.query, apispec.NDJSON, c.body)
-			if n := strings.Count(got, `"most_severe_consequence"`); n != c.results {
-				t.Errorf("%s: %d results, want %d: %.300s", name, n, c.results, got)
-			}
-		}
-	})
 }
 
 // A pipe cannot be read again, so its first verdict waits for enough alleles.

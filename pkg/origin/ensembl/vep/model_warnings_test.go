@@ -427,7 +427,7 @@ func testOtherAssemblyNeedsEvidence(t *testing.T) {
 		"##contig=<ID=c,length=99>\n##contig=<ID=d,length=99>\n" + structural: 0,
 		"##contig=<ID=c,length=901>\n" + wrong:                                20,
 		"##contig=<ID=c,length=950>\n" + structural:                           1,
-		"##source=PLINKv1.90\n##contig=<ID=c,length=30>\n" + wrong:            18,
+		"##source=PLINKv1.90\n##contig=<ID=c,length=30>\n" + wrong:            20,
 	} {
 		got := postFile(t, l.testServer, "/vep/homo_sapiens/region", apispec.NDJSON, input)
 

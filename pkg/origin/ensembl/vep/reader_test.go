@@ -114,7 +114,7 @@ func TestInputIsChecked(t *testing.T) {
 		{"7 43810 . T TA", "error: The reference allele", "given as T"},
 		{"7 43810 . CAT C,CT", "error: The reference allele", "has CAG at 7:43810-43812"},
 		{"7 43810 43811 CA/T -", "error: The reference allele", "has TG"},
-		{"7 43810 . G <DEL> . . END=43900", "43811-43900 <DEL> ref_mismatch", "given as G"},
+		{"7 43810 . G <DEL> . . END=43900", "43811-43900 <DEL> ref_mismatch other_assembly", "given as G"},
 		{"7 43810 43811 TG/A -", "43810-43811 TG/A", ""},
 		{"7 43810 . N A", "43810-43810 N/A", ""},
 		{"7 420001 . C A", "error: The variant is at", "1 to 420000"},

@@ -192,7 +192,7 @@ func (m *module) recodeLines(ctx context.Context, c ensembl.Call) (l ensembl.Lin
 	}
 
 	r.request.followMajority(&l, "ids")
-	s.followAssembly(&l, "ids")
+	s.followAssembly(&l, c, "ids")
 	return l, nil
 }
 
@@ -208,7 +208,7 @@ func (r *recoder) prepareLines(ctx context.Context, s *judgedStream, lines []ens
 	}
 
 	found, err := r.lookUpEntries(ctx, slices.Concat(each...))
-	verdicts := s.checker.Verdicts()
+	verdicts := s.takeVerdicts(lines)
 
 	return func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
 		if errs[i] != nil {
@@ -219,7 +219,7 @@ func (r *recoder) prepareLines(ctx context.Context, s *judgedStream, lines []ens
 		r.size = result.Size{DeferLong: deferLong}
 
 		list, err := r.recodeAll(ctx, each[i], found, func(all []*variant.Variant) {
-			r.reader.ApplyVerdict(all, verdicts.At(lines[i].Number), s.claimsOf(lines[i]))
+			r.reader.ApplyVerdict(all, verdicts.At(i), s.stated)
 		})
 		if err != nil {
 			return nil, err

@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/vep/input"
 	"mirrornet/pkg/origin/ensembl/vep/source"
-	"mirrornet/pkg/origin/ensembl/vep/varfile"
+	"mirrornet/pkg/origin/ensembl/vep/variant"
 )
 
 // CheckScores returns a warning for each reason why a table cannot match the species' genome, or cannot be compared
@@ -43,7 +43,7 @@ func CheckScores(ctx context.Context, from Sources, query url.Values) (warnings 
 			continue
 		}
 
-		found, err := s.Check(ctx, scoredGenome{&req.data}, query.Get(s.Name))
+		found, err := req.checkScores(ctx, s, query.Get(s.Name))
 		if err != nil {
 			found = []string{"it cannot be compared with the genome: " + err.Error()}
 		}
@@ -54,45 +54,88 @@ func CheckScores(ctx context.Context, from Sources, query url.Values) (warnings 
 	return warnings, nil
 }
 
+// checkScores returns the warnings for one source. param is the value of its parameter.
+func (req *request) checkScores(ctx context.Context, s *scores.Source, param string) ([]string, error) {
+	doubt, err := req.doubtAbout(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+
+	warnings, err := s.Check(ctx, scoredGenome{&req.data}, param)
+	if doubt.why != "" {
+		warnings = slices.Insert(warnings, 0, doubt.why)
+	}
+	return warnings, err
+}
+
 func nameOfScores(s *scores.Source) string { return strings.Replace(s.Name, "custom:", "--custom ", 1) }
 
-// refuseFalseScores returns an error if a requested table contradicts the genome.
+// refuseFalseScores returns an error if a requested table contradicts the genome, and warns of one that may.
 func (req *request) refuseFalseScores(ctx context.Context) error {
 	for _, s := range req.plugins.Scores {
-		why, err := req.contradictionOf(ctx, s.Source)
-		if err != nil {
+		doubt, err := req.doubtAbout(ctx, s.Source)
+		switch {
+		case err != nil:
 			return err
-		}
-		if why != "" {
-			return ensembl.BadRequest("%s: %s", nameOfScores(s.Source), why)
+		case doubt.refuses:
+			return ensembl.BadRequest("%s: %s", nameOfScores(s.Source), doubt.why)
+		case doubt.why != "":
+			req.warn(variant.OtherAssembly, "%s: %s", nameOfScores(s.Source), doubt.why)
 		}
 	}
 	return nil
 }
 
-// dropFalseScores leaves out the tables that contradict the genome, for a client who has not asked for them.
+// dropFalseScores leaves out the doubted tables, for a client who has not asked for them and gets no warnings.
 func (req *request) dropFalseScores(ctx context.Context) error {
 	tables := req.plugins.Scores
 	req.plugins.Scores = nil
 
 	for _, s := range tables {
-		why, err := req.contradictionOf(ctx, s.Source)
+		doubt, err := req.doubtAbout(ctx, s.Source)
 		if err != nil {
 			return err
 		}
-		if why == "" {
+		if doubt.why == "" {
 			req.plugins.Scores = append(req.plugins.Scores, s)
 		}
 	}
 	return nil
 }
 
-// contradictionOf compares a table once with each genome, because one table may fit one species and not another.
-func (req *request) contradictionOf(ctx context.Context, s *scores.Source) (string, error) {
-	return genomedb.Cached(ctx, req.data.Species.Core(), s, func(ctx context.Context) (string, int64, error) {
-		why, err := s.Contradiction(ctx, scoredGenome{&req.data})
-		return why, int64(len(why)), err
+// tableDoubt tells why the rows of a table may give their values to other variants.
+type tableDoubt struct {
+	why     string // "" if there is no doubt
+	refuses bool
+}
+
+// doubtAbout returns the gravest doubt about the files of a source. It compares them once with each genome, because
+// one table may fit one species and not another.
+func (req *request) doubtAbout(ctx context.Context, s *scores.Source) (tableDoubt, error) {
+	return genomedb.Cached(ctx, req.data.Species.Core(), s, func(ctx context.Context) (tableDoubt, int64, error) {
+		doubt, err := req.judgeScores(ctx, s)
+		return doubt, int64(len(doubt.why)), err
 	})
+}
+
+func (req *request) judgeScores(ctx context.Context, s *scores.Source) (doubt tableDoubt, _ error) {
+	samples, err := s.Samples(ctx, scoredGenome{&req.data})
+	if err != nil {
+		return doubt, err
+	}
+
+	for _, sample := range samples {
+		why, found, err := input.JudgeTable(ctx, &req.data, sample)
+		switch {
+		case err != nil:
+			return doubt, err
+		case found.Refuses():
+			return tableDoubt{sample.File + " contradicts the genome. " + why, true}, nil
+		case found.IsDoubt():
+			doubt.why = sample.File + " may contradict the genome. " + why
+		}
+	}
+	return doubt, nil
 }
 
 // scoredGenome implements scores.Genome.
@@ -104,18 +147,6 @@ func (g scoredGenome) Sequence(ctx context.Context, name string) (string, error)
 		return "", err
 	}
 	return on.Name, err
-}
-
-func (g scoredGenome) Bases(ctx context.Context, sequence string, start, end int) (string, error) {
-	return g.data.Source.Bases(ctx, sequence, start, end)
-}
-
-func (g scoredGenome) OtherAssembly(ctx context.Context, header []string) (string, error) {
-	stated, err := input.CheckStatedAssembly(ctx, g.data, varfile.ReadHeader(header, "", ""))
-	if stated == nil || !stated.Proven {
-		return "", err
-	}
-	return stated.Summary, nil
 }
 
 // A VEP cache cannot be searched by ID. These examples stand for the kinds that it has, by a table's setting. Those of

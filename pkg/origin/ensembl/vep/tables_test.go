@@ -87,7 +87,7 @@ func TestGenomeOrdersAlleles(t *testing.T) {
 		for row, want := range map[string]string{
 			"7 43810 C A": "7 43810 C A", "7 43810 a c": "7 43810 C A", "7 43810 G C": "7 43810 C G",
 			"7 43810 CT C": "7 43810 C CT", "7 43810 CAG C": "Both", "7 43810 G T": "Neither",
-			"7 999999999 A C": "Neither", "nowhere 1 A C": "chromosome nowhere",
+			"7 999999999 A C": "no known base", "nowhere 1 A C": "chromosome nowhere",
 		} {
 			for _, path := range []string{"/vep/human/region", "/variant_recoder/human"} {
 				proposed := postFile(t, server, path, apispec.NDJSON, titles+row)

@@ -49,6 +49,7 @@ func (s server) stream(target string, body io.Reader) string {
 func TestColonsFollowTheirList(t *testing.T) {
 	s := serveCassette(t)
 	others := func(n int) string { return strings.Repeat("1 101 . A G\n", n) }
+	const target = vep + "/region?input_assembly=Test1" // the misfits must not raise a doubt about the assembly
 
 	for name, c := range map[string]struct{ before, line, after, want string }{
 		"alone":               {"", "1:50:C:T", "", refused},
@@ -85,8 +86,8 @@ func TestColonsFollowTheirList(t *testing.T) {
 		}
 		body := c.before + c.line + end + c.after
 
-		whole := s.stream(vep+"/region", strings.NewReader(body))
-		if s.stream(vep+"/region", iotest.OneByteReader(strings.NewReader(body))) != whole {
+		whole := s.stream(target, strings.NewReader(body))
+		if s.stream(target, iotest.OneByteReader(strings.NewReader(body))) != whole {
 			t.Errorf("%s: the response changes if the bytes arrive one by one", name)
 		}
 

@@ -13,7 +13,6 @@ func init() {
 		correction{"alleles of the reverse strand are trimmed at the right end", maskReverseTrimming},
 		correction{"a symbolic insertion covers no reference bases", maskInsertionLength},
 		correction{"a batch may mix formats", maskSecondFormat},
-		correction{"a reference allele N is the genome's base", maskUnknownReference},
 	)
 }
 
@@ -100,24 +99,5 @@ func maskSecondFormat(a *answers) {
 		isRecorded := slices.ContainsFunc(a.recorded, func(o object) bool { return o.text("input") == ours.text("input") })
 		hasColumns := a.rec.Method == "POST" && strings.Contains(ours.text("input"), " ")
 		return !isRecorded && hasColumns && isDefault(ours) != isDefault(a.recorded[0])
-	})
-}
-
-// maskUnknownReference removes what follows from the residues, which VEP does not translate for a reference allele N.
-func maskUnknownReference(a *answers) {
-	untranslated := func(recorded object) bool { return recorded.has("consequence_terms", "coding_sequence_variant") }
-
-	a.eachResult(func(recorded, ours object) {
-		if strings.HasPrefix(recorded.text("allele_string"), "N/") &&
-			slices.ContainsFunc(recorded.objects("transcript_consequences"), untranslated) {
-			mask(recorded, ours, "most_severe_consequence")
-		}
-	})
-
-	a.eachConsequence(func(result, recorded, ours object) {
-		if strings.HasPrefix(result.text("allele_string"), "N/") && untranslated(recorded) {
-			mask(recorded, ours, "consequence_terms", "impact", "amino_acids", "hgvsp", "sift_prediction", "sift_score",
-				"polyphen_prediction", "polyphen_score")
-		}
 	})
 }

@@ -7,7 +7,7 @@ func init() {
 	for _, code := range []string{
 		"ref_mismatch", "other_assembly", "outside_sequence", "other_transcript", "other_version", "ambiguous_input",
 		"option_ignored", "transcript_omitted", "cache_incomplete", "not_annotated", "input_skipped",
-		"inner_stop", "cds_missing", "refseq_mismatch", "two_donors",
+		"inner_stop", "cds_missing", "refseq_mismatch", "two_donors", "ref_unchecked",
 	} {
 		corrections = append(corrections, correction{"the warning " + code, func(a *answers) {
 			a.eachResult(func(recorded, ours object) { maskWarnings(recorded, ours, code) })

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"sync"
 
 	"mirrornet/pkg/genome/reader/annotation/database"
 	"mirrornet/pkg/origin/ensembl"
@@ -15,17 +14,13 @@ import (
 )
 
 const (
-	// A stream's lines are sampled until FirstLines of them have shown an allele, and then one in sampleEvery. So are
-	// all lines of the mitochondrion, and all that a verdict rejects, so that it ends as soon as it is wrong.
-	FirstLines  = 50
-	sampleEvery = 100
-
-	// WholeList is the most lines that are judged as one list.
+	// FirstAlleles is the number of alleles that get one verdict, if the client can wait for it.
+	FirstAlleles = 50
+	// WholeList is the most lines that get one verdict.
 	WholeList = 2000
 
-	recentSamples = 64
-	// endingRun is the number of samples in a row that must have an allele of the genome to end a verdict.
-	endingRun = 5
+	// sampleEvery is the distance between the samples of a stream that leaves no doubt.
+	sampleEvery = 100
 )
 
 // The page Annotate sends a long list in parts. With these header lines, it asks for one verdict on all lines of a
@@ -35,23 +30,56 @@ const (
 	judgeNotLine   = "##assembly-verdict=none"
 )
 
-// AssemblyChecker samples a stream in input order. The verdict on a line depends on the recent samples up to that
-// line, and not on how the lines are grouped. The first lines can be judged together.
+// runningTally is a tally whose sums can be bounded.
+type runningTally struct {
+	tally
+	withAnchors, without sums
+}
+
+func (t *runningTally) add(e variant.Evidence) {
+	var one tally
+	one.add(e)
+	t.merge(one)
+	t.withAnchors, t.without = t.withAnchors.plus(one.alleles).plus(one.anchors), t.without.plus(one.alleles)
+}
+
+// contradict counts the first claim against the genome. claim may be "".
+func (t *runningTally) contradict(claim string) {
+	if t.claim == "" && claim != "" {
+		t.claim = claim
+		t.withAnchors, t.without = t.withAnchors.contradicted(), t.without.contradicted()
+	}
+}
+
+// conclude returns the finding on the latest lines.
+func (t *runningTally) conclude() Finding {
+	l := levelOf(t.withAnchors.score(), t.without.score())
+	t.withAnchors, t.without = t.withAnchors.bounded(), t.without.bounded()
+
+	// The slips so far tell nothing about the cause of a later doubt.
+	if t.leavesNoDoubt() {
+		t.clues = clues{}
+	}
+	return t.explain(l)
+}
+
+func (t *runningTally) leavesNoDoubt() bool { return t.withAnchors.score() <= -bound }
+
+// AssemblyChecker samples a stream in input order. The verdict on a line depends on the samples up to that line, and
+// not on how the lines are grouped. The first lines can be judged together.
 type AssemblyChecker struct {
 	sampler *Reader
 	list    string // the endpoint's list field
 
-	together  int // see JudgeTogether
-	alleles   int // the samples of small variants on chromosomes
-	watchedTo int // the last line that is sampled because of a verdict
-	surveyed  int // lines
-	kept      int // their bytes
-	inspected int // lines
-	recent    [2][]variant.Evidence
-	isSettled bool
+	awaited  int // the alleles that Survey still waits for
+	together int // the lines that it has held back
+	kept     int // their bytes
 
-	mu      sync.Mutex
-	changes assemblyVerdicts
+	inspected int // lines
+	silent    int // the samples since the last that had evidence
+	parts     [2]runningTally
+	verdict   Verdict
+	isSettled bool
 }
 
 // NewAssemblyChecker returns a checker that reads lines as the workers of a request do.
@@ -67,9 +95,9 @@ func NewAssemblyChecker(own source.Data, filter source.Filter, options Options, 
 	return &AssemblyChecker{sampler: sampler, list: list, isSettled: options.OwnAssembly}
 }
 
-// JudgeTogether gives at least so many first lines one verdict. They wait for it.
-func (checker *AssemblyChecker) JudgeTogether(lines int) {
-	checker.together = max(checker.together, lines)
+// JudgeTogether gives at least so many first alleles one verdict. Their lines wait for it.
+func (checker *AssemblyChecker) JudgeTogether(alleles int) {
+	checker.awaited = max(checker.awaited, alleles)
 }
 
 // ReadHeader follows the comments that say how to judge. It reports whether the input is judged at all.
@@ -82,81 +110,112 @@ func (checker *AssemblyChecker) ReadHeader(comments []string) (isJudged bool) {
 			checker.isSettled = true
 		}
 	}
+
+	if checker.isSettled {
+		checker.awaited = 0
+	}
 	return !checker.isSettled
 }
 
-// Survey holds back the lines that are judged together, so that Inspect gets them as one group.
-func (checker *AssemblyChecker) Survey(ctx context.Context, lines []ensembl.Line) (ensembl.SurveyState, error) {
-	for _, line := range lines {
-		checker.surveyed++
-		checker.kept += len(line.Text) + lineOverhead
+// Follow takes the options as the header has left them, and counts that header's claims. stated may be nil.
+func (checker *AssemblyChecker) Follow(options Options, stated *StatedAssembly) {
+	checker.sampler.Options.SharesMitochondrion = options.SharesMitochondrion
+	checker.parts[chromosomes].contradict(stated.againstChromosomes())
+	checker.parts[mitochondrion].contradict(stated.againstMitochondrion())
+}
 
-		// Only the first group is read here, because later ones are surveyed while Inspect uses the sampler.
-		isHeld := checker.surveyed <= checker.together && checker.kept < maxKept
-		if !isHeld || checker.isSettled || checker.together >= WholeList || !hasPosition(line.Text) {
+// Survey holds back the lines that are judged together, so that Inspect gets them in its first group.
+func (checker *AssemblyChecker) Survey(ctx context.Context, lines []ensembl.Line) (ensembl.SurveyState, error) {
+	waits := func() bool { return checker.awaited > 0 && checker.together < WholeList && checker.kept < maxKept }
+
+	for i := 0; i < len(lines) && waits(); i++ {
+		checker.together++
+		checker.kept += len(lines[i].Text) + lineOverhead
+		if checker.awaited >= WholeList { // no allele ends the wait
 			continue
 		}
 
-		part, found, err := checker.sampleAlone(ctx, line)
+		part, found, err := checker.sampleAlone(ctx, lines[i])
 		if err != nil {
 			return ensembl.SurveyEnded, err
 		}
 
 		// A record that tells nothing, such as a block of a gVCF file, must not leave the verdict to a few others.
-		if part != chromosomes || !found.IsOfAllele() {
-			checker.together++
+		if part == chromosomes && found != variant.NoEvidence && !found.Has(variant.OfAnchor) {
+			checker.awaited--
 		}
 	}
 
-	if checker.surveyed >= checker.together || checker.kept >= maxKept {
-		return ensembl.SurveyEnded, nil
+	if waits() {
+		return ensembl.SurveyWaits, nil
 	}
-	return ensembl.SurveyWaits, nil
+	return ensembl.SurveyEnded, nil
 }
 
-// Inspect samples a group of lines. It reports whether they give reason to doubt the assembly.
-func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Line) (doubts bool, _ error) {
+// Inspect returns the verdicts on a group of lines. It reports whether they give reason to judge a whole file.
+func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Line) (_ Verdicts, doubts bool, _ error) {
+	verdicts := Verdicts{{0, checker.verdict}}
 	if checker.isSettled {
-		return false, nil
+		return verdicts, false, nil
 	}
-	isFirstGroup := checker.inspected == 0
 
-	for _, line := range lines {
+	for i, line := range lines {
 		checker.inspected++
-		if !checker.isDue() && partOfText(line.Text) != mitochondrion {
+		checker.parts[chromosomes].contradict(line.Doubt)
+		if partOfText(line.Text) != mitochondrion && (!checker.isDue() || checker.changesNothing(ctx, line)) {
 			continue
 		}
 
 		part, found, err := checker.sample(ctx, line)
 		if err != nil {
-			return false, err
+			return nil, false, err
 		}
-		if found == variant.NoEvidence {
-			continue
-		}
+		checker.parts[part].add(found)
 
-		isShared := isFirstGroup && checker.inspected <= checker.together
-		verdict := checker.add(line.Number, part, found, isShared)
-		if part == chromosomes && found.IsOfAllele() {
-			checker.alleles++
-		}
-
-		// A verdict may also end by chance, so the lines after it are watched too.
-		if verdict[chromosomes] == ofOtherAssembly {
-			checker.watchedTo = checker.inspected + FirstLines
+		checker.silent++
+		if found != variant.NoEvidence {
+			checker.silent = 0
 		}
 
 		// A mitochondrion has so few variants that its first misfit counts.
-		doubts = doubts || verdict.findsOther() || (part == mitochondrion && found == variant.RefIsForeign)
+		doubts = doubts || (part == mitochondrion && found.Has(variant.RefIsForeign))
+		if checker.inspected < checker.together {
+			continue
+		}
+
+		now := Verdict{checker.parts[chromosomes].conclude(), checker.parts[mitochondrion].conclude()}
+		switch {
+		case checker.inspected == checker.together:
+			verdicts[0].to = now
+		case now != checker.verdict:
+			verdicts = append(verdicts, verdictChange{i, now})
+		}
+		checker.verdict = now
+		doubts = doubts || now.hasDoubt()
 	}
-	return doubts, nil
+	return verdicts, doubts || checker.parts[chromosomes].claim != "", nil
 }
 
 // isDue reports whether the line that is being inspected is a sample.
 func (checker *AssemblyChecker) isDue() bool {
-	line := checker.inspected
-	lacksEvidence := checker.alleles < FirstLines && line <= WholeList
-	return lacksEvidence || line <= max(checker.together, checker.watchedTo) || line%sampleEvery == 0
+	t := &checker.parts[chromosomes]
+	switch {
+	// Two assemblies can begin alike, so fitting lines leave a claim against the genome standing.
+	case t.claim != "", checker.inspected <= checker.together, checker.inspected%sampleEvery == 0:
+		return true
+
+	// A sample reads its line a second time, which is in vain for a list of IDs or of intervals.
+	case checker.silent >= WholeList:
+		return false
+	}
+	return !t.leavesNoDoubt() || t.alleles.total()+t.anchors.total() < FirstAlleles
+}
+
+// changesNothing spares most lines below an outweighed claim their second reading: a fit cannot lower bounded sums.
+func (checker *AssemblyChecker) changesNothing(ctx context.Context, line ensembl.Line) bool {
+	t, lowest := &checker.parts[chromosomes], sums{-bound, -bound - swapBits}
+	isOutweighed := t.claim != "" && t.withAnchors == lowest && t.without == lowest
+	return isOutweighed && checker.inspected > checker.together && checker.sampler.fitsPlainly(ctx, line.Text)
 }
 
 // sampleAlone is like sample for a line whose list is still voting. To ask for the outcome would end the vote.
@@ -204,69 +263,22 @@ func (checker *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (ge
 	return partOf(r.All[0]), r.All[0].Evidence, err
 }
 
-// add returns the verdict after a sample. If it is shared, it also holds for all earlier lines.
-func (checker *AssemblyChecker) add(line int, part genomePart, found variant.Evidence, isShared bool) Verdict {
-	recent := append(checker.recent[part], found)
-	if !isShared {
-		recent = slices.Delete(recent, 0, max(len(recent)-recentSamples, 0))
-	}
-	checker.recent[part] = recent
-
-	var t tallies
-	for _, e := range recent {
-		t.add(e)
-	}
-
-	checker.mu.Lock()
-	defer checker.mu.Unlock()
-	before := checker.changes.At(line)
-
-	// Some alleles in a row fit another assembly by chance, so it takes more to end a verdict than to avoid it.
-	latest := recent[max(len(recent)-endingRun, 0):]
-	if !isShared && before[part] == ofOtherAssembly && slices.Contains(latest, variant.RefIsForeign) {
-		return before
-	}
-
-	now := before
-	now[part] = t.finding()
-	switch {
-	case isShared:
-		checker.changes = assemblyVerdicts{{0, now}}
-	case now != before:
-		checker.changes = append(checker.changes, verdictChange{line, now})
-	}
-	return now
+// Settle ends the sampling with the verdict on the whole input. It returns the new verdicts on the latest group.
+func (checker *AssemblyChecker) Settle(whole Verdict) Verdicts {
+	checker.verdict, checker.isSettled = whole, true
+	return Verdicts{{0, whole}}
 }
 
-// Settle ends the sampling with the verdict on the whole input.
-func (checker *AssemblyChecker) Settle(whole Verdict) {
-	checker.mu.Lock()
-	defer checker.mu.Unlock()
-
-	checker.isSettled = true
-	checker.changes = assemblyVerdicts{{0, whole}}
-}
-
-// assemblyVerdicts lists the lines at which the verdict changes.
-type assemblyVerdicts []verdictChange
+// Verdicts lists the lines of a group at which the verdict changes. It begins with the first line.
+type Verdicts []verdictChange
 
 type verdictChange struct {
-	line int
+	line int // an index into the group
 	to   Verdict
 }
 
-// Verdicts returns the verdicts on all inspected lines.
-func (checker *AssemblyChecker) Verdicts() assemblyVerdicts {
-	checker.mu.Lock()
-	defer checker.mu.Unlock()
-	return checker.changes
-}
-
-// At returns the verdict on a line.
-func (changes assemblyVerdicts) At(line int) Verdict {
-	before, _ := slices.BinarySearchFunc(changes, line+1, func(c verdictChange, line int) int { return c.line - line })
-	if before == 0 {
-		return Verdict{}
-	}
-	return changes[before-1].to
+// At returns the verdict on the i-th line of the group.
+func (changes Verdicts) At(i int) *Verdict {
+	after, _ := slices.BinarySearchFunc(changes, i+1, func(c verdictChange, i int) int { return c.line - i })
+	return &changes[after-1].to
 }

@@ -2,18 +2,22 @@ package input
 
 import (
 	"cmp"
+	"context"
+	"slices"
+	"strings"
 	"sync"
 
+	"mirrornet/pkg/genome/reader/scores"
 	"mirrornet/pkg/origin/ensembl/vep/source"
+	"mirrornet/pkg/origin/ensembl/vep/varfile"
 	"mirrornet/pkg/origin/ensembl/vep/variant"
 )
 
 // Counts is what some lines say about their assembly.
 type Counts struct {
-	parts  [2]tallies
-	placed int    // variants with a position on a chromosome
-	named  int    // IDs and names on transcripts
-	claim  string // see [Claims.against]
+	parts  [2]tally
+	placed int // variants with a position on a chromosome
+	named  int // IDs and names on transcripts
 }
 
 // Add counts the variants of a line.
@@ -25,10 +29,11 @@ func (c *Counts) Add(all []*variant.Variant, claims Claims) {
 		}
 
 		part := partOf(v)
-		c.parts[part].add(v.Evidence)
+		t := &c.parts[part]
+		t.add(v.Evidence)
+		t.claim = cmp.Or(t.claim, claims.against(part))
 		if part == chromosomes {
 			c.placed++
-			c.claim = cmp.Or(c.claim, claims.against(part))
 		}
 	}
 }
@@ -55,7 +60,6 @@ func (c *Census) Merge(more Counts, data *source.Data) {
 	}
 	c.counts.placed += more.placed
 	c.counts.named += more.named
-	c.counts.claim = cmp.Or(c.counts.claim, more.claim)
 }
 
 // Adopt takes the counts of an earlier pass over the whole input, and returns its verdict.
@@ -65,24 +69,50 @@ func (c *Census) Adopt(whole *Census) Verdict {
 
 	c.counts, c.data = whole.counts, whole.data
 	c.isComplete = true
-	return verdictOf(c.counts.parts)
+	return verdictOf(&c.counts.parts)
 }
 
-// OtherAssembly returns a sentence if the input is of another assembly, and otherwise "".
-func (c *Census) OtherAssembly() string {
+// Refusal returns a sentence and its finding if the whole input is refused. Otherwise the sentence is "".
+func (c *Census) Refusal() (string, Finding) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
 	// A few wrong positions among IDs get their errors, but the IDs hold on every assembly.
-	if c.counts.placed < c.counts.named {
-		return ""
+	f := c.counts.parts[chromosomes].finding()
+	if !f.Refuses() || c.counts.placed < c.counts.named {
+		return "", Finding{}
+	}
+	return f.sentence(c.data, chromosomes), f
+}
+
+// JudgeTable judges a table of scores by its header and some rows. The sentence is "" unless the finding is a doubt.
+func JudgeTable(ctx context.Context, data *source.Data, sample scores.Sample) (string, Finding, error) {
+	stated, err := CheckStatedAssembly(ctx, data, varfile.ReadHeader(sample.Header, "", ""))
+	if err != nil {
+		return "", Finding{}, err
 	}
 
-	switch c.counts.parts[chromosomes].finding() {
-	case confirmed:
-		return ""
-	case ofOtherAssembly:
-		return cmp.Or(c.counts.claim, allelesDoubt(c.data, chromosomes))
+	t := tally{claim: cmp.Or(stated.againstChromosomes(), sample.Claim)}
+	for _, row := range sample.Rows {
+		genome := source.NewWindow(ctx, data.Source, row.Sequence)
+		found := basesAt(genome, row.Start, len(row.Ref))
+
+		switch {
+		case found == row.Ref:
+			t.add(variant.RefFits)
+		case slices.Contains(strings.Split(row.Alt, ","), found):
+			t.add(misfitAt(genome, row.Start, row.Ref, found))
+		default:
+			t.add(misfitAt(genome, row.Start, row.Ref, ""))
+		}
+		if genome.Err != nil {
+			return "", Finding{}, genome.Err
+		}
 	}
-	return c.counts.claim
+
+	f := t.finding()
+	if !f.IsDoubt() {
+		return "", f, nil
+	}
+	return f.tableSentence(&t), f, nil
 }

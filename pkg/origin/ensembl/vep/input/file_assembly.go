@@ -90,6 +90,10 @@ func CheckStatedAssembly(ctx context.Context, data *source.Data, h *varfile.Head
 		}
 	}
 
+	// Each lifted reference allele must fit the genome, so only a proof matters. A mitochondrion is never lifted.
+	if data.Lift != nil {
+		stated.bySequence, stated.ofMitochondrion = nil, ""
+	}
 	return stated, nil
 }
 

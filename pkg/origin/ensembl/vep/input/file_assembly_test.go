@@ -82,17 +82,3 @@ func TestLengthsThatProveAnotherAssembly(t *testing.T) {
 		}
 	}
 }
-
-func TestVerdictOfReferenceAlleles(t *testing.T) {
-	for counts, want := range map[tally]finding{
-		{2, 2, 2, 0}: undecided, {3, 3, 1, 0}: ofOtherAssembly, {4, 4, 1, 0}: mostlyFits,
-		{5, 3, 3, 0}: ofOtherAssembly, {6, 3, 3, 0}: undecided, {6, 2, 2, 0}: undecided,
-		{7, 2, 2, 0}: mostlyFits,
-		{8, 3, 3, 5}: ofOtherAssembly, {9, 3, 3, 6}: undecided, // with colons
-		{19, 0, 0, 0}: mostlyFits, {20, 2, 2, 0}: confirmed, {20, 3, 3, 0}: mostlyFits, {20, 12, 1, 0}: confirmed,
-	} {
-		if got := counts.finding(); got != want {
-			t.Errorf("%+v: %v, want %v", counts, got, want)
-		}
-	}
-}

@@ -127,11 +127,7 @@ func (r *Reader) onSequence(ctx context.Context, in hgvs.Input) ([]*variant.Vari
 	}
 
 	bases := source.NewWindow(ctx, r.Data.Source, on.Name)
-	there := basesUnder(in, on, bases)
-	r.ofName = misfit(there, in.Alt)
-	if there != "" && there == in.Ref {
-		r.ofName = variant.RefFits
-	}
+	r.ofName = evidenceOf(in, on, bases)
 
 	found, err := effect.Resolve(in.Name, bases)
 	if bases.Err != nil || err != nil {
@@ -150,24 +146,22 @@ func (r *Reader) onSequence(ctx context.Context, in hgvs.Input) ([]*variant.Vari
 	return []*variant.Variant{v}, r.checkProteinNearby(ctx, in.Protein, v, found.Variant, bases)
 }
 
-// basesUnder returns the genome's bases in place of those that a g. name states. It returns "" if the name says nothing
-// about the assembly.
-func basesUnder(in hgvs.Input, on *assembly.Sequence, bases *source.Window) string {
+// evidenceOf compares the bases that a g. name states with the genome's.
+func evidenceOf(in hgvs.Input, on *assembly.Sequence, bases *source.Window) variant.Evidence {
 	// The mitochondrion of an m. name and an LRG are the same in all assemblies.
 	if in.Numbering != 'g' || IsLRG(on) {
-		return ""
+		return variant.NoEvidence
 	}
 
 	start, end := in.Start.Base, in.Start.Base+len(in.Ref)-1
 	if !variant.IsACGT(in.Ref) || start < 1 || int64(end) > on.Length {
-		return ""
+		return variant.NoEvidence
 	}
 
-	there := make([]byte, len(in.Ref))
-	for i := range there {
-		there[i] = bases.Base(start + i)
+	if basesAt(bases, start, len(in.Ref)) == in.Ref {
+		return variant.RefFits
 	}
-	return string(there)
+	return misfitAt(bases, start, in.Ref, in.Alt)
 }
 
 // reachesPastEnd reports whether a name covers positions after the last base of its sequence. Package effect cannot

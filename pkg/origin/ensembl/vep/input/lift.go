@@ -9,6 +9,8 @@ import (
 	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/shared/spelling"
+	"mirrornet/pkg/origin/ensembl/vep/source"
+	"mirrornet/pkg/origin/ensembl/vep/varfile"
 	"mirrornet/pkg/origin/ensembl/vep/variant"
 )
 
@@ -20,7 +22,8 @@ import (
 //  3. The loaded genome has that allele at the new place.
 //  4. The whole repeat around an indel lies in that block, with both flanks.
 //
-// IDs and names on transcripts have no position to lift.
+// IDs and names on transcripts have no position to lift. Nor has a mitochondrion to which the header gives the genome's
+// length, because assemblies share that sequence.
 
 // AssemblyParam is the parameter that names the assembly of a stream's positions.
 const AssemblyParam = "input_assembly"
@@ -38,8 +41,32 @@ var (
 	errUnknownStart = notLifted("the third column may be an ID, or the end of a row that counts from 0. Write . in " +
 		"its place, and count the position from 1")
 	errMitochondrion = notLifted("an assembly can have two mitochondrial sequences, as hg19 has. If the position " +
-		"is that of this genome, write the variant as in m.3243A>G")
+		"is that of this genome, write the variant as in m.3243A>G, or give the sequence's length in a line ##contig")
 )
+
+// needsLift reports whether the input's positions on a sequence are those of another assembly.
+func (r *Reader) needsLift(sequence string) bool {
+	if r.Data.Lift == nil {
+		return false
+	}
+	return !r.Options.SharesMitochondrion || !assembly.IsMitochondrion(sequence)
+}
+
+// SharesMitochondrion reports whether a header gives its mitochondrion the length of the genome's.
+func SharesMitochondrion(ctx context.Context, data *source.Data, h *varfile.Header) (isShared bool, _ error) {
+	for c := range h.Contigs() {
+		if !assembly.IsMitochondrion(c.Name) {
+			continue
+		}
+
+		on, err := data.Unambiguous(ctx, c.Name)
+		if on == nil || on.Length != c.Length {
+			return false, err
+		}
+		isShared = true
+	}
+	return isShared, nil
+}
 
 // lift moves a variant onto the loaded assembly, and checks it against the genome. If there is any doubt, the variant
 // becomes unsupported. It is not dropped, because a wrong reference allele counts for the [AssemblyChecker].
@@ -127,7 +154,7 @@ func (r *Reader) checkLiftedRef(ctx context.Context, v *variant.Variant, to asse
 	}
 
 	remark := ""
-	if v.Evidence == variant.RefIsSwapped {
+	if v.Evidence.Has(variant.RefIsSwapped) {
 		remark = ", which is the alternative allele"
 	}
 	return notLifted("the reference allele is given as %s, but %s has %s at %s:%s%s", shortened(v.Stated.Bases),
@@ -136,11 +163,7 @@ func (r *Reader) checkLiftedRef(ctx context.Context, v *variant.Variant, to asse
 
 // basesOf returns one strand of a slice of the sequence that r.Genome is on.
 func (r *Reader) basesOf(s assembly.Slice, strand int) string {
-	bases := make([]byte, s.Length())
-	for i := range bases {
-		bases[i] = r.Genome.Base(int(s.Start) + i)
-	}
-	return variant.Forward(string(bases), strand)
+	return variant.Forward(basesAt(r.Genome, int(s.Start), int(s.Length())), strand)
 }
 
 // checkLiftedRepeats refuses an indel whose repeat has another length on the input's assembly. Such an indel may only
@@ -170,20 +193,13 @@ func (r *Reader) checkLiftedRepeats(ctx context.Context, v *variant.Variant, fro
 	return err
 }
 
-// hasLiftedAllele is like [Reader.hasAllele] for a position on the input's assembly.
-func (r *Reader) hasLiftedAllele(ctx context.Context, name string, start int, allele string) (bool, error) {
-	from, err := r.inputSlice(ctx, name, start, len(allele))
+// liftedPlace maps an interval of the input's assembly, given by the name of its sequence.
+func (r *Reader) liftedPlace(ctx context.Context, name string, start, length int) (assembly.Slice, error) {
+	from, err := r.inputSlice(ctx, name, start, length)
 	if err != nil {
-		return false, err
+		return assembly.Slice{}, err
 	}
-	to, err := r.liftSlice(ctx, from)
-	if err != nil {
-		return false, err
-	}
-
-	r.Genome.Reset(ctx, r.Data.Source, to.On.Name)
-	found := r.basesOf(to, to.Strand)
-	return found == allele, r.Genome.Err
+	return r.liftSlice(ctx, from)
 }
 
 // addColonsToLift adds NAME:POSITION:REF:ALT. The loaded genome's bases could shift it by chance, so it counts from 1

@@ -204,7 +204,7 @@ func (r *Reader) Usable(ctx context.Context, v *variant.Variant) (bool, error) {
 		return true, nil
 	}
 
-	if r.Data.Lift != nil && !v.Stored {
+	if r.needsLift(v.Sequence) && !v.Stored {
 		if err := r.lift(ctx, v); err != nil || v.Unsupported != "" {
 			return true, err
 		}
@@ -278,6 +278,8 @@ type Options struct {
 	EitherOrder   bool      // either allele may be the reference allele
 	OwnAssembly   bool      // the request names the genome's assembly, so no verdict is given
 	Majority      *Majority // nil for an input that stands alone
+
+	SharesMitochondrion bool // in a lift, the mitochondrion's positions stay as they are
 }
 
 // rejectUncovered refuses a variant on a sequence that the source does not cover.

@@ -98,7 +98,7 @@ func (r *Reader) addSPDI(ctx context.Context, text string) error {
 		r.refuseUnplaced(text, fit, fits)
 	default:
 		isInDoubt := isShort || isOfOthers || (list.kind == noVote && counts == fromOne)
-		r.addCounted(text, fit, counts, isInDoubt)
+		r.addCounted(text, fit, counts, isInDoubt, list.kind != settled)
 	}
 	return nil
 }
@@ -121,7 +121,7 @@ func (r *Reader) addAsSPDI(ctx context.Context, text string, fit readings) {
 	genomedb.TraceOf(ctx).Miss(text)
 	v := r.KeepPlace(text, ensembl.BadRequest("Unable to parse SPDI notation '%s': %s", text, reason))
 	if !fit.ref.one {
-		v.Evidence = misfit(fit.found, fit.name.Inserted)
+		v.Evidence = misfit(fit.found, fit.name.Deleted, fit.name.Inserted)
 	}
 }
 
@@ -144,8 +144,8 @@ func (r *Reader) refuseUnplaced(text string, fit readings, fits positions) {
 }
 
 // addCounted adds a name whose counting is known. It stays at its position even if its REF fits only the neighbour, as
-// that of a swapped name often does by chance.
-func (r *Reader) addCounted(text string, fit readings, counts counting, isInDoubt bool) {
+// that of a swapped name often does by chance. It had two chances to fit, unless its list has settled the counting.
+func (r *Reader) addCounted(text string, fit readings, counts counting, isInDoubt, hadTwoChances bool) {
 	other := fromZero
 	position, neighbour := fit.name.Position, fit.name.Position+1
 	if counts == fromZero {
@@ -155,14 +155,17 @@ func (r *Reader) addCounted(text string, fit readings, counts counting, isInDoub
 
 	v := fit.asSPDI
 	if counts == fromZero && v != nil && !r.Options.EitherOrder {
-		v.Evidence = variant.RefFitsEither
+		v.Evidence = variant.RefFits
+		if hadTwoChances {
+			v.Evidence = variant.RefFitsEither
+		}
 	} else {
 		// SPDI has no reading with a wrong REF, so such a name is read as a record of VCF at the same base.
 		v = r.readRecord(text, fit.record(text, position))
 		if v == nil {
 			return
 		}
-		v.TwoReadings = true
+		v.TwoReadings = hadTwoChances
 	}
 
 	switch fits := r.positionsOf(fit); {

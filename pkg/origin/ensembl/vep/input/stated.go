@@ -3,7 +3,9 @@ package input
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mirrornet/pkg/genome/bio/effect"
@@ -72,15 +74,20 @@ func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
 	genome.Reset(ctx, r.Data.Source, v.On.Name)
 
 	matches, unknown := true, false
+	gap := 0 // the position of a stated base that the genome does not know
 	for i, stated := range []byte(v.Stated.Bases) {
-		found := genome.Base(v.Stated.Position(i, v.Strand))
-		if variant.BaseIndex[stated] == 0 || variant.BaseIndex[found] == 0 {
-			unknown = unknown || variant.BaseIndex[found] != 0
-			continue
-		}
+		position := v.Stated.Position(i, v.Strand)
+		found := genome.Base(position)
 
-		v.Evidence = variant.RefFits
-		matches = matches && stated == onStrand(found, v.Strand)
+		switch {
+		case variant.BaseIndex[stated] == 0:
+			unknown = unknown || variant.BaseIndex[found] != 0
+		case variant.BaseIndex[found] == 0:
+			gap = position
+		default:
+			v.Evidence = variant.RefFits
+			matches = matches && stated == onStrand(found, v.Strand)
+		}
 	}
 
 	hadTwoChances := v.TwoReadings || r.isUnordered
@@ -88,7 +95,7 @@ func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
 		v.Evidence = variant.RefFitsEither
 	}
 	if v.Structural && v.Evidence != variant.NoEvidence {
-		v.Evidence = variant.AnchorFits
+		v.Evidence = variant.RefFits | variant.OfAnchor
 	}
 	if unknown {
 		r.fillRef(v)
@@ -99,10 +106,34 @@ func (r *Reader) checkGenome(ctx context.Context, v *variant.Variant) error {
 		return genome.Err
 	case !matches:
 		return r.rejectRef(ctx, v)
+	case gap != 0:
+		v.Warn(variant.RefUnchecked, "The reference allele is given as %s, but the base at %s:%d is not known in %s. "+
+			"Check the position and the assembly, and whether the genome is masked", shortened(v.Stated.Bases),
+			v.Sequence, gap, r.Data.Version)
 	case v.Stated.MayCountFromZero:
 		return r.warnOfOtherStart(ctx, v)
 	}
 	return nil
+}
+
+// fitsPlainly reports whether a line is plain VCF whose REF is the genome's. It is far quicker than reading the
+// variant, which must follow if the answer is no.
+func (r *Reader) fitsPlainly(ctx context.Context, line string) bool {
+	if r.Data.Lift != nil || PlainSeparator(line) != '\t' {
+		return false
+	}
+
+	name, rest, _ := strings.Cut(line, "\t")
+	position, rest, _ := strings.Cut(rest, "\t")
+	_, rest, _ = strings.Cut(rest, "\t")
+	ref, _, _ := strings.Cut(rest, "\t")
+
+	start, err := strconv.Atoi(position)
+	if err != nil || start > math.MaxInt32 {
+		return false
+	}
+	fits, err := r.hasAllele(ctx, name, start, ref)
+	return fits && err == nil
 }
 
 func (r *Reader) rejectOutside(v *variant.Variant) {
@@ -111,9 +142,6 @@ func (r *Reader) rejectOutside(v *variant.Variant) {
 
 	// Callers let a structural variant reach past the end, which does not change what it covers. A breakend has a mate.
 	hasPartInside := int64(v.Start) <= v.On.Length+1 && v.End >= 0
-	if v.Structural && !hasPartInside {
-		v.Evidence = variant.AnchorIsOutside
-	}
 	if v.Structural && (hasPartInside || variant.KindOf(v.Class) == effect.Breakpoint) {
 		v.Warn(variant.OutsideSequence, "%s. Nothing is annotated outside them", cause)
 		return
@@ -191,35 +219,38 @@ func (r *Reader) rejectRef(ctx context.Context, v *variant.Variant) error {
 	cause := fmt.Sprintf("The reference allele is given as %s, but %s has %s at %s:%s", shortened(stated),
 		r.Data.Version, shortened(found), v.Sequence, variant.Places(at.Start, at.End))
 	remedy := "Check the alleles and the assembly"
-	v.Evidence = variant.RefIsForeign
 
 	isAlt := func(a *variant.Allele) bool { return a.Range == at && a.Text == found }
 	looksSwapped := slices.ContainsFunc(v.Each, isAlt)
 
+	swappedWith := ""
+	if looksSwapped && !v.Structural {
+		swappedWith = variant.Forward(found, v.Strand)
+	}
+	v.Evidence = misfitAt(r.Genome, at.Start, variant.Forward(stated, v.Strand), swappedWith)
+
 	switch {
-	// Such a name may count otherwise than its list, which says nothing about the assembly.
 	case v.OtherCounting != "":
-		v.Evidence = variant.NoEvidence
+		v.Evidence |= variant.FitsOtherCounting
 		remedy = v.OtherCounting
 		if looksSwapped {
 			remedy += ". Otherwise its alleles may be swapped. " + swapRemedy
 		}
 	case looksSwapped:
-		v.Evidence = variant.RefIsSwapped
 		cause += ". The genome has the alternative allele, so the two may be swapped"
 		remedy = swapRemedy
-	case variant.Forward(found, -1) == stated:
+	case v.Evidence.Has(variant.FitsOtherStrand):
 		cause += ". The alleles may be those of the other strand"
 	}
 
 	// The base before a structural variant does not change its consequences.
 	if v.Structural {
-		v.Evidence = variant.AnchorDiffers
+		v.Evidence |= variant.OfAnchor
 		v.Warn(variant.RefMismatch, "%s. The variant was annotated as written", cause)
-		return nil
+		return r.Genome.Err
 	}
 	v.Reject(variant.RefMismatch, cause, remedy)
-	return nil
+	return r.Genome.Err
 }
 
 // shortened returns the beginning of a long allele.

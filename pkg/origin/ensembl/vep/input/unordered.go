@@ -23,6 +23,8 @@ var (
 		"If the table tells which, choose its columns as ref and alt")
 	errNeitherFits = ensembl.BadRequest("Neither allele fits the genome. Check the assembly and the strand, " +
 		"or choose the columns as ref and alt")
+	errNoBases = ensembl.BadRequest("The genome has no known base at this position, so it cannot tell which allele " +
+		"is the reference allele. Check the position and the assembly")
 )
 
 // OrderedElement is like [Element], but puts the genome's allele first in an [ensembl.Line.Unordered] line. That has a
@@ -51,10 +53,31 @@ func (r *Reader) OrderedElement(ctx context.Context, line ensembl.Line, list str
 	case hasSecond:
 		alleles[0], alleles[1] = alleles[1], alleles[0]
 	case !hasFirst:
-		r.KeepPlace(line.Text, errNeitherFits).Evidence = variant.RefIsForeign
-		return "", errNeitherFits
+		return "", r.refuseUnordered(ctx, line.Text, fields[0], start, alleles)
 	}
 	return strings.Join(fields, "\t"), nil
+}
+
+// refuseUnordered returns the error of a row of which the genome has neither allele, and keeps its evidence.
+func (r *Reader) refuseUnordered(ctx context.Context, row, name string, start int, alleles []string) error {
+	var found variant.Evidence
+	for _, allele := range alleles {
+		at, err := r.placeOf(ctx, name, start, len(allele))
+		if err != nil {
+			return err
+		}
+		found |= misfitAt(r.Genome, int(at.Start), variant.Forward(allele, at.Strand), "")
+	}
+	if r.Genome.Err != nil {
+		return r.Genome.Err
+	}
+
+	reason := errNeitherFits
+	if found == variant.NoEvidence {
+		reason = errNoBases
+	}
+	r.KeepPlace(row, reason).Evidence = found
+	return reason
 }
 
 // order puts the genome's allele of a variant first. It refuses the variant if the genome has both, and leaves any
@@ -96,24 +119,31 @@ func (r *Reader) order(ctx context.Context, v *variant.Variant) (ok bool, _ erro
 
 // hasAllele reports whether the genome has an allele at a position of the input.
 func (r *Reader) hasAllele(ctx context.Context, name string, start int, allele string) (bool, error) {
-	if r.Data.Lift != nil {
-		return r.hasLiftedAllele(ctx, name, start, allele)
-	}
-
-	on, err := r.sequenceNamed(ctx, name)
-	if err != nil {
+	at, err := r.placeOf(ctx, name, start, len(allele))
+	if err != nil || at.Start < 1 || at.End > at.On.Length {
 		return false, err
 	}
-	if on == nil {
-		return false, ensembl.BadRequest("Could not fetch slice for chromosome %.100s", name)
-	}
 
-	at := assembly.Slice{On: on, Start: int64(start), End: int64(start + len(allele) - 1)}
-	if at.Start < 1 || at.End > on.Length {
-		return false, nil
-	}
-
-	r.Genome.Reset(ctx, r.Data.Source, on.Name)
-	found := r.basesOf(at, 1)
+	found := r.basesOf(at, at.Strand)
 	return found == allele, r.Genome.Err
+}
+
+// placeOf returns where an interval of the input lies in the genome, and puts r.Genome on that sequence.
+func (r *Reader) placeOf(ctx context.Context, name string, start, length int) (at assembly.Slice, err error) {
+	if r.needsLift(name) {
+		at, err = r.liftedPlace(ctx, name, start, length)
+	} else {
+		at = assembly.Slice{Start: int64(start), End: int64(start + length - 1), Strand: 1}
+		at.On, err = r.sequenceNamed(ctx, name)
+	}
+
+	if err != nil {
+		return at, err
+	}
+	if at.On == nil {
+		return at, ensembl.BadRequest("Could not fetch slice for chromosome %.100s", name)
+	}
+
+	r.Genome.Reset(ctx, r.Data.Source, at.On.Name)
+	return at, nil
 }

@@ -55,24 +55,28 @@ type Variant struct {
 	Misfit  string // why its consequences would be false; see [Variant.Reject]
 }
 
-// Evidence is what the reference allele of an input says about the assembly.
-type Evidence int
+// Evidence is what the reference allele of an input says about the assembly. It is a set.
+type Evidence uint8
+
+const NoEvidence Evidence = 0
 
 const (
-	NoEvidence Evidence = iota
-	RefFits
-	RefFitsEither // see [Variant.TwoReadings]
-	RefIsSwapped  // the genome has the alternative allele
-	RefIsForeign  // the genome has no allele of the variant
+	// Any evidence has one of these four.
+	RefFits       Evidence = 1 << iota
+	RefFitsEither          // see [Variant.TwoReadings]
+	RefIsSwapped           // the genome has the alternative allele
+	RefIsForeign           // the genome has no allele of the variant
 
-	// A structural variant states only the base before it, its anchor.
-	AnchorFits
-	AnchorDiffers
-	AnchorIsOutside
+	OfAnchor // a structural variant states only the base before it
+
+	// These clues tell how a wrong reference allele would fit.
+	FitsOtherStrand
+	FitsOneLater
+	FitsOtherCounting // see [Variant.OtherCounting]
 )
 
-// IsOfAllele reports whether the evidence is the reference allele of a small variant.
-func (e Evidence) IsOfAllele() bool { return e != NoEvidence && e < AnchorFits }
+// Has reports whether e has any of some evidence.
+func (e Evidence) Has(some Evidence) bool { return e&some != 0 }
 
 // Allele is an alternative allele.
 type Allele struct {

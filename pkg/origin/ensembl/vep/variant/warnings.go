@@ -13,6 +13,7 @@ type WarningCode string
 
 const (
 	RefMismatch       WarningCode = "ref_mismatch"
+	RefUnchecked      WarningCode = "ref_unchecked"
 	OtherAssembly     WarningCode = "other_assembly"
 	OutsideSequence   WarningCode = "outside_sequence"
 	OtherTranscript   WarningCode = "other_transcript"
