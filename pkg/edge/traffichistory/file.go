@@ -14,7 +14,7 @@ const saveEvery = time.Minute
 // stateFile keeps a Store across restarts. One goroutine uses it at a time.
 type stateFile struct {
 	store   *Store
-	loaded  time.Time // modification time of the version that was read last
+	loaded  os.FileInfo // of the version that was read last
 	failing bool
 }
 
@@ -37,10 +37,16 @@ func (f *stateFile) load() {
 		return
 	}
 	info, err := os.Stat(f.path())
-	if err != nil || info.ModTime().Equal(f.loaded) {
+	if err != nil {
 		return
 	}
-	f.loaded = info.ModTime()
+
+	// Two saves within one tick of the file system's clock have the same time, but each makes a new file.
+	if os.SameFile(info, f.loaded) && info.ModTime().Equal(f.loaded.ModTime()) {
+		return
+	}
+
+	f.loaded = info
 	file, err := os.Open(f.path())
 	if err == nil {
 		defer file.Close()

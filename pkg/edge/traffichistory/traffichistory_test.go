@@ -99,12 +99,17 @@ func TestOverlappingRestartLosesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var n network
 		state := t.TempDir()
-		os.WriteFile(filepath.Join(state, "history.json.gz"), []byte("damaged"), 0o600)
+		file, oneTick := filepath.Join(state, "history.json.gz"), time.Now()
+		os.WriteFile(file, []byte("damaged"), 0o600)
+		os.Chtimes(file, oneTick, oneTick)
+
 		_, stop := n.start(t, "asia-1", state)
 		time.Sleep(11 * time.Second)
 		next, _ := n.start(t, "asia-1", state)
 		time.Sleep(2 * time.Second)
 		stop()
+		os.Chtimes(file, oneTick, oneTick)
+
 		time.Sleep(9 * time.Second)
 		endsWith(t, next.Report("5m").Regions[0].Requests, "null,50,50,70,50")
 	})
