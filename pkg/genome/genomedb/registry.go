@@ -136,8 +136,8 @@ func (r *Registry) openStorage(c Config, pool *sqlitepool.Pool) (err error) {
 		r.storage, err = openServer(c)
 		return err
 
-	case c.SQLite == "":
-		return errors.New("genomedb: SQLite is empty: give the path of a folder or file made by origin load")
+	case c.SQLite == "" || strings.Contains(c.SQLite, ":memory:"):
+		return fmt.Errorf("genomedb: SQLite is %q: give the path of a folder or file made by origin load", c.SQLite)
 
 	case folder.Is(c.SQLite):
 		r.snapshot, err = folder.Open(c.SQLite)

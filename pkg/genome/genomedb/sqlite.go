@@ -102,10 +102,6 @@ type singleFile struct {
 func reservedConnections() int { return min(8+12*runtime.GOMAXPROCS(0), 128) }
 
 func openFile(pool *sqlitepool.Pool, path string, reserve int) (*singleFile, error) {
-	if strings.Contains(path, ":memory:") {
-		return nil, fmt.Errorf("genomedb: SQLite is %q: give the path of a folder or file made by origin load", path)
-	}
-
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, fmt.Errorf("genomedb: %w", err)

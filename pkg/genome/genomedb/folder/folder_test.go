@@ -28,6 +28,7 @@ func TestIs(t *testing.T) {
 	must(t, os.Mkdir("old.db", 0o755))
 	must(t, os.WriteFile("genome", nil, 0o644))
 	must(t, os.Symlink("genome", "current"))
+	must(t, os.Symlink("gone", "dangling"))
 
 	for path, want := range map[string]bool{
 		"": false,
@@ -38,15 +39,17 @@ func TestIs(t *testing.T) {
 		"sqlite":             true,
 		"old.db/data":        true,
 		"ensembl.sqlite":     false,
+		"GENOME.SQLITE":      false,
 		"genome.sqlite3":     false,
 		"ensembl.sqlite.new": false,
 		"data/genome.db":     false,
 		"genome.db.tmp":      false,
 
 		// What exists keeps its kind.
-		"old.db":  true,
-		"genome":  false,
-		"current": false,
+		"old.db":   true,
+		"genome":   false,
+		"current":  false,
+		"dangling": false,
 
 		// A slash always asks for a folder.
 		"new.sqlite/": true,

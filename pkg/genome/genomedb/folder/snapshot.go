@@ -42,8 +42,14 @@ func Is(path string) bool {
 		return info.IsDir()
 	}
 
+	// No folder can be created in the place of a link that leads nowhere.
+	_, err = os.Lstat(path)
+	if err == nil {
+		return false
+	}
+
 	// The extension need not come last: ensembl.sqlite.new is loaded in order to replace ensembl.sqlite.
-	name := filepath.Base(path)
+	name := strings.ToLower(filepath.Base(path))
 	return !strings.Contains(name, ".sqlite") && !strings.Contains(name, ".db")
 }
 
