@@ -57,7 +57,7 @@ var (
 	eitherOrderParam = spec.Flag(input.EitherOrderParam, "Either allele may be the reference allele, as in a GWAS list. "+
 		"The one that the genome has becomes it")
 	knownParam = apispec.Param{Name: "known_variants", In: apispec.InQuery, Type: apispec.Boolean, Default: "1",
-		Description: "Report known variants. Turn it off to leave out colocated_variants, which is null without their data"}
+		Description: "Report known variants. 0 leaves out colocated_variants"}
 
 	params = []apispec.Param{
 		spec.Flag("Blosum62", "Include the BLOSUM62 score of an amino acid substitution"),
