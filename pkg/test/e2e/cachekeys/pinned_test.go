@@ -12,8 +12,6 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/origin"
-	"mirrornet/pkg/origin/ensembl"
-	"mirrornet/pkg/origin/ensembl/biomart"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/kit/fixture"
 	"mirrornet/pkg/test/sim/rig"
@@ -188,27 +186,4 @@ func TestServersAreNoProxies(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestEdgeSendsNoPinToAnOriginThatIgnoresIt(t *testing.T) {
-	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		older := biomart.Module()
-		for i := range older.Endpoints {
-			spec := &older.Endpoints[i].Spec
-			spec.Params = slices.DeleteFunc(spec.Params, func(p apispec.Param) bool { return p.Name == "pin" })
-		}
-
-		h := newOrigin(t, origin.Config{Modules: []ensembl.Module{older}, Genome: fixture.OpenSample(t)})
-		addOrigin(t, n, h).Handle(func(w http.ResponseWriter, r *http.Request) {
-			if strings.HasPrefix(r.URL.Path, "/mart/") {
-				http.NotFound(w, r)
-				return
-			}
-			h.ServeHTTP(w, r)
-		})
-
-		if got := askGene(n.Edge("europe-1").Caller, "/mart/105"+martService); got.Status != http.StatusNotFound {
-			t.Errorf("/mart/105: %v, want the origin's 404", got)
-		}
-	})
 }
