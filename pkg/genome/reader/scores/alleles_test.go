@@ -75,6 +75,28 @@ func TestTableWithAllelesGivesEachItsOwnValue(t *testing.T) {
 	}
 }
 
+func TestIndelsNeedTheirReferenceAllele(t *testing.T) {
+	const (
+		snvs   = "#Chr Pos WT Alt Score\n7 100 G A 1\n7 100 G T 2\n"
+		indels = snvs + "7 200 C CTT 3\n"
+	)
+
+	for _, c := range []struct {
+		setting, table string
+		opens          bool
+	}{
+		{"", snvs, true},
+		{"", indels, false},
+		{"ref: WT\n  alt: Alt", indels, true},
+		{"match: position", indels, true},
+	} {
+		_, err := openOne(t, "S:\n  values: {v: Score}\n  "+c.setting, c.table, atPosition)
+		if (err == nil) != c.opens {
+			t.Errorf("%q with the setting %q: error %v, want it to open: %t", c.table, c.setting, err, c.opens)
+		}
+	}
+}
+
 func TestPaddedRowKeepsItsValue(t *testing.T) {
 	var plainRows strings.Builder
 	for i := range 3 * inspected {

@@ -3,6 +3,7 @@ package scores
 import (
 	"cmp"
 	"context"
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,6 +14,8 @@ import (
 var (
 	refTitle = regexp.MustCompile(`(?i)^ *ref(erence)?[ ._]?(allele)? *$`)
 	altTitle = regexp.MustCompile(`(?i)^ *alt(ernate|ernative)?[ ._]?(allele)? *$`)
+
+	indel = regexp.MustCompile(`(?i)^-$|^[ACGT]{2}`) // in the column of the alternative allele
 )
 
 // learnShape sets what the search needs to know of an indexed table.
@@ -23,7 +26,7 @@ func (t *table) learnShape(s *settings) error {
 	}
 
 	var rows, withBases, crowded, previous int
-	var endsByLength bool
+	var endsByLength, hasIndels bool
 
 	// A row that cannot be read fails the searches that meet it, and leaves the others their values.
 	_ = t.firstRows(context.Background(), t.spellings, func(_ spelling, r *Row) {
@@ -38,6 +41,7 @@ func (t *table) learnShape(s *settings) error {
 		}
 		previous = position
 
+		hasIndels = hasIndels || indel.MatchString(at(r.cells, alt))
 		t.padsAlleles = t.padsAlleles || isPadded(at(r.cells, ref), at(r.cells, alt))
 		if t.Columns().VCF && r.isSymbolic() {
 			endsByLength = endsByLength || t.EndsByLength([]byte(strings.Join(r.cells, "\t")))
@@ -49,6 +53,12 @@ func (t *table) learnShape(s *settings) error {
 	// Columns with such titles may also hold residues, or counts of reads.
 	hasAlleles := t.Columns().VCF || 2*withBases > rows
 	t.impliesAlleles = hasAlleles && s.isMatchOpen
+
+	// Matching by allele would lose the indels, and matching by position would give them another allele's value.
+	if t.impliesAlleles && ref == 0 && hasIndels {
+		return errors.New("the table has insertions or deletions, but no column Ref; " +
+			"name the columns of the alleles with ref and alt, or write match: position")
+	}
 
 	if t.impliesAlleles {
 		t.cells["alt"] = placed{at: alt}

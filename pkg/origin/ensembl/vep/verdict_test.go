@@ -174,6 +174,7 @@ func linesOf(format string, calls []call) (text string) {
 var wordsOfCauses = map[string][]string{
 	"assembly": {"assembly", "lift it over"},
 	"swap":     {"swapped", "either_order"},
+	"columns":  {"swapped", "ref and alt"},
 	"strand":   {"both strands", "forward strand"},
 	"zero":     {"count from 0", "Add 1"},
 	"colons":   {"count otherwise", "##counts-from=0"},
@@ -286,7 +287,9 @@ func TestVerdictOfATable(t *testing.T) {
 		{"of an assembly that begins alike", "", 250, beginsAlike, "1 refused assembly"},
 		{"counting from 0", "", 200, movedBy(-1), "1 refused zero"},
 		{"with a few slips", "", 200, movedBy(1).inPercent(5), "1 clean"},
-		{"partly swapped", "", 200, halfSwapped, "1 clean"},
+		{"with some swapped rows", "", 200, flaw(swap).inFirst(50), "1 clean"},
+		{"almost half swapped", "", 200, flaw(swap).inFirst(94), "1 warned columns"},
+		{"whose ref and alt are swapped", "", 200, swap, "1 refused columns"},
 	} {
 		file := filepath.Join(t.TempDir(), "mine.tsv.gz")
 		rows := linesOf("7\t%d\t%s\t%s\t1", flawedCalls(r, made.bases, c.count, c.flaw))

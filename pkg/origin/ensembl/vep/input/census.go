@@ -112,7 +112,23 @@ func JudgeTable(ctx context.Context, data *source.Data, sample scores.Sample) (s
 
 	f := t.finding()
 	if !f.IsDoubt() {
+		t.claim = "" // the rows have outweighed it
+		f = t.explain(levelAsWritten(t.alleles))
+	}
+	if !f.IsDoubt() {
 		return "", f, nil
 	}
 	return f.tableSentence(&t), f, nil
+}
+
+// levelAsWritten judges a table of this assembly. A swapped variant gets an error of its own, but a swapped row just
+// matches nothing, so its value would be missing in silence.
+func levelAsWritten(rows counts) level {
+	sum := sums{}.plus(rows).asWritten
+
+	// Most rows give right values.
+	if rows.fits >= rows.swapped {
+		return min(levelOf(sum, sum), warned)
+	}
+	return levelOf(sum, sum)
 }
