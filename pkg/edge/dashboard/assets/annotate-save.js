@@ -225,7 +225,7 @@ async function liftedAnnotations({input, release}, service) {
 
   for (let at = 0; at < input.variants.length; at += service.batchSize) {
     const batch = input.variants.slice(at, at + service.batchSize);
-    const response = await service.annotateRecords(batch);
+    const response = await service.annotateRecords(batch, input.header);
     if (response.release !== release) throw new Error("The server's data has changed. Start again with New input.");
 
     for (const [i, record] of response.records.entries()) {

@@ -5,15 +5,15 @@
 // list of results for each variant: {site, rows, codes, warnings, error}. site holds CHROM to ALT, and a row the
 // cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
 // header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
-// as JSON. ordersAlleles tells that the service reads the roles a1 and a2. annotateRecords(variants)
-// resolves to {release, records}, with the server's line of VCF for each variant. lacksGenome tells that this server
-// has no data of its own for the species, and lifts that it can lift variants. judge(variants, header, signal) resolves
-// to their error if up to judgedVariants variants are of another assembly, and otherwise to ''.
+// as JSON. ordersAlleles tells that the service reads the roles a1 and a2. annotateRecords(variants, header) resolves
+// to {release, records}, with the server's line of VCF for each variant. lacksGenome tells that this server has no data
+// of its own for the species, and lifts that it can lift variants. judge(variants, header, signal) resolves to {error,
+// warning} for up to judgedVariants variants. Either is set only if they may be of another assembly.
 import {countingLines, streamedText} from './annotate-colons.js';
 import {exchange, idPattern, mostSent, options} from './annotate-exchange.js';
 import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fixedColumns} from './annotate-line.js';
-import {isOfOtherAssembly} from './annotate-verdict.js';
+import {isOfOtherAssembly, verdictLines} from './annotate-verdict.js';
 import {prefix, withMANE} from './api.js';
 
 const tsv = 'text/tab-separated-values';
@@ -22,6 +22,9 @@ const cellsAfter = 3; // WARNING_CODES to ERROR
 
 // guards matches the apostrophes that keep cells text in a spreadsheet. A message may begin with a quotation instead.
 const guards = /(?<=\t)'(?= *[-+=@"]|[^'\t]*(?:\t|$))/g;
+
+// verdictEnding tells the warning on a whole list from those of the same code on one name or on a table of scores.
+const verdictEnding = /(?:To end this warning, write input_assembly=.+|[Cc]orrect or remove input_assembly)$/;
 
 function nthTab(line, n) {
   let at = -1;
@@ -97,8 +100,8 @@ function streams(genome, {text: emptyVCF, missing}, {params}) {
 
   async function annotate(variants, header, signal) {
     // A list that fits into one request is judged there. Any other has its verdict already.
-    const verdict = `##assembly-verdict=${header.verdict ? 'none' : 'whole'}`;
-    const comments = [fileFormat, verdict, ...assemblyLines(header, variants), ...countingLines(header, variants)];
+    const verdict = header.verdict ? verdictLines(header) : ['##assembly-verdict=whole'];
+    const comments = [fileFormat, ...verdict, ...assemblyLines(header, variants), ...countingLines(header, variants)];
     if (variants[0]?.isUnordered) comments.push('chr\tpos\ta1\ta2');
 
     const lines = variants.map((variant) => streamedText(header, variant));
@@ -112,14 +115,17 @@ function streams(genome, {text: emptyVCF, missing}, {params}) {
 
   async function judge(variants, header, signal) {
     const {answers} = await annotate(variants, {...header, verdict: null}, signal);
-    const refused = answers.flat().filter(isOfOtherAssembly);
+    const results = answers.flat();
+    const refused = results.filter(isOfOtherAssembly);
 
     // A line that cannot be read has that reason before the verdict.
-    return refused.map(({error}) => error).sort((a, b) => a.length - b.length)[0] ?? '';
+    const [error] = refused.map(({error}) => error).sort((a, b) => a.length - b.length);
+    const warning = results.flatMap(({warnings}) => warnings.split(' | ')).find((text) => verdictEnding.test(text));
+    return {error, warning};
   }
 
-  async function annotateRecords(variants) {
-    const lines = [fileFormat, '##assembly-verdict=none', vcfHeader[1], ...variants.map(({sent}) => sent)];
+  async function annotateRecords(variants, header) {
+    const lines = [fileFormat, ...verdictLines(header), vcfHeader[1], ...variants.map(({sent}) => sent)];
     const call = streamCall(genome, 'text/x-vcf', lines, missing);
     const {text, release} = await exchange(call, new AbortController().signal);
     checkLifted(genome, text);

@@ -99,9 +99,8 @@ export function batches(species, upstream, batchSize) {
   async function judge(variants, header, signal) {
     const settled = await withoutColons(species, variants, header, signal);
     const differ = await referencesDiffer(species, variants, settled, signal);
-    return differ
-      ? 'Most reference alleles of this input differ from the genome, so it is probably of another assembly'
-      : '';
+    const error = 'Most reference alleles of this input differ from the genome, so it is probably of another assembly';
+    return differ ? {error} : {};
   }
 
   async function annotate(variants, header, signal) {

@@ -14,17 +14,27 @@ const isPlaced = ({sent, isWithheld}) => !isWithheld && hasPosition(sent);
 
 export const isOfOtherAssembly = ({codes, error}) => Boolean(error) && codes.includes('other_assembly');
 
-/** judgeList resolves to the error for each part of the genome whose variants are of another assembly. */
+/** judgeList resolves to the service's verdict, {error, warning}, on each part of the genome that has variants. */
 export async function judgeList(service, {variants, header}, signal) {
   const placed = Object.groupBy(variants.filter(isPlaced), partOf);
-  const errors = {};
+  const verdict = {};
 
   for (const [part, own] of Object.entries(placed)) {
-    errors[part] = await service.judge(spread(own, service.judgedVariants), header, signal);
+    verdict[part] = await service.judge(spread(own, service.judgedVariants), header, signal);
   }
-  return errors;
+  return verdict;
 }
 
 /** assemblyError returns the error that a variant gets from judgeList's verdict, if any. */
 export const assemblyError = ({verdict}, variant) =>
-  verdict?.[partOf(variant)] && isPlaced(variant) ? verdict[partOf(variant)] : '';
+  verdict?.[partOf(variant)]?.error && isPlaced(variant) ? verdict[partOf(variant)].error : '';
+
+/** verdictLines returns the header lines that give a request judgeList's verdict. An older origin ignores a warning. */
+export function verdictLines({verdict}) {
+  const {chromosomes, mitochondrion} = verdict ?? {};
+  const lines = ['##assembly-verdict=none'];
+
+  if (chromosomes?.warning) lines.push(`##assembly-warning=${chromosomes.warning}`);
+  if (mitochondrion?.warning) lines.push(`##mitochondrion-warning=${mitochondrion.warning}`);
+  return lines;
+}

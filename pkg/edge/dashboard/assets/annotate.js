@@ -326,7 +326,7 @@ class Job {
     signal.throwIfAborted();
 
     // On another assembly, no counting would help.
-    if (!question || header.verdict.chromosomes) return true;
+    if (!question || header.verdict.chromosomes?.error) return true;
 
     const answer = (countsFrom) => () => this.restart({countsFrom});
     this.question = 'How do your positions count?';

@@ -47,6 +47,7 @@ func TestCounting(t *testing.T) {
 	t.Run("stated", r.testStatedCounting)
 	t.Run("accessions", r.testAccessionsBelowOne)
 	t.Run("misfits", r.testShortMisfits)
+	t.Run("doubted", r.testDoubtedLongList)
 	t.Run("IDs", r.testAllelesBesideIDs)
 }
 

@@ -105,6 +105,33 @@ func (r countingRig) testShortMisfits(t *testing.T) {
 	})
 }
 
+// A list that needs two requests has the warnings that the command gives to the whole file.
+func (r countingRig) testDoubtedLongList(t *testing.T) {
+	const records = 2001
+
+	// The genome has G at the position. An ID holds on every assembly, so it gets no warning.
+	for anchor, warned := range map[string]int{"G": 0, "A": records} {
+		list := "##fileformat=VCFv4.2\n" + vcfColumns + "\n" +
+			strings.Repeat("22\t45287423\t.\t"+anchor+"\t<DEL>\t.\t.\tEND=45287433\n", records) + "rs1\n"
+
+		p := openAnnotate(t, r.chromium, "", "human")
+		p.drop("long.vcf", list)
+		p.annotated("of 2,002 variants")
+		p.saveAllRows()
+
+		warningsIn := func(table string) []string {
+			rows := onlyColumns(table, []string{"LINE", "WARNING_CODES", "WARNINGS"})
+			return slices.Compact(slices.Sorted(slices.Values(rows)))
+		}
+		got := warningsIn(p.saved("long.consequences.tsv"))
+		sameLines(t, "the saved table", got, warningsIn(r.command(t, list)))
+
+		if n := strings.Count(strings.Join(got, "\n"), "other_assembly"); n != warned {
+			t.Errorf("with the anchor %s, %d lines have the warning, want %d", anchor, n, warned)
+		}
+	}
+}
+
 const knownSites = "##fileformat=VCFv4.2\n" + vcfColumns + "\n" +
 	"22\t45059316\trs2\tCA\tCAA,C\t.\t.\t.\n" +
 	"22\t45097935\trs3\tTTGTGTGTGTG\tTTG,T\t.\t.\t.\n" +

@@ -3,6 +3,7 @@ package input
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -29,6 +30,25 @@ const (
 	judgeWholeLine = "##assembly-verdict=whole"
 	judgeNotLine   = "##assembly-verdict=none"
 )
+
+// If a sample of the list got a warning, the page passes that on beside judgeNotLine. Its text follows the prefix.
+var warningPrefixes = [...]string{chromosomes: "##assembly-warning=", mitochondrion: "##mitochondrion-warning="}
+
+// longestWarning limits the characters of such a text, because each result repeats it.
+const longestWarning = 1000
+
+// passedVerdict returns the warnings that some comments pass on.
+func passedVerdict(comments []string) (verdict Verdict) {
+	for _, comment := range comments {
+		for part, prefix := range warningPrefixes {
+			if text, ok := strings.CutPrefix(comment, prefix); ok {
+				text = strings.Join(strings.Fields(text), " ")
+				verdict[part] = Finding{level: warned, passed: fmt.Sprintf("%.*s", longestWarning, text)}
+			}
+		}
+	}
+	return verdict
+}
 
 // runningTally is a tally whose sums can be bounded.
 type runningTally struct {
@@ -107,7 +127,7 @@ func (checker *AssemblyChecker) ReadHeader(comments []string) (isJudged bool) {
 		case judgeWholeLine:
 			checker.JudgeTogether(WholeList)
 		case judgeNotLine:
-			checker.isSettled = true
+			checker.Settle(passedVerdict(comments))
 		}
 	}
 

@@ -108,6 +108,8 @@ type Finding struct {
 	cause *cause // nil if only another assembly explains the misfits
 
 	isOwnAssembly bool // the cause rules another assembly out
+
+	passed string // the whole warning, if it comes from another request; see [passedVerdict]
 }
 
 // explain adds the reason to a level.
@@ -171,6 +173,14 @@ func (f Finding) sentence(data *source.Data, part genomePart) string {
 	return fmt.Sprintf("%s %s of this input differ from %s, so %s", amount, alleles, genome, f.conclusion(other))
 }
 
+// warning returns the text for a variant that keeps its consequences.
+func (f Finding) warning(data *source.Data, part genomePart) string {
+	if f.passed != "" {
+		return f.passed
+	}
+	return f.sentence(data, part) + ". " + f.advice(data, part)
+}
+
 // conclusion names the likely cause. other is the clause for another assembly.
 func (f Finding) conclusion(other string) string {
 	certainty := "perhaps"
@@ -187,7 +197,8 @@ func (f Finding) conclusion(other string) string {
 	return fmt.Sprintf(f.cause.clause, "perhaps") + ", unless " + strings.Replace(other, " %s", "", 1)
 }
 
-// advice returns the remedy of each cause that the sentence names, and the way to overrule the verdict.
+// advice returns the remedy of each cause that the sentence names, and the way to overrule the verdict. The page
+// Annotate knows the verdict's warning by these last words.
 func (f Finding) advice(data *source.Data, part genomePart) string {
 	remedies := ""
 	if f.cause != nil {

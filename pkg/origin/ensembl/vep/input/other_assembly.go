@@ -130,7 +130,7 @@ func (r *Reader) ApplyVerdict(all []*variant.Variant, verdict *Verdict, header *
 
 		// Beside an error, the code means that the input is refused. So a variant with an error of its own gets none.
 		case f.level == warned && v.WhyNotAnnotated() == "":
-			v.Warn(variant.OtherAssembly, "%s. %s", f.sentence(r.Data, part), f.advice(r.Data, part))
+			v.Warn(variant.OtherAssembly, "%s", f.warning(r.Data, part))
 
 		case f.level == undecided:
 			header.warnOfLength(v)
