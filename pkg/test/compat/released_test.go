@@ -152,6 +152,11 @@ func (r release) build(t *testing.T) version {
 		work.put("cmd/sample/main.go", strings.Replace(writeSample, "/genome/", "/genomedb/", 1))
 	}
 
+	// These releases require a version of that library which Go 1.27 cannot compile.
+	if !r.predates("0.4.0") && r.predates("0.7.0") {
+		work.execute("go", "get", "github.com/go-json-experiment/json@v1.27.2")
+	}
+
 	work.execute("go", slices.Concat([]string{"build", "-o", "bin/"}, r.buildFlags(t),
 		[]string{"./cmd/edge", "./cmd/origin", "./cmd/sample"})...)
 
