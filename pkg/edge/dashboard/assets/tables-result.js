@@ -117,7 +117,8 @@ function xrefsNote({byMatch, lacksXrefs}, species) {
 /** warningsOn returns a paragraph for each sign that a list is not what its owner thinks. See sumUp. */
 export function warningsOn(summary, species) {
   const {byMatch, inOtherCase} = summary;
-  const sentences = [entrezNote(summary, species) || xrefsNote(summary, species)].filter(Boolean);
+  const entrez = entrezNote(summary, species);
+  const sentences = [entrez];
 
   // The symbols of mouse and human mostly differ only in their case.
   const symbols = byMatch.get('symbol')?.length ?? 0;
@@ -133,7 +134,11 @@ export function warningsOn(summary, species) {
   if (dates.length > 0) {
     sentences.push(`“${dates[0]}” ${dateCause} Correct ${count(dates.length, 'such ID')} in your list.`);
   }
-  return sentences.map((sentence) => el('p', {class: 'warning'}, sentence));
+
+  // This is only a possible cause, so it follows those that the list itself shows.
+  if (!entrez) sentences.push(xrefsNote(summary, species));
+
+  return sentences.filter(Boolean).map((sentence) => el('p', {class: 'warning'}, sentence));
 }
 
 /** conversionReport returns tabs and their panes: the frame of all rows, and each doubt in a result of sumUp. */
