@@ -31,6 +31,9 @@ import (
 // ColumnParam is the query parameter that chooses a table's column.
 const ColumnParam = "input_column"
 
+// ItemColumn is the column of a response that numbers the elements of a JSON batch.
+const ItemColumn = "item"
+
 // allCells is the value of [ColumnParam] that makes a text a list.
 const allCells = "all"
 
@@ -80,6 +83,12 @@ func AsJSON(req apispec.Request, contentType string, body []byte) (Batch, error)
 		return Batch{}, refusal("The body is a form. " + sendFile + ", and put the options in the URL")
 	}
 
+	// The batch lacks the text's empty cells and comments, so a join by these numbers would pair the wrong rows.
+	if asksForItems(req) {
+		return Batch{}, refuse(`The column %s numbers the elements of a list in JSON, but the body is text. `+
+			`Send {"%s": ["BRAF"]}, or omit that column`, ItemColumn, req.Endpoint.Body.ListOf)
+	}
+
 	at := bytes.IndexFunc(text, isBinary)
 	if at >= 0 {
 		return Batch{}, refuse("The body is not text: its line %d has the control character %#02x. It may be compressed, "+
@@ -101,6 +110,12 @@ func AsJSON(req apispec.Request, contentType string, body []byte) (Batch, error)
 	encoder.SetEscapeHTML(false)
 	err := encoder.Encode(map[string][]string{req.Endpoint.Body.ListOf: r.ids})
 	return Batch{batch.Bytes(), r.note()}, err
+}
+
+var itemInColumns = regexp.MustCompile(`(?i)\b` + ItemColumn + `\b`)
+
+func asksForItems(req apispec.Request) bool {
+	return slices.ContainsFunc(req.Query.All("columns"), itemInColumns.MatchString)
 }
 
 // isBinary allows white space, and the character with which DOS ends a file.

@@ -76,7 +76,7 @@ func (ex *Export) emitGene(g *Gene, part selection, row *Row, emit Emit) error {
 	if g == nil || !ex.keepsGene(g) {
 		return nil
 	}
-	*row = Row{Input: row.Input, Match: row.Match, Gene: g}
+	*row = Row{Answer: row.Answer, Gene: g}
 
 	switch {
 	case ex.Level == Genes:

@@ -12,7 +12,7 @@ import (
 // bare numbers are, in the database that knows most of them.
 //
 // An input that names nothing is split at its separators. If one of its parts names something, each part gets rows.
-// A title at the top of the list gets no row.
+// An empty input gets no row, and nor does a title at the top of the list.
 func (ex *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase string, emit Emit) error {
 	pages, err := newLoader(ctx, ex)
 	if err != nil {
@@ -30,7 +30,7 @@ func (ex *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase 
 		}
 
 		for _, r := range group.chosen() {
-			if err := w.add(ctx, r.text, r.result); err != nil {
+			if err := w.add(ctx, r); err != nil {
 				return err
 			}
 		}
@@ -70,19 +70,20 @@ type inputWriter struct {
 
 // inputPart is one selection of an input. An input without selections has one part with the zero selection.
 type inputPart struct {
-	input string
-	match Match
+	Answer
 	selection
 	last bool // of its input
 }
 
-func (w *inputWriter) add(ctx context.Context, input string, found result) error {
+func (w *inputWriter) add(ctx context.Context, r *reading) error {
+	found := r.result
 	if len(found.selections) == 0 {
 		found = result{match: cmp.Or(found.match, notFound), selections: []selection{{}}}
 	}
 
+	answer := Answer{Input: r.text, Index: r.index, Match: found.match}
 	for i, s := range found.selections {
-		w.waiting = append(w.waiting, inputPart{input, found.match, s, i == len(found.selections)-1})
+		w.waiting = append(w.waiting, inputPart{answer, s, i == len(found.selections)-1})
 		if len(w.waiting) < w.size() {
 			continue
 		}
@@ -116,7 +117,7 @@ func (w *inputWriter) flush(ctx context.Context) error {
 }
 
 func (w *inputWriter) emitPart(g *Gene, part inputPart) error {
-	row := Row{Input: part.input, Match: part.match}
+	row := Row{Answer: part.Answer}
 	err := w.emitGene(g, part.selection, &row, func(r *Row) error {
 		w.hasRows = true
 		return w.emit(r)
@@ -128,13 +129,15 @@ func (w *inputWriter) emitPart(g *Gene, part inputPart) error {
 	hadRows := w.hasRows
 	w.hasRows = false
 
-	switch {
-	case hadRows:
+	if hadRows {
 		return nil
-	case part.gene == 0:
-		return w.emit(&Row{Input: part.input, Match: part.match})
 	}
-	return w.emit(&Row{Input: part.input, Match: noRows})
+
+	// The input names a feature, but the filters have left nothing of it.
+	if part.gene != 0 {
+		part.Match = noRows
+	}
+	return w.emit(&Row{Answer: part.Answer})
 }
 
 // keysOf returns the genes of some parts. It also returns their transcripts, unless a part selects a whole gene.

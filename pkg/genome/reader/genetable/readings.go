@@ -14,7 +14,8 @@ const readingsAtOnce = 256
 
 // reading is an input, or a part of one.
 type reading struct {
-	text string
+	text  string
+	index int // of the input in its list
 	result
 
 	parts        []*reading // the next reading, if the text names nothing
@@ -31,16 +32,23 @@ type readingGroup struct {
 // groupsOf yields all readings of the inputs, in groups that are small enough to be resolved together.
 func groupsOf(inputs []string) iter.Seq[*readingGroup] {
 	return func(yield func(*readingGroup) bool) {
-		headings := iditem.Headings(inputs)
+		filled := slices.DeleteFunc(slices.Clone(inputs), func(input string) bool { return input == "" })
+		headings := iditem.Headings(filled)
 		group := &readingGroup{}
 
+		place := -1 // among the filled inputs
 		for i, input := range inputs {
+			if input == "" {
+				continue
+			}
+			place++
+
 			for _, text := range shortParts(input) {
-				r := group.add(text)
+				r := group.add(text, i)
 				group.inputs = append(group.inputs, r)
 
-				r.mayBeHeading = i < headings
-				if i == 0 && len(r.parts) > 1 { // as in "Genes, BRAF, TP53"
+				r.mayBeHeading = place < headings
+				if place == 0 && len(r.parts) > 1 { // as in "Genes, BRAF, TP53"
 					r.parts[0].mayBeHeading = iditem.Headings([]string{r.parts[0].text}) > 0
 				}
 
@@ -71,8 +79,8 @@ func shortParts(text string) (short []string) {
 	return short
 }
 
-func (g *readingGroup) add(text string) *reading {
-	r := &reading{text: text}
+func (g *readingGroup) add(text string, index int) *reading {
+	r := &reading{text: text, index: index}
 	g.all = append(g.all, r)
 
 	// The words of a comment are no IDs, and one that was commented out stays so.
@@ -86,7 +94,7 @@ func (g *readingGroup) add(text string) *reading {
 	}
 
 	for _, part := range parts {
-		r.parts = append(r.parts, g.add(part))
+		r.parts = append(r.parts, g.add(part, index))
 	}
 	return r
 }
@@ -133,7 +141,7 @@ func (r *reading) chosen() (chosen []*reading) {
 	case r.isFound():
 		return []*reading{r}
 	case r.isNumbered && r.parts[0].isName(): // the number is no ID, and may have been a count
-		return []*reading{r.parts[0], {text: r.parts[1].text}}
+		return []*reading{r.parts[0], {text: r.parts[1].text, index: r.index}}
 	case r.isNumbered: // a family's name is often a synonym of its first member
 		return []*reading{r}
 	}

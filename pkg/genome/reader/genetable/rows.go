@@ -63,13 +63,19 @@ const None = -1 << 31
 
 // Row is one row of a table. The features below its level are nil. All are nil in the row of an input without results.
 type Row struct {
-	Input string // only in the rows of a list of IDs
-	Match Match
+	Answer // only in the rows of a list of IDs
 
 	Gene       *Gene
 	Transcript *Transcript // nil for a gene's own cross-reference
 	Exon       *Exon
 	Xref       *Xref
+}
+
+// Answer tells which input a row answers.
+type Answer struct {
+	Input string // the whole input, or one of its parts
+	Index int    // of the whole input in its list, from 0
+	Match Match
 }
 
 // Feature holds what genes, transcripts and exons have in common.

@@ -6,6 +6,7 @@ import (
 	"mirrornet/pkg/genome/reader/genetable"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/shared/datakind"
+	"mirrornet/pkg/protocol/idlist"
 	"mirrornet/pkg/util/boolean"
 )
 
@@ -62,6 +63,11 @@ var inputColumns = []column{
 		"without rows that pass the filters",
 		text: func(r *genetable.Row) string { return string(r.Match) }},
 }
+
+// itemColumn can be chosen for a list of IDs.
+var itemColumn = column{name: idlist.ItemColumn, description: "Number of the element of ids that the row answers, " +
+	"counted from 1. Empty elements count too. The IDs of one element share its number. It needs a body in JSON",
+	number: func(r *genetable.Row) int64 { return int64(r.Index) + 1 }}
 
 func locationColumns(of func(*genetable.Row) *genetable.Feature, subject string) []column {
 	return about(of, []column{

@@ -45,6 +45,7 @@ func TestLists(t *testing.T) {
 	t.Run("items are split if they name nothing", func(t *testing.T) { checkSplitting(t, h) })
 	t.Run("the response names the column", func(t *testing.T) { checkColumnOfTable(t, h) })
 	t.Run("rows that begin with # keep their place", func(t *testing.T) { checkMarkedRows(t, h) })
+	t.Run("item numbers the elements", func(t *testing.T) { checkItems(t, h) })
 	t.Run("a missing format is refused", func(t *testing.T) { checkFormats(t, h) })
 }
 
@@ -160,6 +161,37 @@ func checkSplitting(t *testing.T, h http.Handler) {
 	w := postText(h, "", strings.Repeat("A,", maxIDs+1))
 	if w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), "more than 100000") {
 		t.Errorf("a line of too many IDs gives %d %.100s, want a refusal", w.Code, w.Body)
+	}
+}
+
+func checkItems(t *testing.T, h http.Handler) {
+	const target = "/table/planta_ficta/genes?columns=gene_id,ITEM"
+	manyEmpty := strings.Repeat(`"", `, 1000)
+
+	for ids, want := range map[string]string{
+		`"FLC", "", null, " , ", "FT"`:                     "G3:1 G4:5",
+		`"", "symbol", "FLC, NOSUCH1; FT", "CDKA;1"`:       "G3:3 :3 G4:3 G2:4",
+		`"FT", "FLC;2", "FT"`:                              "G4:1 G3:2 :2 G4:3",
+		manyEmpty + `"FT"`:                                 "G4:1001",
+		`"` + strings.Repeat("FLC, ", 300) + `", "NOSUCH"`: strings.Repeat("G3:1 ", 300) + ":2",
+	} {
+		var got []string
+		for _, row := range cellsOf(t, ask(h, target, `{"ids": [`+ids+`]}`)) {
+			got = append(got, row[2]+":"+row[3])
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%.60s gives %.100s, want %.100s", ids, strings.Join(got, " "), want)
+		}
+	}
+
+	for name, w := range map[string]*httptest.ResponseRecorder{
+		"a text":              postText(h, ",item", "FLC\n\nFT\n"),
+		"the whole table":     ask(h, target, ""),
+		"only empty elements": ask(h, target, `{"ids": ["", " "]}`),
+	} {
+		if w.Code != http.StatusBadRequest {
+			t.Errorf("%s gives %d %.100s, want a refusal", name, w.Code, w.Body)
+		}
 	}
 }
 

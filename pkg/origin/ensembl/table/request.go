@@ -39,7 +39,7 @@ type request struct {
 
 	sequences []*sequenceCell // FASTA has exactly one
 
-	inputs        []string // nil for the whole table
+	inputs        []string // one for each element, even an empty one; nil for the whole table
 	inputDatabase string
 }
 
@@ -369,19 +369,21 @@ func (r *request) readInputs(ctx context.Context, c ensembl.Call) error {
 		return ensembl.BadRequest("%s", idlist.ErrColumnOfJSON)
 	}
 
-	parts := 0
-	for _, id := range ids {
+	r.inputs = make([]string, len(ids))
+	filled, parts := 0, 0
+	for i, id := range ids {
 		n := iditem.Count(id)
 		if n > 0 {
-			r.inputs = append(r.inputs, iditem.Trim(id))
+			r.inputs[i] = iditem.Trim(id)
+			filled++
 		}
 		parts += n
 	}
 
-	if parts > max(maxIDs, mostWordsOfName*len(r.inputs)) {
+	if parts > max(maxIDs, mostWordsOfName*filled) {
 		return ensembl.BadRequest("The list has more than %d IDs. Split it", maxIDs)
 	}
-	if len(r.inputs) == 0 {
+	if filled == 0 {
 		return ensembl.BadRequest(`The body has no IDs. Send an ID on each line or {"ids": ["BRAF"]}, ` +
 			"or use GET for the whole table")
 	}

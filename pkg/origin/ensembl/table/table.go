@@ -83,7 +83,7 @@ var tables = []*table{
 func Module() ensembl.Module {
 	var endpoints []ensembl.Endpoint
 	for _, t := range tables {
-		endpoints = append(endpoints, t.get(), t.post())
+		endpoints = append(endpoints, t.get(), t.forLists().post())
 	}
 	return ensembl.NewModule("table", endpoints)
 }
@@ -118,6 +118,13 @@ func (t *table) get() ensembl.Endpoint {
 	e.Spec.Examples = ensembl.Examples(e.Spec.Formats[0], path+"?region=7:1-100000;limit=20")
 	e.Elsewhere = ensembl.Examples(e.Spec.Formats[0], path+"?region=6:1000000-2000000;limit=20")
 	return e
+}
+
+// forLists returns the table with the further column that a list of IDs can choose.
+func (t *table) forLists() *table {
+	wider := *t
+	wider.columns = slices.Concat(t.columns, []column{itemColumn})
+	return &wider
 }
 
 func (t *table) post() ensembl.Endpoint {

@@ -314,7 +314,7 @@ func TestDocumentationListsTheColumns(t *testing.T) {
 	page := readFile(t, "../../../../docs/tables.md")
 
 	for _, table := range tables {
-		for _, c := range slices.Concat(inputColumns, table.columns) {
+		for _, c := range slices.Concat(inputColumns, table.forLists().columns) {
 			if !strings.Contains(page, "`"+c.name+"`") {
 				t.Errorf("docs/tables.md lacks the column %s", c.name)
 			}

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -83,7 +84,8 @@ func (r *request) write(ctx context.Context, w io.Writer) (err error) {
 		return err
 	}
 	if count == 0 && r.limit != 0 && r.inputs != nil {
-		return ensembl.BadRequest("The list has only the title '%.100s'. Send an ID on each line below it", r.inputs[0])
+		return ensembl.BadRequest("The list has only the title '%.100s'. Send an ID on each line below it",
+			cmp.Or(r.inputs...))
 	}
 	return flush()
 }
