@@ -30,8 +30,8 @@ var assetFiles embed.FS
 // assets serves the embedded files. All URLs contain one hash of all files, so modules can import each other by
 // relative name and a browser never uses cached files of another version.
 type assets struct {
-	base  string // AssetPath + hash + "/"
-	files map[string]asset
+	base  string           // AssetPath + hash + "/"
+	files map[string]asset // by their path below assets/
 }
 
 type asset struct {
@@ -54,7 +54,10 @@ var styleComment = regexp.MustCompile(`(?s)/\*.*?\*/`)
 
 // sharedLists holds the JSON of the modules whose lists Go reads too. Not every browser imports JSON, so it is served
 // as a script, in place of the file of that name.
-var sharedLists = map[string]string{"id-titles.js": idtitles.JSON, "column-titles.js": columntitles.JSON}
+var sharedLists = map[string]string{
+	"shared/id-titles.js":       idtitles.JSON,
+	"annotate/column-titles.js": columntitles.JSON,
+}
 
 func newAssets() (*assets, error) {
 	a := &assets{files: map[string]asset{}}
@@ -71,7 +74,7 @@ func newAssets() (*assets, error) {
 		if mediaType == "" {
 			return fmt.Errorf("%s: unknown media type", name)
 		}
-		name = path.Base(name)
+		name = strings.TrimPrefix(name, "assets/")
 		if lists, isShared := sharedLists[name]; isShared {
 			text = []byte("export default " + lists)
 		}
@@ -80,7 +83,7 @@ func newAssets() (*assets, error) {
 
 		plain := sync.OnceValue(func() []byte { return withoutComments(name, text) })
 		zipped := sync.OnceValue(func() []byte { return zipAsset(plain()) })
-		imports := sync.OnceValue(func() []string { return importsOf(plain()) })
+		imports := sync.OnceValue(func() []string { return importsOf(name, plain()) })
 		a.files[name] = asset{mediaType, plain, zipped, imports}
 		return nil
 	})
@@ -106,11 +109,12 @@ func zipAsset(text []byte) []byte {
 	return zipped.Bytes()
 }
 
-var importStatement = regexp.MustCompile(`(?m)^(?:import|import [^;']*from|export [^;'=]*from) '\./([^']+)';`)
+var importStatement = regexp.MustCompile(`(?m)^(?:import|import [^;']*from|export [^;'=]*from) '(\.[^']+)';`)
 
-func importsOf(script []byte) (names []string) {
+// importsOf returns the assets that the script of that name imports statically.
+func importsOf(name string, script []byte) (names []string) {
 	for _, match := range importStatement.FindAllSubmatch(script, -1) {
-		names = append(names, string(match[1]))
+		names = append(names, path.Join(path.Dir(name), string(match[1])))
 	}
 	return names
 }
@@ -132,7 +136,9 @@ func (a *assets) imports(scripts []string) []string {
 			}
 		}
 	}
-	return all[len(scripts):]
+
+	// In this order the links of one folder stand together, so the page compresses better.
+	return slices.Sorted(slices.Values(all[len(scripts):]))
 }
 
 // url returns the URL of an asset. An error means that a template names a missing file.
@@ -146,11 +152,13 @@ func (a *assets) url(name string) (string, error) {
 // ServeHTTP serves an asset. During an upgrade, a page from another node may request a different hash. That request
 // gets this version's file with Cache-Control: no-store.
 func (a *assets) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	f, found := a.files[path.Base(r.URL.Path)]
+	hash, name, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, AssetPath), "/")
+	f, found := a.files[name]
+
 	h := w.Header()
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Cache-Control", "public, max-age=31536000, immutable")
-	if path.Dir(r.URL.Path)+"/" != a.base {
+	if AssetPath+hash+"/" != a.base {
 		h.Set("Cache-Control", "no-store")
 	}
 	if !found || !strings.HasPrefix(r.URL.Path, AssetPath) {
@@ -166,5 +174,5 @@ func (a *assets) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		body, tag = f.zipped(), tag+"-gzip"
 	}
 	h.Set("ETag", `"`+tag+`"`)
-	http.ServeContent(w, r, path.Base(r.URL.Path), time.Time{}, bytes.NewReader(body))
+	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(body))
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -25,7 +26,7 @@ func TestRanks(t *testing.T) {
 		t.Skipf("install Node.js 26: %v", err)
 	}
 
-	const list = "import {terms, impactOf} from './assets/consequence-terms.js';" +
+	const list = "import {terms, impactOf} from './assets/shared/consequence-terms.js';" +
 		"for (const term of terms) console.log(term, impactOf(term))"
 	out, err := exec.Command(program, "--input-type=module", "-e",
 		list).Output()
@@ -89,7 +90,7 @@ func TestAssets(t *testing.T) {
 func TestScriptsImportInNoCircle(t *testing.T) {
 	files := pages(t).assets.files
 	names := slices.Sorted(maps.Keys(files))
-	onDemand := regexp.MustCompile("import\\(['`]\\./([\\w.-]+)")
+	onDemand := regexp.MustCompile("import\\(['`](\\.[\\w./-]+)")
 	visited := map[string]bool{}
 
 	var visit func(name string, importers []string)
@@ -104,7 +105,9 @@ func TestScriptsImportInNoCircle(t *testing.T) {
 
 		calls := onDemand.FindAllStringSubmatch(string(files[name].plain()), -1)
 		for _, other := range names {
-			namesOther := func(call []string) bool { return strings.HasPrefix(other, call[1]) }
+			namesOther := func(call []string) bool {
+				return strings.HasPrefix(other, path.Join(path.Dir(name), call[1]))
+			}
 			if slices.Contains(files[name].imports(), other) || slices.ContainsFunc(calls, namesOther) {
 				visit(other, append(importers, name))
 			}
@@ -156,7 +159,7 @@ func TestProjectionOfScript(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const render = "const {place} = await import(process.argv[1] + '/network-projection.js');" +
+	const render = "const {place} = await import(process.argv[1] + '/network/projection.js');" +
 		"const list = []; for (let x = 0; x <= 1000; x += 50) for (let y = 0; y <= 555; y += 37) list.push([x, y, " +
 		"...place(x, y)]); console.log(JSON.stringify(list))"
 	out, err := exec.Command(program, "--input-type=module", "-e",

@@ -53,7 +53,7 @@ func (p *Pages) serveHome(w http.ResponseWriter, r *http.Request, v *status.Visi
 	l.View = view
 
 	l.Styles = []string{"parts.css"}
-	l.Scripts = []string{"moved.js", "home.js"}
+	l.Scripts = []string{"research/moved.js", "research/home.js"}
 	l.Canonical = canonicalURL(v, "/", "")
 
 	l.addSearchBox()

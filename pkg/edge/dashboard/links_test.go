@@ -10,7 +10,7 @@ import (
 
 // The script gets a list of expressions, and prints the URLs of each: on real data, and on the sample.
 const linksScript = `
-import {geneLinks, referenceLink, variantLinks} from './assets/links.js';
+import {geneLinks, referenceLink, variantLinks} from './assets/research/links.js';
 
 const human = (assembly) => ({name: 'homo_sapiens', assembly, division: 'Unassigned'});
 const mouse = {name: 'mus_musculus', assembly: 'GRCm39', division: 'EnsemblVertebrates'};

@@ -10,7 +10,7 @@ import (
 // The script prints, for each text, its longest start that may enter a URL.
 const loggedStartScript = `
 globalThis.document = {addEventListener() {}, getElementById() {}};
-const {mayBeLogged} = await import('./assets/own-text.js');
+const {mayBeLogged} = await import('./assets/shared/own-text.js');
 
 for (const text of process.argv.slice(1)) {
   console.log([...text].map((_, i) => text.slice(0, i + 1)).findLast(mayBeLogged) ?? '');
@@ -19,7 +19,7 @@ for (const text of process.argv.slice(1)) {
 // The script prints what each text counts as after Enter.
 const enteredScript = `
 globalThis.document = {addEventListener() {}, getElementById() {}};
-const {isVariant, mayBeVariant, mayBeLogged} = await import('./assets/own-text.js');
+const {isVariant, mayBeVariant, mayBeLogged} = await import('./assets/shared/own-text.js');
 
 for (const text of process.argv.slice(1)) {
   console.log(!mayBeVariant(text) || mayBeLogged(text) ? 'name' : isVariant(text) ? 'variant' : 'either');

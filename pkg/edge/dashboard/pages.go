@@ -44,14 +44,14 @@ func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit
 	l.Class = "explorer"
 	l.View = x
 	l.Styles = []string{"parts.css", "explorer.css"}
-	l.Scripts = []string{"search.js"}
+	l.Scripts = []string{"explorer/search.js"}
 
 	id := ""
 	switch {
 	case x.Endpoint != nil:
 		id, l.Title = x.Endpoint.E.ID, x.Endpoint.E.Method+" "+explorer.DisplayPath(x.Endpoint.E.Path)
 		l.Styles = append(l.Styles, "consequences.css")
-		l.Scripts = []string{"explorer.js"}
+		l.Scripts = []string{"explorer/explorer.js"}
 	case x.Unserved != nil:
 		l.Title = x.Unserved.Method + " " + explorer.DisplayPath(x.Unserved.Path)
 	case x.Missing:
@@ -86,12 +86,20 @@ func (p *Pages) serveResearch(w http.ResponseWriter, r *http.Request, v *status.
 	l.Class = "research"
 	l.View = l.Research
 	l.Styles = []string{"parts.css"}
-	l.Scripts = []string{name + ".js"}
+	l.Scripts = []string{researchScript(name)}
 	l.Canonical = canonicalURL(v, "/", researchQuery(l.Research))
 
 	l.addSearchBox()
 	l.addMenus(v, "/", "")
 	p.serve(w, r, p.research[name], l)
+}
+
+// researchScript returns the script that starts a page. The two large pages have folders of their own.
+func researchScript(page string) string {
+	if page == "annotate" || page == "tables" {
+		return page + "/" + page + ".js"
+	}
+	return "research/" + page + ".js"
 }
 
 // newLayout returns the parts of the layout that all pages share.
@@ -106,7 +114,7 @@ func newLayout(v *status.Visit, query apispec.Values) layout {
 
 func (l *layout) addSearchBox() {
 	l.Styles = append(l.Styles, "research.css")
-	l.Scripts = append(l.Scripts, "find-box.js")
+	l.Scripts = append(l.Scripts, "shared/find-box.js")
 }
 
 // addMenus adds the menus of regions and datasets, and the data for the search box. See newPicker for path and query.
@@ -151,7 +159,7 @@ func (p *Pages) serveNetwork(w http.ResponseWriter, r *http.Request, v status.Vi
 	l.View = view
 	l.Base, l.Alone = view.Base, o != nil
 	l.Styles = []string{"network.css", "map.css"}
-	l.Scripts = []string{"network.js"}
+	l.Scripts = []string{"network/network.js"}
 
 	if o == nil {
 		l.Canonical = canonicalURL(&v, "/network", "")

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -35,7 +34,8 @@ func assetsOf(d document) (names []string) {
 
 		href, _ := e.get("href")
 		src, _ := e.get("src")
-		names = append(names, path.Base(href+src))
+		_, name, _ := strings.Cut(strings.TrimPrefix(href+src, AssetPath), "/")
+		names = append(names, name)
 	}
 	return names
 }
@@ -45,14 +45,14 @@ func TestQuerySelectsPage(t *testing.T) {
 	v.Catalogue = catalogue(t)
 
 	for query, script := range map[string]string{
-		"":                           "find-box.js",
-		"gene=+&species=human":       "moved.js",
-		"page=unknown":               "moved.js",
-		"q=lookup":                   "search.js",
-		"endpoint=lookup_id&gene=X":  "explorer.js",
-		"gene=BRAF":                  "gene.js",
-		"page=Annotate":              "annotate.js",
-		"page=tables&interval=1:1-2": "tables.js",
+		"":                           "shared/find-box.js",
+		"gene=+&species=human":       "research/moved.js",
+		"page=unknown":               "research/moved.js",
+		"q=lookup":                   "explorer/search.js",
+		"endpoint=lookup_id&gene=X":  "explorer/explorer.js",
+		"gene=BRAF":                  "research/gene.js",
+		"page=Annotate":              "annotate/annotate.js",
+		"page=tables&interval=1:1-2": "tables/tables.js",
 	} {
 		page, w := renderExplorer(t, p, v, query)
 		if loaded := assetsOf(parsed(t, page)); w.Code != http.StatusOK || !slices.Contains(loaded, script) {
@@ -160,13 +160,13 @@ func TestImportsOf(t *testing.T) {
 	const script = `import './a.js';
 import {
   b,
-} from './b.js';
+} from '../shared/b.js';
 export {c} from './c.js';
 export const later = () => import('./d.js');
 // import './e.js';
 `
-	want := []string{"a.js", "b.js", "c.js"}
-	if got := importsOf([]byte(script)); !slices.Equal(got, want) {
+	want := []string{"page/a.js", "shared/b.js", "page/c.js"}
+	if got := importsOf("page/start.js", []byte(script)); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

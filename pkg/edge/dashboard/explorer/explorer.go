@@ -5,7 +5,7 @@
 // Each request has its own server-rendered page (/?endpoint=ID&NAME=value). Links, the Back button and search
 // engines therefore work without JavaScript, and no script duplicates the catalogue.
 //
-// The body of a POST may hold genotypes, so the page keeps it out of the query; see assets/address.js. A query that
+// The body of a POST may hold genotypes, so the page keeps it out of the query; see assets/explorer/address.js. A query that
 // has body fields still fills in the form.
 //
 // If the URL has no values, the form shows the first example. The page sends it if that is cheap and local.

@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/util/textfile"
 )
 
-// This file parses the text of list fields. assets/list.js does the same in the browser; TestList checks that they
+// This file parses the text of list fields. assets/shared/list.js does the same in the browser; TestList checks that they
 // agree.
 
 const digits = `[0-9]{1,3}(?:[ ,.'][0-9]{3})+|[0-9]+`

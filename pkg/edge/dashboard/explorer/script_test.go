@@ -3,7 +3,6 @@ package explorer
 import (
 	"encoding/json"
 	"math/rand/v2"
-	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/snippet"
 	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/test/kit/nodetest"
 	"mirrornet/pkg/test/kit/race"
 )
 
@@ -79,10 +79,6 @@ type scriptInput struct {
 // node runs the page's scripts on q under Node.js.
 func node(t *testing.T, q scriptInput) (r scriptOutput) {
 	t.Helper()
-	program, err := exec.LookPath("node")
-	if err != nil {
-		t.Skipf("install Node.js 26: %v", err)
-	}
 	// Encode empty lists as [], not null.
 	q.Requests, q.Headers, q.Numbers, q.Errors = append([]formInput{}, q.Requests...),
 		append([]map[string]string{}, q.Headers...), append([]string{}, q.Numbers...), append([][2]string{}, q.Errors...)
@@ -96,7 +92,7 @@ func node(t *testing.T, q scriptInput) (r scriptOutput) {
 		t.Fatal(err)
 	}
 	var stderr strings.Builder
-	cmd := exec.Command(program, "testdata/request.mjs", assets)
+	cmd := nodetest.Command(t, "..", "testdata/request.mjs", assets)
 	cmd.Stdin, cmd.Stderr = strings.NewReader(string(in)), &stderr
 	out, err := cmd.Output()
 	if err != nil {

@@ -22,7 +22,7 @@ func TestOnlyKnownNotationsAreSentWithoutAQuestion(t *testing.T) {
 
 	lines := slices.Concat(known, unknown)
 	got := runTablesScript[[]string](t, `Promise.all(
-		['line', 'notation'].map((name) => import('../assets/annotate-' + name + '.js')))
+		['line', 'notation'].map((name) => import('../assets/annotate/' + name + '.js')))
 		.then(([{fromLine}, {needsConsent}]) => input.map((line) => fromLine(line))
 		.map((variant) => (variant.isWithheld ? 'withheld' : needsConsent(variant) ? 'asked' : 'sent')))`, lines)
 

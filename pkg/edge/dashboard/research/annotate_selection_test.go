@@ -9,10 +9,10 @@ const withDocument = `globalThis.document = {addEventListener() {}}, `
 
 // The rows belong to 7 100 C ALT. Each has an allele, an impact, a gene and, if it is canonical, YES.
 const selectionScript = `Promise.all(JSON.parse(input[0]).map(async ({Alt, Rows, Text, Tile}) => {
-	const {Results} = await import('../assets/annotate-results.js');
-	const {Selection} = await import('../assets/annotate-selection.js');
-	const {tableFile} = await import('../assets/annotate-save.js');
-	const {Guard} = await import('../assets/spreadsheet.js');
+	const {Results} = await import('../assets/annotate/results.js');
+	const {Selection} = await import('../assets/annotate/selection.js');
+	const {tableFile} = await import('../assets/annotate/save.js');
+	const {Guard} = await import('../assets/files/spreadsheet.js');
 
 	const terms = {HIGH: 'stop_gained', MODERATE: 'missense_variant', LOW: 'splice_region_variant'};
 	const fields = ['Allele', 'Consequence', 'IMPACT', 'SYMBOL', 'Gene', 'Feature_type', 'Feature', 'CANONICAL'];
@@ -60,7 +60,7 @@ func TestAnnotateSelection(t *testing.T) {
 
 func TestConsequenceCellsNameImpactAndRoles(t *testing.T) {
 	want := []string{"high impact", "canonical", "MANE Plus Clinical"}
-	missing := runTablesScript[[]string](t, withDocument+`import('../assets/consequences.js').then(({columns}) => {
+	missing := runTablesScript[[]string](t, withDocument+`import('../assets/shared/consequences.js').then(({columns}) => {
 		const said = [];
 		const record = (...parts) => said.push(...parts);
 		globalThis.document = {createElement: () => ({setAttribute: record, append: record})};

@@ -3,7 +3,6 @@ package research
 import (
 	"encoding/json"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -11,29 +10,25 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"mirrornet/pkg/test/kit/madetable"
+	"mirrornet/pkg/test/kit/nodetest"
 	"mirrornet/pkg/util/textfile"
 )
 
 // runTablesScript returns the value of an expression that may use the imports below and the variable input.
 func runTablesScript[T any](t *testing.T, expression string, input []string) (result T) {
 	t.Helper()
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skipf("install Node.js 26: %v", err)
-	}
 	encoded, err := json.Marshal(input)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	script := `import {likelyIDs, readIDs, rowsOf, sumUp} from '../assets/tables-ids.js';
-		import {appendedFile} from '../assets/tables-save.js';
-		import {Guard} from '../assets/spreadsheet.js';
-		import {headingLines} from '../assets/heading.js';
+	script := `import {likelyIDs, readIDs, rowsOf, sumUp} from '../assets/tables/ids.js';
+		import {appendedFile} from '../assets/tables/save.js';
+		import {Guard} from '../assets/files/spreadsheet.js';
+		import {headingLines} from '../assets/shared/heading.js';
 		const input = JSON.parse(process.argv[1]);
 		console.log(JSON.stringify(await (` + expression + `)));`
-	out, err := exec.Command(node, "--input-type=module",
-		"-e", script, string(encoded)).CombinedOutput()
+	out, err := nodetest.Command(t, "..", "--input-type=module", "-e", script, string(encoded)).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

@@ -1,7 +1,7 @@
 // Reads a text as the page Annotate does if the visitor accepts its proposal.
-import {Choice} from '../assets/annotate-choice.js';
-import {readInput} from '../assets/annotate-input.js';
-import {previewOf} from '../assets/annotate-preview.js';
+import {Choice} from '../assets/annotate/choice.js';
+import {readInput} from '../assets/annotate/input.js';
+import {previewOf} from '../assets/annotate/preview.js';
 
 /** sentOf joins the variants that would be sent by |. A ! stands for a row that is withheld. */
 export async function sentOf(text) {

@@ -1,7 +1,7 @@
-// Tests assets/tiles.js. TestTiles runs this file.
+// Tests assets/pictures/tiles.js. TestTiles runs this file.
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
-import {Tiles, cover, lengthOf, overlaps} from '../assets/tiles.js';
+import {Tiles, cover, lengthOf, overlaps} from '../assets/pictures/tiles.js';
 
 const layer = {sizes: [64, 256], mostTiles: 8, convert: (items) => items};
 const sequenceLength = 5000;

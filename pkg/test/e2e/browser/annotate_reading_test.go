@@ -88,7 +88,7 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 	p := openAnnotate(t, c, "", "human")
 	for name, test := range cases {
 		got := eval[string](p.page, fmt.Sprintf(`(async () => {
-			const load = (name) => import(new URL('annotate-' + name + '.js', document.querySelector('script[src]').src));
+			const load = (name) => import(new URL('../annotate/' + name + '.js', document.querySelector('script[src]').src));
 			const [{readInput}, {previewOf}, {Choice}] = await Promise.all(['input', 'preview', 'choice'].map(load));
 			const file = new File([Uint8Array.from(atob(%q), (c) => c.charCodeAt(0))], 'file');
 

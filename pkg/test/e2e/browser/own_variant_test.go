@@ -166,7 +166,7 @@ func testTypedVariant(t *testing.T, c *chromium) {
 	eval[bool](p, `(addEventListener('focus', (event) => event.stopPropagation(), true), true)`)
 	p.focusOn("#find")
 	p.keys("7:43810 C" + kb.Enter)
-	eval[bool](p, `(import(new URL('find-box.js', document.querySelector('script[src]').src)), true)`)
+	eval[bool](p, `(import(new URL('../shared/find-box.js', document.querySelector('script[src]').src)), true)`)
 	p.shows("#matches", "no log")
 	p.review("find-unlogged")
 	p.keepsOwnVariant()

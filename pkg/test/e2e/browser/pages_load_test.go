@@ -2,8 +2,9 @@ package browser
 
 import (
 	"fmt"
+	"io/fs"
+	"os"
 	"path"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -29,7 +30,7 @@ func TestPagesLoad(t *testing.T) {
 		{"interval", c.url(europe, "/?interval=7:1-150000"+ofHuman), func(p *page) { p.shows("#genes", "BRAF") }},
 		{"annotate", c.url(europe, "/?page=annotate"+ofHuman), func(p *page) {
 			annotateFile(p)
-			p.importRemaining("annotate-consent.js", loaded) // it needs this page
+			p.importRemaining("annotate/consent.js", loaded) // it needs this page
 		}},
 		{"tables", c.url(europe, "/?page=tables"+ofHuman), convertSymbol},
 		{"api", c.url(europe, "/?page=api"), filterEndpoints},
@@ -41,10 +42,10 @@ func TestPagesLoad(t *testing.T) {
 		visit.job(p)
 		p.review(visit.name)
 	}
-	p.importRemaining("network-*.js", loaded)
+	p.importRemaining("network/*.js", loaded)
 
 	p.loadWithScripts(c.url(europe, stored), loaded)
-	p.importRemaining("*.js", loaded)
+	p.importRemaining("*/*.js", loaded)
 }
 
 // suggestGene uses the search box. The pages API and Network load its script on demand.
@@ -116,7 +117,7 @@ func (p *page) loadWithScripts(address string, loaded map[string]bool) {
 
 	const scripts = `[...document.querySelectorAll('script[src], link[rel=modulepreload]')].map((e) => e.src ?? e.href)`
 	for _, script := range eval[[]string](p, scripts) {
-		loaded[path.Base(script)] = true
+		loaded[path.Join(path.Base(path.Dir(script)), path.Base(script))] = true
 	}
 }
 
@@ -124,19 +125,18 @@ func (p *page) loadWithScripts(address string, loaded map[string]bool) {
 func (p *page) importRemaining(pattern string, loaded map[string]bool) {
 	p.Helper()
 
-	files, err := filepath.Glob(filepath.Join("../../../edge/dashboard/assets", pattern))
+	files, err := fs.Glob(os.DirFS("../../../edge/dashboard/assets"), pattern)
 	if err != nil || len(files) == 0 {
 		p.Fatalf("no asset matches %s: %v", pattern, err)
 	}
 
-	for _, file := range files {
-		name := filepath.Base(file)
+	for _, name := range files {
 		if loaded[name] {
 			continue
 		}
 
 		const importScript = `import(new URL(%s, document.querySelector('script[src]').src)).then(() => true)`
-		eval[bool](p, fmt.Sprintf(importScript, quote(name)))
+		eval[bool](p, fmt.Sprintf(importScript, quote("../"+name)))
 		loaded[name] = true
 	}
 }

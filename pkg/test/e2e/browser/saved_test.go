@@ -342,7 +342,8 @@ func testLargeWorkbooks(p saver) {
 
 	write := func(rows, columns int) string {
 		return eval[string](p.page, fmt.Sprintf(`(async () => {
-			const {fileOf} = await import(new URL('saved-table.js', document.querySelector('script[src]').src));
+			const {fileOf} = await import(new URL('../files/saved-table.js',
+				document.querySelector('script[src]').src));
 			const cell = (row, i) => [String(row * i), 'ENSG' + (row + i), 'missense_variant'][i %% 3];
 			function* rows() {
 				for (let row = 0; row < %d; row++) yield Array.from({length: %d}, (_, i) => cell(row, i));

@@ -234,7 +234,8 @@ func testReverseStrandAlleles(t *testing.T, c *chromium) {
 	p := openAnnotate(t, c, "", "human")
 
 	got := eval[string](p.page, `(async () => {
-		const {allelesOf} = await import(new URL('variant-alleles.js', document.querySelector('script[src]').src));
+		const {allelesOf} = await import(new URL('../research/variant-alleles.js',
+			document.querySelector('script[src]').src));
 		const [{bases}] = allelesOf([{start: 100, strand: -1, allele_string: 'A/ACGTMRWSYKVHDBN'}]);
 		return bases.ref + '/' + bases.alt;
 	})()`)

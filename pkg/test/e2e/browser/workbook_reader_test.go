@@ -28,7 +28,7 @@ func (p *page) readWorkbooks(files ...[]byte) []sheetReading {
 	}
 
 	return eval[[]sheetReading](p, `(async () => {
-		const {readWorkbook} = await import(new URL('workbook.js', document.querySelector('script[src]').src));
+		const {readWorkbook} = await import(new URL('../files/workbook.js', document.querySelector('script[src]').src));
 		async function read(file) {
 			const sheets = await readWorkbook(new Blob([Uint8Array.from(atob(file), (c) => c.charCodeAt(0))]));
 			return {Text: await new Blob(await Promise.all(sheets.map((sheet) => sheet.read()))).text()};

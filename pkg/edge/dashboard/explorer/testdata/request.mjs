@@ -5,11 +5,11 @@ import {readFileSync} from 'node:fs';
 globalThis.document = {querySelector: () => null, querySelectorAll: () => [], addEventListener() {}};
 
 const assets = process.argv[2];
-const {entries, lines, pasted} = await import(`${assets}/list.js`);
-const {absent, absentVariants} = await import(`${assets}/absent.js`);
-const {bodyOf, validate, permalink, program, target} = await import(`${assets}/request.js`);
-const {message, sentence, short} = await import(`${assets}/sentence.js`);
-const {parse} = await import(`${assets}/json.js`);
+const {entries, lines, pasted} = await import(`${assets}/shared/list.js`);
+const {absent, absentVariants} = await import(`${assets}/explorer/absent.js`);
+const {bodyOf, validate, permalink, program, target} = await import(`${assets}/shared/request.js`);
+const {message, sentence, short} = await import(`${assets}/explorer/sentence.js`);
+const {parse} = await import(`${assets}/explorer/json.js`);
 
 const {languages, requests, headers, numbers, errors, lists, answers, variants} = JSON.parse(readFileSync(0, 'utf8'));
 process.stdout.write(

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +12,7 @@ import (
 
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/idlist"
+	"mirrornet/pkg/test/kit/nodetest"
 	"mirrornet/pkg/util/textfile"
 )
 
@@ -24,17 +23,9 @@ func readByPage(t *testing.T, function string, texts []string) (readings []strin
 	t.Helper()
 	const dashboard = "../../../../edge/dashboard"
 
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skipf("install Node.js 26: %v", err)
-	}
-	if _, err := os.ReadDir(dashboard + "/assets"); err != nil { // Go's cache of results then notices a changed script
-		t.Fatal(err)
-	}
-
 	encoded, _ := json.Marshal(texts) // strings always encode
-	script := exec.Command(node, "--input-type=module", "-e", `import {json} from 'node:stream/consumers';
-		import {readIDs} from './assets/tables-ids.js';
+	script := nodetest.Command(t, dashboard, "--input-type=module", "-e", `import {json} from 'node:stream/consumers';
+		import {readIDs} from './assets/tables/ids.js';
 		import {sentOf} from './testdata/sent.mjs';
 		console.log(JSON.stringify(await Promise.all((await json(process.stdin)).map(`+function+`))));`)
 	script.Dir, script.Stdin = dashboard, bytes.NewReader(encoded)
@@ -88,7 +79,7 @@ func TestPageSendsNoComment(t *testing.T) {
 
 func TestPageCutsLinesAsTheServerDoes(t *testing.T) {
 	const read = `async (text) => {
-		const {cutLines, firstLines} = await import('./assets/annotate-file.js');
+		const {cutLines, firstLines} = await import('./assets/files/file.js');
 		const {lines} = await firstLines(new Blob([text]), null, Infinity, Infinity);
 		return [...lines, '', ...cutLines(text)].join('\n');
 	}`
@@ -235,7 +226,7 @@ func TestTitlesStayAboveTheirColumns(t *testing.T) {
 		texts = append(texts, c[0])
 	}
 	const read = `async (text) => {
-		const {previewOf} = await import('./assets/annotate-preview.js');
+		const {previewOf} = await import('./assets/annotate/preview.js');
 		return (await previewOf(new Blob([text]))).titles.join('|');
 	}`
 

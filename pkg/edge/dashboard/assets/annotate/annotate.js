@@ -1,0 +1,580 @@
+// The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
+import {assembliesIn, otherAssemblyIn, titleOfInput} from './assembly.js';
+import {showChooser} from './chooser.js';
+import {findCounting, statedCounting} from './colons.js';
+import {writeCommands} from './commands.js';
+import {NotUnicode, TooLarge} from '../files/file.js';
+import {acceptDrops, ask, doubtAbout, focusMenu, show, showForm, showMenu, showProgress} from './frame.js';
+import {annotateBatch, readInput} from './input.js';
+import {adviseWithoutLift, AssemblyMenu, titleNote} from './lift.js';
+import {previewOf} from './preview.js';
+import {Results} from './results.js';
+import {findService} from './service.js';
+import {judgeList} from './verdict.js';
+import {describeSource, genomeOf, ResultsView} from './view.js';
+import {$, button, count, el} from '../shared/base.js';
+import {moveFocus, offerHiddenRows, sheetsOf, showSheets} from '../files/sheets.js';
+import {chooseSpecies, currentSpecies} from '../shared/species.js';
+
+const mostRows = 4_000_000;
+
+// An update of the table reads all rows. It waits until they have grown by this factor, so the total work is linear.
+const growthPerUpdate = 1.5;
+
+const fileField = $('file');
+const textField = $('variants');
+const heading = $('heading');
+const menu = new AssemblyMenu();
+
+let species;
+let job;
+let latestJob; // unlike job, it stays while the visitor chooses columns
+let destinationCheck;
+let annotatesItself = false; // the server is known to annotate the species without an upstream server
+
+function showCommands() {
+  writeCommands(species, latestJob, annotatesItself);
+}
+
+function showDestination(service) {
+  const destination = $('destination');
+
+  destination.className = service.upstream ? 'warning' : 'soft';
+  destination.textContent = service.upstream
+    ? `This server passes the variants of this species to ${service.upstream}, at most ` +
+      `${count(service.mostVariants, 'variant')}. The page asks before it sends them.`
+    : 'This server annotates the variants itself, and passes them to no upstream server.';
+
+  annotatesItself = !service.upstream;
+  showCommands();
+}
+
+async function checkDestination() {
+  destinationCheck?.abort();
+  destinationCheck = new AbortController();
+  const {signal} = destinationCheck;
+
+  annotatesItself = false;
+  showCommands();
+
+  try {
+    const service = await findService(species.name, signal);
+    showDestination(service);
+
+    await menu.load(service);
+    if ($('chooser') && $('input').hidden) latestJob.updateChooser();
+  } catch (error) {
+    if (signal.aborted) return;
+
+    $('destination').className = 'warning';
+    $('destination').textContent = error.message;
+  }
+}
+
+// A Job annotates one input. It keeps the batches that have arrived, so it can continue after a failure.
+class Job {
+  controller = new AbortController();
+  doubtsWaived = false;
+
+  // Only file is required. text is the Blob of its sheet. stated is the assembly that the visitor has chosen, and
+  // proposed one that they have accepted. awaitsSheet tells that they have not yet confirmed one of several sheets.
+  // consent is their answer about the lines in no known notation: 'send', 'keep', or none yet.
+  // countsFrom and isEitherOrder are their answers about the variants.
+  // readsHidden tells that they want the sheet's hidden rows too.
+  constructor(settings) {
+    const {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, readsHidden} = settings;
+    const {consent, countsFrom, isEitherOrder} = settings;
+    Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, readsHidden});
+    Object.assign(this, {consent, countsFrom, isEitherOrder});
+    menu.show(this);
+    this.liftFrom = menu.liftFrom;
+    this.isOwnAssembly = Boolean(stated) && !this.liftFrom;
+  }
+
+  // restart begins a job with the same input, and with some other settings.
+  restart(changes) {
+    begin({...this, ...changes});
+  }
+
+  // attempt runs a step, and offers to repeat it if it is cancelled or fails.
+  async attempt(step) {
+    this.controller = new AbortController();
+    const {signal} = this.controller;
+    $('chooser')?.remove();
+
+    try {
+      await step(signal);
+    } catch (error) {
+      if (error instanceof NotUnicode) await this.askForEncoding(error);
+      else if (job === this) this.showFailure(signal.aborted ? null : error, () => this.attempt(step));
+    }
+    if (job !== this || $('chooser')) return;
+
+    this.showResults();
+
+    // Wrong columns make all rows fail, unless the page has found another cause.
+    const {done, annotated, ofOtherAssembly, swapped} = this.results ?? {};
+    if (this.choice && done > 0 && annotated + ofOtherAssembly + swapped === 0) this.offerColumns();
+  }
+
+  // offerColumns shows the chooser in place of the results, but below the errors if there is nothing else.
+  offerColumns() {
+    $('results').replaceChildren(this.results?.annotated === 0 ? $('warnings') : '');
+    this.view = null;
+    this.describe(
+      el('span', {id: 'genome'}, genomeOf(species)),
+      this.preview.wasSent ? '.' : '. Nothing has been sent yet.',
+    );
+
+    showForm(false);
+
+    // The button does what it says, even if the menu is changed for another input meanwhile.
+    let offered;
+    this.updateChooser = showChooser(this.preview, (this.choice ?? this.preview).roles, {
+      accept: (choice) => this.restart({choice, awaitsSheet: false, consent: '', countsFrom: undefined, ...offered}),
+      liftOf(choice) {
+        const mayLift = menu.proposeFor(choice);
+        if (mayLift) $('genome-fields').hidden = false;
+
+        offered = {stated: menu.stated, proposed: menu.proposed};
+        return menu.liftFrom;
+      },
+    });
+  }
+
+  // offerAssembly shows a button that annotates the input with the assembly in the menu.
+  offerAssembly() {
+    const doubt = this.titleDoubt ?? doubtAbout(this.results);
+    const message = doubt || 'The results below stay until you annotate again.';
+
+    const {value: stated, liftFrom} = menu;
+    const label = liftFrom ? `Lift from ${liftFrom}` : `Annotate as ${stated || genomeOf(species)}`;
+    show('asking', message, label, () => this.restart({stated}));
+  }
+
+  // askAboutTitle asks for the assembly if the title above the positions names another, and reports whether it did.
+  async askAboutTitle(signal) {
+    const {input, service} = this;
+    const title = titleOfInput(input);
+    if (this.stated || this.proposed || assembliesIn(title).length === 0) return false;
+
+    await menu.load(service);
+    const named = otherAssemblyIn(title, menu.own);
+    if (!named) return false;
+
+    const proposed = menu.mayLift(input.variants) && menu.optionFor(named);
+    const advice = proposed ? [] : await adviseWithoutLift(menu, service, input.variants);
+    signal.throwIfAborted();
+
+    this.titleDoubt = `${titleNote(title, named)}, but this server has ${menu.own}.`;
+    this.describe(genomeOf(species), '. Nothing has been sent yet.');
+    showForm(false);
+
+    if (proposed) {
+      menu.show({proposed});
+      showMenu();
+    }
+    this.offerAssembly();
+    $('job-message').append(' ', ...advice);
+    return true;
+  }
+
+  chooseColumns() {
+    reset();
+    menu.show({stated: this.stated});
+    show('reading', '');
+    this.results = null;
+    this.offerColumns();
+  }
+
+  describe(...source) {
+    $('source').replaceChildren(el('strong', {}, this.file.name ?? 'Your list'), ' on ', ...source);
+  }
+
+  async askForEncoding({sample}) {
+    const {askForEncoding} = await import('../files/encodings.js');
+    if (job !== this) return;
+
+    const {file, sheet, stated} = this;
+    this.question = 'Which encoding does this file have?';
+    show('asking', '');
+    askForEncoding(file, sample, (text) => begin({file, sheet, text, stated}));
+  }
+
+  showFailure(error, again) {
+    if (error instanceof TooLarge) {
+      const advice = this.sheet?.name ? 'Save the sheet as CSV for a command from below.' : 'Use a command from below.';
+      show('failed', `${error.message} That is too much for this page. ${advice}`);
+      $('commands').open = true;
+      showForm(true);
+      return;
+    }
+
+    // Many workbooks begin with a description, which is no fault.
+    if (error && this.awaitsSheet) {
+      show('asking', `Sheet “${this.sheet.name}”: ${error.message}`);
+      return;
+    }
+    if (error && !this.input) {
+      show('failed', `${this.file.name ?? 'Pasted list'}: ${error.message} Nothing was sent.`);
+      if (this.choice) this.offerColumns();
+      return;
+    }
+
+    const cause = error?.message ?? 'Cancelled.';
+    if (this.results?.done > 0) show('stopped', `${cause} The results below are incomplete.`, 'Continue', again);
+    else show('stopped', cause, 'Try again', again);
+  }
+
+  async readPreview(signal) {
+    const {file} = this;
+    show('reading', `Reading ${file.name ?? 'the pasted list'}…`, 'Cancel', () => this.controller.abort());
+
+    if (!this.sheet) {
+      const sheets = await sheetsOf(file, signal);
+      signal.throwIfAborted();
+      showSheets(sheets, (sheet) => begin({file, sheet, stated: menu.stated, awaitsSheet: true}));
+
+      this.sheet = sheets[0];
+      this.awaitsSheet = sheets.length > 1;
+    }
+
+    const {sheet, awaitsSheet} = this;
+    this.text ??= await sheet.read(signal, this.readsHidden);
+    signal.throwIfAborted();
+    offerHiddenRows(this.text, (readsHidden) => begin({file, sheet, stated: this.stated, awaitsSheet, readsHidden}));
+
+    this.preview ??= {...(await previewOf(this.text, signal)), isSheet: Boolean(this.sheet.name)};
+  }
+
+  async prepare(signal) {
+    await this.readPreview(signal);
+    await speciesChosen;
+    signal.throwIfAborted();
+    showCommands();
+
+    if (this.preview.roles && !this.choice) {
+      this.chooseColumns();
+      return;
+    }
+
+    this.input ??= await readInput(this.text, this.preview, this.choice, signal);
+    const variants = count(this.input.variants.length, 'variant');
+
+    // A list starts at once, but the visitor may only be passing through this sheet.
+    if (this.awaitsSheet) {
+      show('asking', `This sheet has ${variants}.`, 'Annotate this sheet', () => this.restart({awaitsSheet: false}));
+      return;
+    }
+
+    // A line that is no record may be the name of a patient.
+    if (this.input.variants.some(({site}) => !site)) {
+      const {askOrWithhold} = await import('./consent.js');
+      signal.throwIfAborted();
+
+      this.question = askOrWithhold(this);
+      if (this.question) return;
+    }
+
+    const chosen = species;
+    this.service = await findService(chosen.name, signal, this.input.variants, this);
+    showDestination(this.service);
+
+    if (this.choice?.isUnordered && !this.service.ordersAlleles) {
+      show('failed', 'This server cannot tell which allele is REF. Choose REF and ALT, or a column of IDs.');
+      this.offerColumns();
+      return;
+    }
+
+    const {upstream, mostVariants} = this.service;
+    if (this.input.variants.length > mostVariants) {
+      throw new TooLarge(`This input has ${variants}, and ${upstream} gets at most ${count(mostVariants, 'variant')}.`);
+    }
+
+    const isAsking = await this.askAboutTitle(signal);
+    if (isAsking) return;
+
+    this.results = new Results(this.input, chosen, this.liftFrom);
+    if (!upstream) {
+      await this.run();
+      return;
+    }
+
+    const question = `Nothing is sent yet. The positions and alleles of ${variants} would go to ${upstream}.`;
+    show('asking', question, `Send to ${upstream}`, () => this.run());
+  }
+
+  run() {
+    return this.attempt((signal) => this.sendBatches(signal));
+  }
+
+  // settleList gives the whole list its counting and its verdict. It returns false if it must ask the visitor first.
+  async settleList(signal) {
+    const {input, service} = this;
+    const {header} = input;
+    header.isEitherOrder = this.isEitherOrder;
+
+    // The loaded genome's bases cannot tell how the positions of another assembly count.
+    header.counting ??= this.liftFrom
+      ? (statedCounting(input) ?? {plain: this.countsFrom ?? 1})
+      : await findCounting(this.results.species.name, input, service, this.countsFrom, signal);
+
+    const {question} = header.counting;
+    const isJudgedByItsRequest = !service.upstream && input.variants.length <= service.batchSize && !question;
+    if (this.isOwnAssembly) header.verdict = {};
+    if (!isJudgedByItsRequest) header.verdict ??= await judgeList(service, input, signal);
+    signal.throwIfAborted();
+
+    // On another assembly, no counting would help.
+    if (!question || header.verdict.chromosomes?.error) return true;
+
+    const answer = (countsFrom) => () => this.restart({countsFrom});
+    this.question = 'How do your positions count?';
+    this.describe(genomeOf(species), '.');
+    showForm(false);
+    ask(question, [
+      ['From 1, as in VCF', answer(1)],
+      ['From 0, as in SPDI', answer(0)],
+      ['Mixed: annotate only the clear ones', answer('both')],
+    ]);
+    return false;
+  }
+
+  async sendBatches(signal) {
+    const {input, results, service} = this;
+    show('running', 'The rows appear as they arrive.', 'Cancel', () => this.controller.abort());
+    this.preview.wasSent = true;
+    if (this.view) showForm(false);
+
+    const isSettled = await this.settleList(signal);
+    if (!isSettled) return;
+
+    let rowsShown = 0;
+
+    while (!results.isComplete) {
+      if (results.rows.length > mostRows) throw new TooLarge(`The results have over ${count(mostRows, 'row')}.`);
+      showProgress(results);
+
+      const batch = input.variants.slice(results.done, results.done + service.batchSize);
+      const response = await annotateBatch(service, batch, input.header, signal);
+      signal.throwIfAborted();
+      results.add(response);
+
+      // The verdict on the assembly is that of the whole list, so its errors are no reason to stop.
+      const doubt = results.ofOtherAssembly === 0 && doubtAbout(results);
+      if (doubt && !this.doubtsWaived && !results.isComplete) {
+        await this.conclude(signal, 'stopped', doubt, 'Continue anyway', () => this.waiveDoubts());
+        return;
+      }
+
+      if (results.rows.length > growthPerUpdate * rowsShown) {
+        this.showResults({keepsTable: Boolean(document.activeElement?.closest('#table'))});
+        rowsShown = results.rows.length;
+      }
+    }
+
+    const doubt = doubtAbout(results);
+    await this.conclude(signal, doubt ? 'doubtful' : 'done', doubt);
+    if (results.ofOtherAssembly === 0 && results.swapped > 0) this.offerEitherOrder(doubt);
+  }
+
+  offerEitherOrder(doubt) {
+    const which = count(this.results.swapped, 'variant');
+    const message = `${doubt} The alleles of ${which} look swapped, as they can be in a GWAS list.`.trim();
+
+    if (!this.service.takesEitherOrder || this.isEitherOrder) show('doubtful', message);
+    else show('doubtful', message, 'Read alleles in either order', () => this.restart({isEitherOrder: true}));
+  }
+
+  // conclude is like show. For variants of another assembly, it adds a button that leads to the menu, or else advice.
+  async conclude(signal, ...status) {
+    const {input, results, service} = this;
+    if (results.ofOtherAssembly === 0) {
+      show(...status);
+      return;
+    }
+
+    await menu.load(service);
+    const mayLift = menu.mayLift(input.variants);
+    const advice = mayLift ? [] : await adviseWithoutLift(menu, service, input.variants);
+    signal.throwIfAborted();
+
+    // The genome's own assembly overrides the verdict.
+    const override = [
+      `They are of ${menu.own || 'this genome'}: annotate those that fit`,
+      () => this.overrideVerdict(),
+    ];
+    show(...status, ...(this.liftFrom ? [] : override));
+    $('job-message').append(' ', ...advice);
+    $('to-assembly').hidden = !mayLift;
+  }
+
+  // changeLinks returns the buttons that lead back to the choices behind the results.
+  changeLinks() {
+    const link = (id, label, act) => [' ', button(label, act, {id, class: 'link'})];
+    const links = this.choice ? link('change-columns', 'Change columns', () => this.chooseColumns()) : [];
+
+    const mayLift = this.liftFrom || menu.mayLift(this.input.variants);
+    if (!mayLift || $('job').dataset.state === 'running') return links;
+    return [...links, ...link('change-assembly', 'Change assembly', focusMenu)];
+  }
+
+  overrideVerdict() {
+    this.restart({stated: menu.own, proposed: ''});
+  }
+
+  waiveDoubts() {
+    this.doubtsWaived = true;
+    this.run();
+  }
+
+  openQuestion() {
+    if (this.awaitsSheet) return 'Which sheet holds the variants?';
+    if (this.question) return this.question;
+    return this.titleDoubt && 'Which assembly are your positions of?';
+  }
+
+  showResults({keepsTable} = {}) {
+    const hasResults = this.results?.done > 0;
+    showProgress(hasResults ? this.results : null, this.openQuestion());
+    if (!hasResults) return;
+
+    if (!this.view) {
+      this.view = new ResultsView(this.results, this.file.name ?? 'variants', this.service, this.text.sheet);
+      $('results').replaceChildren(this.view.element);
+      showForm(this.results.annotated === 0);
+      if (!document.activeElement.matches('#find, #job-action')) heading.focus();
+    }
+
+    this.describe(describeSource(this.results, this.service.upstream), ...this.changeLinks());
+    this.view.update({keepsLength: true, keepsTable});
+  }
+}
+
+function reset() {
+  job?.controller.abort();
+  job = null;
+
+  $('results').replaceChildren();
+  $('encoding-question').replaceChildren();
+  $('source').replaceChildren();
+  showProgress(null);
+  showForm(true);
+}
+
+function start() {
+  showSheets();
+  if (!fileField.files[0] && !textField.value.trim()) {
+    reset();
+    show('failed', 'Choose a file, or paste some variants.');
+    $('job').scrollIntoView({block: 'nearest'});
+    return;
+  }
+
+  begin({file: fileField.files[0] ?? new Blob([textField.value]), stated: menu.stated || menu.proposed});
+}
+
+function begin(settings) {
+  reset();
+
+  const started = new Job(settings);
+  job = started;
+  latestJob = started;
+  started.attempt((signal) => started.prepare(signal));
+
+  if (species) showCommands();
+  moveFocus(heading);
+}
+
+function takeDropped(files) {
+  if (files.length !== 1) {
+    reset();
+    show('failed', 'Drop one file at a time.');
+    return;
+  }
+
+  fileField.files = files;
+  menu.startInput();
+  start();
+}
+
+function setSpecies(chosen) {
+  species = chosen;
+  menu.setSpecies(species);
+  checkDestination();
+}
+
+function changeSpecies(chosen) {
+  setSpecies(chosen);
+  const isAsking = $('job').dataset.state === 'asking' && !job.view;
+
+  if ($('chooser')) {
+    $('genome').textContent = genomeOf(species);
+    latestJob.updateChooser();
+  } else if (isAsking) {
+    // A question about the former species must not be answered for this one.
+    job.restart({stated: '', proposed: ''});
+  } else if ($('input').hidden) {
+    job.offerAssembly();
+  }
+}
+
+function changeAssembly() {
+  menu.show({stated: $('assembly').value});
+
+  if ($('input').hidden) {
+    if ($('chooser')) latestJob.updateChooser();
+    else job.offerAssembly();
+    return;
+  }
+
+  // The page asks about a sheet, names or an upstream server above the open form, so the menu concerns that input.
+  const isAsking = $('job').dataset.state === 'asking' && !job.view && !job.titleDoubt;
+  if (isAsking) job.restart({stated: menu.stated});
+  else menu.isForNextInput = true;
+}
+
+function toggleForm() {
+  const isOpening = $('input').hidden;
+  showForm(isOpening);
+  menu.show(isOpening ? {} : latestJob);
+
+  // The chooser's button names the assembly in the menu.
+  if ($('chooser') && !isOpening) latestJob.updateChooser();
+}
+
+async function tryExample({target: {dataset}}) {
+  await speciesChosen;
+  const {name} = await currentSpecies(dataset.species);
+  if (name !== species.name) {
+    $('species').value = name;
+    $('species').dispatchEvent(new Event('change'));
+  }
+
+  textField.value = dataset.text;
+  fileField.value = '';
+  menu.show();
+  start();
+}
+
+const speciesChosen = chooseSpecies($('species'), changeSpecies).then(setSpecies);
+
+fileField.addEventListener('change', () => {
+  menu.startInput();
+  if (fileField.files.length > 0) start();
+});
+textField.addEventListener('input', () => {
+  menu.startInput();
+  fileField.value = '';
+});
+$('annotate').addEventListener('click', start);
+$('assembly').addEventListener('change', changeAssembly);
+$('to-assembly').addEventListener('click', focusMenu);
+$('example')?.addEventListener('click', tryExample);
+$('new-input').addEventListener('click', toggleForm);
+acceptDrops(takeDropped);
+
+// The browser asks before it discards results.
+addEventListener('beforeunload', (event) => {
+  if (job?.view && !job.view.isSaved) event.preventDefault();
+});

@@ -1,0 +1,43 @@
+// Shows the commands that annotate the chosen file from a terminal.
+import {stemOf} from '../files/file.js';
+import {streamCall} from './service.js';
+import {url} from '../shared/api.js';
+import {$, shellWord} from '../shared/base.js';
+
+// suitsCurl reports whether a job may go through curl. That would send unchosen cells of a table, and would not notice
+// a server that ignores a lift.
+function suitsCurl({preview, sheet, liftFrom, isEitherOrder, isOwnAssembly}) {
+  if (!preview) return false; // it may be a table
+  return !preview.roles && !sheet.name && !liftFrom && !isEitherOrder && !isOwnAssembly;
+}
+
+/** writeCommands fills in the commands for a species, and for the job if there is one. */
+export function writeCommands(species, job, annotatesItself) {
+  const fileName = $('file').files[0]?.name ?? 'in.vcf.gz';
+  const input = shellWord(fileName.replace(/\.xls[xm]$/i, '.csv')); // the commands read no workbook
+
+  // A lift gives VCF only for VCF.
+  const liftFrom = job?.liftFrom;
+  const needsTable = liftFrom && !job.input?.header.columns;
+  const output = (extension) => shellWord(`${stemOf(fileName)}.annotated.${needsTable ? 'tsv' : extension}`);
+
+  const call = streamCall({species: species.name});
+  const switches = Object.keys(call.params).filter((name) => name !== 'species');
+  const flags = switches.sort().map((name) => `--${name}`);
+  if (liftFrom || job?.isOwnAssembly) flags.push('--input-assembly', shellWord(job.stated || liftFrom));
+  if (job?.isEitherOrder) flags.push('--either-order');
+
+  const columns = job?.choice?.roles.flatMap((role, i) => (role ? `${role}=${i + 1}` : []));
+  if (columns) flags.push('--input-columns', columns.join(','));
+
+  $('remote').hidden = !annotatesItself || (job && !suitsCurl(job));
+  const target = new URL(url(call), location);
+
+  $('local-command').textContent =
+    `origin annotate --db data/ --species ${shellWord(species.name)} ${flags.join(' ')} ` +
+    `${input} -o ${output('vcf.gz')}`;
+  $('remote-command').textContent =
+    `gzip -dcf ${input} | awk '!/^##/ || /^##(fileformat|contig|INFO|FILTER|counts-from)=/' | cut -f 1-8 |\n` +
+    `  curl --fail -X POST -T - -H 'Accept: text/x-vcf' -H 'Ensembl-Forward: never' \\\n` +
+    `  ${shellWord(target.href)} -o ${output('vcf')}`;
+}

@@ -1,0 +1,110 @@
+// Shows what surrounds the results of the page Annotate: the heading, the state of the job, and the form.
+import {isLiftable} from './assembly.js';
+import {genomeOf} from './view.js';
+import {$, button, count} from '../shared/base.js';
+
+const action = $('job-action');
+const heading = $('heading');
+const emptyHeading = heading.textContent;
+
+// show sets the state of the job: reading, asking, running, stopped, failed, doubtful or done. Its button does a step.
+export function show(state, message, label, step) {
+  const hadFocus = $('job').contains(document.activeElement);
+
+  $('job').hidden = !message;
+  $('job').dataset.state = state;
+  $('job-message').textContent = message;
+
+  $('to-assembly').hidden = true;
+  $('keep-lines').hidden = true;
+  $('job-answers').replaceChildren();
+  action.hidden = !label;
+  action.textContent = label ?? '';
+  action.classList.toggle('main', /^(?:Continue$|Lift)/.test(label));
+
+  // The second half of a double click would press the button's next step, which is Cancel.
+  action.onclick = ({detail}) => detail > 1 || step();
+  if (hadFocus && !label) heading.focus();
+}
+
+/** ask is like show for a question. Each answer is a label and its step. */
+export function ask(question, answers) {
+  show('asking', question);
+  $('job-answers').append(...answers.map(([label, step]) => button(label, step)));
+}
+
+function headline({isComplete, done, input, annotated, failed, serious}, isRunning) {
+  const progress = `${done.toLocaleString('en')} of ${count(input.variants.length, 'variant')}`;
+  if (!isComplete) return `${isRunning ? 'Annotating' : 'Stopped after'} ${progress}`;
+  if (annotated === 0) return 'No variant could be annotated';
+  if (input.variants.length === 1) return `This variant has ${serious ? 'a' : 'no'} high or moderate impact`;
+
+  const share = `${serious ? serious.toLocaleString('en') : 'None'} of ${count(annotated, 'variant')}`;
+  const failures = failed > 0 ? `; ${count(failed, 'line')} failed` : '';
+  return `${share} ${serious > 1 ? 'have' : 'has'} a high or moderate impact${failures}`;
+}
+
+export function showProgress(results, question = emptyHeading) {
+  const isRunning = Boolean(results) && $('job').dataset.state === 'running';
+  heading.textContent = results ? headline(results, isRunning) : question;
+  heading.ariaBusy = isRunning;
+
+  const progress = $('job-progress');
+  progress.hidden = !results || results.isComplete;
+  progress.value = results ? results.done / results.input.variants.length : 0;
+}
+
+export function showForm(isShown) {
+  $('input').hidden = !isShown;
+  $('genome-fields').hidden = !isShown;
+  $('new-input').ariaExpanded = isShown;
+}
+
+// showMenu shows the species and the assembly without the form, so that they concern the current input.
+export function showMenu() {
+  showForm(false);
+  $('genome-fields').hidden = false;
+}
+
+export function focusMenu() {
+  showMenu();
+  $('assembly').focus();
+}
+
+// doubtAbout says why the results so far look like those of another genome, or of a misread input. Otherwise it
+// returns ''.
+export function doubtAbout(results) {
+  const {species, ofOtherAssembly, swapped, annotated, liftedFrom, input} = results;
+  const genome = liftedFrom || genomeOf(species);
+  if (ofOtherAssembly > 0) {
+    const which = count(ofOtherAssembly, 'variant');
+    return `Not annotated: ${which}, probably of another assembly than ${genome}. The consequences would be wrong.`;
+  }
+  if (annotated > 0 || swapped > 0) return '';
+
+  if (liftedFrom && !input.variants.some(isLiftable)) return 'Variants in this form cannot be lifted.';
+
+  // Wrong columns make all rows fail, just as a wrong genome does.
+  const reading = input.choice ? 'the menu of each column says what it holds' : 'the lines are written correctly';
+  return `Check that these are variants of ${genome}, and that ${reading}.`;
+}
+
+/** acceptDrops calls take with the files that are dropped anywhere on the page. */
+export function acceptDrops(take) {
+  const hasFiles = (event) => event.dataTransfer.types.includes('Files');
+  const highlight = (on) => $('drop').classList.toggle('over', on);
+
+  addEventListener('dragover', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    highlight(true);
+  });
+  addEventListener('dragleave', () => highlight(false));
+
+  addEventListener('drop', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    highlight(false);
+    take(event.dataTransfer.files);
+  });
+}

@@ -1,0 +1,277 @@
+// Writes results as a table and as VCF, in the forms of origin annotate. The VCF is the input with the INFO field CSQ,
+// so it has the columns that were never sent.
+import {isOfOtherAssembly} from './verdict.js';
+import {pacer} from '../files/file.js';
+import {commentOf} from './input.js';
+import {fixedColumns, recordCells} from './line.js';
+import {inputOf} from './results.js';
+import {isBlank, listLines, rowGroups} from './rows.js';
+import {count} from '../shared/base.js';
+import {addedTitles, fileOf, ownFileOf, titleRowsAbove} from '../files/saved-table.js';
+import {padded} from '../files/spreadsheet.js';
+import {cutRow, SEPARATORS} from '../tables/rows.js';
+
+const infoColumn = fixedColumns.length - 1;
+
+const ownField = /^(?:CSQ|VEP_WARNINGS|VEP_WARNING_CODES|VEP_ERROR)(?:=|$)/;
+const ownComment =
+  /^##(?:INFO=<ID=(?:CSQ|VEP_(?:WARNINGS|WARNING_CODES|ERROR|INPUT)),|VEP(?:-command-line|-warning)?=)/;
+
+const escaper = (escapes) => (text) => text.replace(/[\0- ,|;=%]/g, (c) => escapes[c] ?? (c <= ' ' ? '_' : c));
+const escapeCSQ = escaper({',': '&', '|': '&', ';': '%3B', '=': '%3D'});
+const escapeInfo = escaper({',': '%2C', '%': '%25', ';': '%3B', '=': '%3D'});
+
+const part = (lines) => new Blob([lines.join('\n'), lines.length > 0 ? '\n' : '']);
+
+const siteTitles = ['LINE', 'INPUT', 'CHROM', 'POS', 'ID', 'REF', 'ALT'];
+const titlesOf = ({fields}) => [...siteTitles, ...fields, 'WARNING_CODES', 'WARNINGS', 'ERROR'];
+
+function cellsOf({resultOf, rows}, row) {
+  const result = resultOf[row];
+  const {variant, site, codes, warnings, error} = result;
+  return [String(variant.line), inputOf(result), ...`${site}\t${rows[row]}`.split('\t'), codes, warnings, error];
+}
+
+/** tableFile returns the shown rows of some entries. If results are missing, its last row says so. */
+export function tableFile(selection, entries, options) {
+  // More results may arrive while the rows are written.
+  const {results} = selection;
+  const {done, isComplete, input} = results;
+  const total = count(input.variants.length, 'variant');
+
+  function* rows() {
+    yield titlesOf(results);
+    for (const entry of entries) for (const row of selection.rowsOf(entry).shown) yield cellsOf(results, row);
+    if (!isComplete) yield ['ERROR', '', `This file is incomplete: it covers ${done.toLocaleString('en')} of ${total}`];
+  }
+  return fileOf(rows(), options);
+}
+
+// ownTable returns the titles, the width and the groups of rows of a table, or of the lines that were read as a list.
+async function ownTable(input) {
+  if (input.choice) return {...input.choice.table, width: input.width, groups: rowGroups(input)};
+
+  const {titles, titleLine, lines: headerLines} = input.header;
+  const separator = input.isSheet ? '\t' : [...SEPARATORS].find((mark) => titles.includes(mark));
+  const cut = (text, line) => cutRow(text, separator, line, Infinity);
+  const header = titles && cut(titles, titleLine);
+
+  const isComment = ({text, cells}) => commentOf(text) && (text === titles || cells.length !== header.cells?.length);
+  async function* groups() {
+    let number = 0;
+    for await (const lines of listLines(input)) {
+      const rows = lines.map((text) => cut(text, ++number));
+      yield rows.filter((row) => row.line > headerLines && !isBlank(row.text) && !isComment(row));
+    }
+  }
+
+  let width = header ? header.width : 0;
+  for await (const rows of groups()) for (const row of rows) width = Math.max(width, row.width);
+  return {header, above: [], shift: 0, width, groups: groups()};
+}
+
+/** appendedFile returns each row of the user's table with its most severe result. The results must be complete. */
+export async function appendedFile(results, options) {
+  const {input, entries, resultOf} = results;
+  const {header, above, separator, shift, width, groups} = await ownTable(input);
+  const titles = addedTitles('vep', titlesOf(results), header?.cells ?? []);
+  const titleRows = header ? [...titleRowsAbove(above, header, separator), header] : [{line: 0, untrimmed: []}];
+  const worstRows = new Map(entries.map(({worstRow}) => [resultOf[worstRow].variant.line, worstRow]));
+
+  function addedTo(row) {
+    const {line, text} = row;
+    if (worstRows.has(line)) return cellsOf(results, worstRows.get(line));
+
+    const isComment = input.choice?.isCommentedOut(row) ?? commentOf(text);
+    return [...padded([String(line)], titles.length - 1), isComment ? '' : 'This row has no alternative allele'];
+  }
+
+  async function* rows() {
+    for (const {line, untrimmed} of titleRows) yield {line, own: untrimmed, added: titles, shift};
+    for await (const group of groups) {
+      for (const row of group) yield {line: row.line, own: row.untrimmed, added: addedTo(row)};
+    }
+  }
+  return ownFileOf(rows(), width, options);
+}
+
+function csqEntry(row, fields) {
+  const values = row.split('\t').map((cell, i) => {
+    const isEmpty = cell === '' || (cell === '-' && fields[i] !== 'Allele');
+    if (isEmpty) return '';
+
+    const isNumbering = fields[i] === 'EXON' || fields[i] === 'INTRON';
+    return escapeCSQ(isNumbering ? cell.replace(' of ', '/') : cell);
+  });
+  return values.join('|');
+}
+
+// annotation returns the INFO fields that a result adds.
+function annotation(results, {firstRow, endRow, codes, warnings, error}) {
+  const rows = results.rows.slice(firstRow, endRow).filter((row) => row.trim());
+  const info = rows.length > 0 ? [`CSQ=${rows.map((row) => csqEntry(row, results.fields)).join(',')}`] : [];
+  if (codes) info.push(`VEP_WARNING_CODES=${codes}`, `VEP_WARNINGS=${warnings.split(' | ').map(escapeInfo).join(',')}`);
+  if (error) info.push(`VEP_ERROR=${escapeInfo(error)}`);
+  return info;
+}
+
+function annotatedRecord(cells, added) {
+  while (cells.length < fixedColumns.length) cells.push('.');
+
+  const kept = cells[infoColumn].split(';').filter((field) => field && field !== '.' && !ownField.test(field));
+  cells[infoColumn] = [...kept, ...added].join(';') || '.';
+  return cells.join('\t');
+}
+
+// generatedCells returns a record for a line that was not VCF.
+function generatedCells(result, samples) {
+  const [sequence, start, id, ref, alt] = result.site.split('\t');
+  const info = [`VEP_INPUT=${escapeInfo(inputOf(result))}`];
+
+  // The record of a structural variant starts one base before the interval of the input.
+  const interval = RegExp(`(?<!\\d)${Number(start) + 1}\\D+(\\d+)`).exec(inputOf(result).replaceAll(',', ''));
+  const extent = result.variant.sent.split('\t')[infoColumn];
+  if (result.variant.site && extent?.includes('=')) info.unshift(extent);
+  else if (alt.startsWith('<') && interval) info.unshift(`END=${interval[1]}`);
+
+  const site = [sequence || '.', start || '0', id.replace(/[\s;]/g, '_') || '.', ref || 'N', alt || '.'];
+  const genotypes = samples > 0 ? ['GT', ...Array(samples).fill('.')] : [];
+  return [...site, '.', '.', info.join(';'), ...genotypes];
+}
+
+const declaration = (kind, id, number, type, description) =>
+  `##${kind}=<ID=${id},Number=${number},Type=${type},Description="${description}">`;
+
+// missingDeclarations declares what the records of a list use.
+function missingDeclarations(results, samples) {
+  const sequences = new Set(results.list.map(({site}) => site.split('\t', 1)[0] || '.'));
+  const lines = [...sequences].map((name) => `##contig=<ID=${name}>`);
+
+  lines.push(declaration('INFO', 'END', 1, 'Integer', 'Last base of a structural variant'));
+  if (samples > 0) lines.push(declaration('FORMAT', 'GT', 1, 'String', 'Genotype'));
+
+  const {comments} = results.input.header;
+  return lines.filter((line) => !comments.some((comment) => comment.startsWith(line.split(/[,>]/, 1)[0])));
+}
+
+function headerLines(results, samples) {
+  const {comments, columns} = results.input.header;
+  const isFormat = (line) => line.startsWith('##fileformat=VCF');
+  const kept = comments
+    .filter((line) => !isFormat(line) && !ownComment.test(line))
+    .map((line) => (/^##.*=/.test(line) ? line : `##comment=${line.replace(/^#+\s*/, '')}`));
+
+  const {name, assembly = ''} = results.species;
+  const data = results.sample ? ' data="sample genome with invented sequences"' : '';
+  const source = `##VEP="mirrornet" species="${name}" assembly="${assembly}" release="${results.release ?? ''}"${data}`;
+  const warnings = results.problems.get('other_assembly')?.examples.slice(0, 1) ?? [];
+  const sampleNames = Array.from({length: samples}, (_, i) => `SAMPLE${i + 1}`);
+
+  // Readers find the names of the fields by VEP's wording.
+  const format = `Consequence annotations from Ensembl VEP. Format: ${results.fields.join('|')}`;
+  return [
+    comments.find(isFormat) ?? '##fileformat=VCFv4.2',
+    ...kept,
+    ...(columns ? [] : missingDeclarations(results, samples)),
+    ...(results.source ?? [source]),
+    ...warnings.map(({sentence}) => `##VEP-warning=${sentence}`),
+    declaration('INFO', 'CSQ', '.', 'String', format),
+    declaration('INFO', 'VEP_WARNING_CODES', '.', 'String', 'The code of each warning'),
+    declaration('INFO', 'VEP_WARNINGS', '.', 'String', 'Why the annotation may not be what was asked for'),
+    declaration('INFO', 'VEP_ERROR', 1, 'String', 'Why the line is not annotated'),
+    declaration('INFO', 'VEP_INPUT', 1, 'String', 'The input of a line that was not VCF'),
+    (
+      columns?.slice(0, vcfWidth(results.input, samples)) ?? [
+        ...fixedColumns,
+        ...(samples > 0 ? ['FORMAT', ...sampleNames] : []),
+      ]
+    ).join('\t'),
+  ];
+}
+
+const samplesIn = (cells) => Math.max(cells.length - fixedColumns.length - 1, 0);
+
+// genotypesIn counts the samples of a sheet's record. The columns after them are the user's, which VCF cannot hold.
+function genotypesIn(cells) {
+  const [format = '', ...others] = cells.slice(fixedColumns.length);
+  if (!/^GT\b/.test(format)) return 0;
+  return [...others, ''].findIndex((cell) => !/^(?:[\d.]+[/|:]|[01.]$)/.test(cell));
+}
+
+function vcfWidth({isSheet}, samples) {
+  if (!isSheet) return Infinity;
+  return fixedColumns.length + (samples > 0 ? 1 + samples : 0);
+}
+
+// countSamples returns the number of samples by the header, or else by the first record.
+async function countSamples(input) {
+  if (input.header.columns && !input.isSheet) return samplesIn(input.header.columns);
+
+  const first = input.variants.find(({site}) => site);
+  if (!first || input.choice) return 0;
+
+  const countIn = input.isSheet ? genotypesIn : samplesIn;
+  let before = first.line - 1;
+  for await (const lines of listLines(input)) {
+    if (before < lines.length) return countIn(recordCells(lines[before], input.header));
+    before -= lines.length;
+  }
+}
+
+// liftedAnnotations asks the server for the INFO fields of each variant. They cannot be made from the table: where the
+// lift changes the strand, the table has the new allele, but CSQ must have the record's.
+async function liftedAnnotations({input, release}, service) {
+  const byVariant = new Map();
+
+  for (let at = 0; at < input.variants.length; at += service.batchSize) {
+    const batch = input.variants.slice(at, at + service.batchSize);
+    const response = await service.annotateRecords(batch, input.header);
+    if (response.release !== release) throw new Error("The server's data has changed. Start again with New input.");
+
+    for (const [i, record] of response.records.entries()) {
+      const info = record.split('\t')[infoColumn].split(';');
+      const added = info.filter((field) => ownField.test(field));
+      byVariant.set(batch[i], added);
+    }
+  }
+  return byVariant;
+}
+
+/** vcfFile returns the whole input as annotated VCF. The results must be complete. */
+export async function vcfFile(results, service) {
+  const {input, list} = results;
+  const samples = await countSamples(input);
+  const lifted = results.liftedFrom && (await liftedAnnotations(results, service));
+
+  // Only the page has the verdict on the whole list.
+  const infoOf = (result) =>
+    lifted && !isOfOtherAssembly(result) ? lifted.get(result.variant) : annotation(results, result);
+  let next = 0;
+
+  function records(line, number) {
+    if (number <= input.header.lines) return [];
+
+    const comment = !input.choice && commentOf(line);
+    if (comment) return input.header.columns ? [comment] : [];
+
+    const own = [];
+    while (list[next]?.variant.line === number) own.push(list[next++]);
+
+    const cells = !input.choice && recordCells(line, input.header);
+    if (cells) return [annotatedRecord(cells.slice(0, vcfWidth(input, samples)), own.length > 0 ? infoOf(own[0]) : [])];
+    return own.map((result) => annotatedRecord(generatedCells(result, samples), infoOf(result)));
+  }
+
+  const parts = [part(headerLines(results, samples))];
+  const pace = pacer();
+  const linesPerPart = 200;
+  let number = 0;
+
+  for await (const lines of listLines(input)) {
+    for (let at = 0; at < lines.length; at += linesPerPart) {
+      parts.push(part(lines.slice(at, at + linesPerPart).flatMap((line) => records(line, ++number))));
+      await pace();
+    }
+  }
+  return new Blob(parts, {type: 'text/x-vcf'});
+}

@@ -1,0 +1,91 @@
+// Writes the tables that Annotate and Tables save. This module does not use the DOM.
+//
+// The options are format ('xlsx', 'tsv' or 'csv'), the guard of a text, a signal, and the sheet of workbook.js if the
+// user's table is from a workbook.
+import {pacer} from './file.js';
+import {padded} from './spreadsheet.js';
+import {workbookOf} from './workbook-write.js';
+
+const linesPerPart = 2000;
+
+async function* paced(rows, signal) {
+  const pace = pacer(signal);
+  for await (const row of rows) {
+    yield row;
+    await pace();
+  }
+}
+
+/** fileOf resolves to a Blob, given an iterable of lists of cells. */
+export async function fileOf(rows, {format, guard, signal}, sheet) {
+  if (format === 'xlsx') return workbookOf(paced(rows, signal), sheet);
+
+  const parts = [];
+  let lines = [];
+  for await (const cells of paced(rows, signal)) {
+    lines.push(guard.line(cells, format === 'csv' ? ',' : '\t'));
+    if (lines.length < linesPerPart) continue;
+
+    parts.push(new Blob([lines.join('')]));
+    lines = [];
+  }
+  return new Blob([...parts, lines.join('')]);
+}
+
+/** titleRowsAbove returns those rows above a header that name groups of its columns. A caption fills only the first. */
+export function titleRowsAbove(above, header, separator) {
+  const second = header.cells.findIndex(Boolean) + 1;
+  const hasTitles = ({cells}) => cells.length >= header.width && cells.slice(second, header.width).some(Boolean);
+  return separator === ' ' ? [] : above.filter(hasTitles);
+}
+
+/** addedTitles puts a prefix before some names. If the user's table has such a title, the prefix gets a number. */
+export function addedTitles(prefix, names, own, number = 1) {
+  const titles = names.map((name) => `${prefix}${number > 1 ? number : ''}_${name}`);
+  return titles.some((title) => own.includes(title)) ? addedTitles(prefix, names, own, number + 1) : titles;
+}
+
+async function* joined(rows, width) {
+  for await (const {own, added, shift = 0} of rows)
+    yield [...padded([], shift), ...padded(own, width - shift), ...added];
+}
+
+// besideSheet yields each row of a sheet, also one that was not read. Text has no captions, and no empty rows.
+async function* besideSheet(rows, sheet, width, isText) {
+  let next = 0;
+  let addedWidth = 0; // none above the titles
+
+  function* take(added, shift = 0) {
+    const {cells, isHidden} = sheet.rows[next++];
+    const own = padded([...padded([], shift), ...(isText ? cells.map(sheet.plainText) : cells)], width);
+    const isOmitted = isText && (addedWidth === 0 || cells.length === 0);
+    if (!isOmitted) yield Object.assign([...own, ...padded(added, addedWidth)], {isHidden});
+  }
+
+  for await (const {line, added, shift} of rows) {
+    while (sheet.rows[next]?.lastLine < line) yield* take([]);
+    addedWidth = added.length;
+
+    if (line > (sheet.rows[next - 1]?.lastLine ?? 0)) {
+      yield* take(added, shift);
+      continue;
+    }
+
+    // These are titles that the sheet lacks, or the results of a cell's further line. They move the rows below.
+    sheet.merges.length = 0;
+    yield [...padded([], width), ...added];
+  }
+
+  while (next < sheet.rows.length) yield* take([]);
+}
+
+/**
+ * ownFileOf is like fileOf for rows {line, own, added, shift}: the line in the user's text, its cells, and ours. shift
+ * is 1 for titles that lack a cell above R's names of rows.
+ */
+export function ownFileOf(rows, width, options) {
+  if (!options.sheet) return fileOf(joined(rows, width), options);
+
+  const sheet = {...options.sheet, merges: [...options.sheet.merges]};
+  return fileOf(besideSheet(rows, sheet, Math.max(width, sheet.width), options.format !== 'xlsx'), options, sheet);
+}
