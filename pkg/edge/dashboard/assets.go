@@ -136,9 +136,7 @@ func (a *assets) imports(scripts []string) []string {
 			}
 		}
 	}
-
-	// In this order the links of one folder stand together, so the page compresses better.
-	return slices.Sorted(slices.Values(all[len(scripts):]))
+	return all[len(scripts):]
 }
 
 // url returns the URL of an asset. An error means that a template names a missing file.

@@ -149,7 +149,7 @@ func TestNetworkPageSize(t *testing.T) {
 	t.Logf("%d bytes of HTML, %d with its assets", w.Body.Len(), total)
 }
 
-// network-projection.js agrees with worldmap.At.
+// network/projection.js agrees with worldmap.At.
 func TestProjectionOfScript(t *testing.T) {
 	program, err := exec.LookPath("node")
 	if err != nil {

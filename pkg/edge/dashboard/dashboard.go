@@ -19,7 +19,6 @@ package dashboard
 
 import (
 	"bytes"
-	"compress/gzip"
 	"context"
 	_ "embed"
 	"fmt"
@@ -71,7 +70,7 @@ func New() (*Pages, error) {
 	}
 
 	p := &Pages{templates: t, slots: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
-	p.zippers.New = func() any { return newZipper(gzip.BestSpeed) }
+	p.zippers.New = func() any { return newZipper(pageLevel) }
 	p.buffers.New = func() any { return new(bytes.Buffer) }
 	return p, nil
 }

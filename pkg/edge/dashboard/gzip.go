@@ -16,6 +16,9 @@ func (p *Pages) zip(b []byte) (out bytes.Buffer) {
 }
 
 // newZipper returns a gzip writer. It panics if level is invalid.
+// pageLevel is a fast level of gzip, because a page is compressed for each request.
+const pageLevel = 2
+
 func newZipper(level int) *gzip.Writer {
 	z, err := gzip.NewWriterLevel(nil, level)
 	if err != nil {

@@ -21,6 +21,7 @@ function changedBases(...alleles) {
   return [lost, gained];
 }
 
+/** @type {(change: string[], other: string[]) => boolean} */
 function sameIndel([lost, gained], [otherLost, otherGained]) {
   const hasSameLengths = lost.length === otherLost.length && gained.length === otherGained.length;
   if (lost.length === gained.length || !hasSameLengths) return false;

@@ -1,4 +1,4 @@
-// The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
+// The page that annotates a file or a pasted list. This module runs the job; annotate/view.js shows its results.
 import {assembliesIn, otherAssemblyIn, titleOfInput} from './assembly.js';
 import {showChooser} from './chooser.js';
 import {findCounting, statedCounting} from './colons.js';

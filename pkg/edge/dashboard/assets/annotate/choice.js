@@ -57,7 +57,7 @@ export function cutTyped(text, separator, line) {
   return row;
 }
 
-/** Choice has a role, or none, for each column of a table from annotate-preview.js. */
+/** Choice has a role, or none, for each column of a table from annotate/preview.js. */
 export class Choice {
   at = {}; // the first column of each role
   all = {variant: [], gene: [], transcript: []}; // the columns of the roles that may repeat

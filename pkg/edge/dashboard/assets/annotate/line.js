@@ -2,7 +2,7 @@
 //
 // Of a VCF record, only the position, the alleles and the extent of a structural variant are sent. Of another line,
 // only the cells that state a variant are sent, because the others may name a patient. If those cells are in no known
-// notation, annotate-consent.js asks the visitor.
+// notation, annotate/consent.js asks the visitor.
 import {cutRow} from '../tables/rows.js';
 
 export const fixedColumns = ['#CHROM', 'POS', 'ID', 'REF', 'ALT', 'QUAL', 'FILTER', 'INFO'];

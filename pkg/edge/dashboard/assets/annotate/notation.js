@@ -1,7 +1,7 @@
 // Tells a variant in a known notation from a text that only resembles one.
 import {hasPositionAndAlleles, knownID, proteinChange, withPlainSigns} from './line.js';
 
-// Unlike the loose patterns of annotate-line.js, these fit no usual name of a sample.
+// Unlike the loose patterns of annotate/line.js, these fit no usual name of a sample.
 const placeNotations = [
   /\d[ :_-]{1,3}[ACGTN]*[ :_/-]{1,3}[ACGTN*,/-]+(?: |$)/i, // a position and two alleles
   /\d[ :_(-]{0,3}[ACGTN-]+ ?> ?[ACGTN-]/i, // a substitution

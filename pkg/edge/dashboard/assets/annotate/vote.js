@@ -12,6 +12,7 @@ const eitherOf = ({ref, alt}) => [0, 1].filter((from) => ref.includes(from) || a
 // votesOf returns how many names fit only if they count from 0, and from 1.
 const votesOf = (fits) => [0, 1].map((from) => fits.filter((list) => list.length === 1 && list[0] === from).length);
 
+/** @type {(byRef: number[], byEither: number[], misfits: number, names: number) => boolean} */
 function showsTwoLists([zero, one], byEither, misfits, names) {
   const minority = Math.min(zero, one);
   if (4 * minority < zero + one || minority < 4 * misfits) return false;

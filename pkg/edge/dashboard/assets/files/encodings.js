@@ -38,7 +38,7 @@ export function askForEncoding(blob, sample, accept) {
     preview.textContent = excerpts.slice(0, 4).join('\n');
     confirm.disabled = text.includes('\ufffd');
   };
-  menu.onchange();
+  menu.onchange(null);
 
   $('encoding-question').replaceChildren(
     el('p', {}, 'This file is not UTF-8. Choose the encoding in which these lines look right.'),

@@ -1,4 +1,5 @@
-// Reads the sheets of an .xlsx workbook as text with tabs, and keeps their cells for saving. This module does not use the DOM.
+// Reads the sheets of an .xlsx workbook as text with tabs, and keeps their cells for saving.
+// This module does not use the DOM.
 import {cutLines, mostBytes, pacer} from './file.js';
 import {mostColumns, mostRows, printsAsNumber, quoted} from './spreadsheet.js';
 import {builtInFormat, dateWriter, daysOf} from './workbook-dates.js';

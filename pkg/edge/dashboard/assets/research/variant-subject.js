@@ -14,7 +14,7 @@ export const subject = isOwn ? fragmentSubject('variant') : subjectOf('variant')
 export const variantLink = (species, variant) =>
   isOwn ? ownVariantLink(species, variant) : pageLink({variant, species: species.name});
 
-let service; // of annotate-service.js
+let service; // of annotate/service.js
 let hasAgreed = false;
 
 /** question resolves to the nodes that ask for consent, or to null if the page may send. Their button reruns p. */

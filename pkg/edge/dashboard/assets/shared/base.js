@@ -1,5 +1,10 @@
 // Behaviour and helpers that all pages share.
 
+/**
+ * @typedef {Pick<HTMLInputElement, 'value' | 'checked' | 'disabled' | 'files' | 'placeholder' | 'select'>} Field
+ * @typedef {Pick<HTMLSelectElement, 'options' | 'selectedOptions'> & Pick<HTMLDetailsElement, 'open'>} Menu
+ * @type {(id: string) => HTMLElement & Partial<Field & Menu>}
+ */
 export const $ = (id) => document.getElementById(id);
 
 // A menu closes on Escape, and when a click or the focus goes elsewhere.
@@ -103,7 +108,11 @@ export function count(n, singular, plural = `${singular}s`) {
   return `${n.toLocaleString('en')} ${n === 1 ? singular : plural}`;
 }
 
-/** el creates an element: el('p', {class: 'soft'}, 'text', other). */
+/**
+ * el creates an element: el('p', {class: 'soft'}, 'text', other).
+ * @template {keyof HTMLElementTagNameMap} Name
+ * @param {Name} name
+ */
 export function el(name, attributes = {}, ...children) {
   const e = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) {

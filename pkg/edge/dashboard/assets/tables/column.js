@@ -1,4 +1,4 @@
-// Proposes the column of the IDs in a Table of tables-layout.js, as column.go of pkg/protocol/idlist does
+// Proposes the column of the IDs in a Table of tables/layout.js, as column.go of pkg/protocol/idlist does
 // under the same names. In the examples, a slash ends a line.
 import {isColumnName} from '../shared/heading.js';
 import words from '../shared/id-titles.js';
