@@ -15,6 +15,11 @@ import (
 var (
 	// systematicName also matches AT1G01010 and YAL001C.
 	systematicName = regexp.MustCompile(`^\S*\d{3}\S*$`)
+	// otherSubject matches the titles of names that look systematic, but name no genes, as S001 and rs113488022 do.
+	otherSubject = regexp.MustCompile(`(?i)sample|patient|subject|individual|donor|case|barcode|cell|strain|clone|` +
+		`drug|compound|disease|phenotype|pathway|variant|mutation|snp|rsid|chr|position|peak`)
+	// ncbiTitle matches the titles under which integers are surely IDs.
+	ncbiTitle = regexp.MustCompile(`(?i)entrez|ncbi|gene.?id`)
 	// vagueTitle may also stand above numbers of rows.
 	vagueTitle = regexp.MustCompile(`(?i)^\W*` + idtitles.Words.VagueTitles.Pattern() + `s?$`)
 )
@@ -52,21 +57,40 @@ func (t *table) guess() (int, error) {
 		return 0, t.refuse("The text may be a table, or a list with several IDs on each line")
 	}
 
-	place := slices.IndexFunc(candidates, t.hasIDTitle)
-	titled := candidates[max(place, 0)]
-	values := valuesOf(t.body, first)
-
-	isRowNames := t.title(first) == ""
-	isSame := slices.Equal(values, valuesOf(t.body, titled))
-	isSystematic := count(values, systematicName.MatchString) == len(values)
-
-	switch {
-	case isRowNames && (isSame || !isSystematic): // R makes the names of rows unique, so a second CCL2 becomes CCL21
-		return titled, nil
-	case isSame || isSystematic:
+	titled := slices.DeleteFunc(candidates, func(column int) bool { return !t.hasIDTitle(column) })
+	if len(titled) == 0 || titled[0] == first {
 		return first, nil
 	}
-	return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, titled+1))
+	return t.guessBesideTitled(first, titled)
+}
+
+// guessBesideTitled decides between the first candidate and later ones that have the title of IDs.
+func (t *table) guessBesideTitled(first int, titled []int) (int, error) {
+	values := valuesOf(t.body, first)
+	isSystematic := count(values, systematicName.MatchString) == len(values)
+	hasStableIDs := isSystematic && !otherSubject.MatchString(t.title(first))
+
+	// R makes the names of rows unique, so a second CCL2 becomes CCL21. A column that repeats them is the original.
+	isRowNames := t.title(first) == ""
+	isSame := slices.Equal(values, valuesOf(t.body, titled[0]))
+	if isRowNames && (isSame || !hasStableIDs) {
+		return titled[0], nil
+	}
+
+	// Symbols beside stable IDs may be missing or outdated: ,baseMean,symbol / ENSG00000100312,2.5,NA
+	if hasStableIDs {
+		return first, nil
+	}
+
+	// ID and Name may belong to the first column, so any other title is the better sign: Drug,Name,Gene
+	plain := slices.IndexFunc(titled, func(column int) bool { return !vagueTitle.MatchString(t.title(column)) })
+	best := titled[max(plain, 0)]
+
+	// Counts would find unrelated genes of NCBI Gene: Sample,Genes / liver,673
+	if t.kind(best) == integer && !ncbiTitle.MatchString(t.title(best)) {
+		return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, best+1))
+	}
+	return best, nil
 }
 
 // candidates returns the columns that may hold IDs.
