@@ -119,6 +119,7 @@ var adviceCases = []adviceCase{
 	{name: "mart's bands", covers: "NoCoreTables", before: loadGTF + " --release 115", get: martQuery("band"),
 		says: "another assembly than the loaded GRCh38", gives: "q"},
 	{name: "mart's descriptions", covers: "NoDescriptions", before: loadGTF, get: martQuery("description"),
+		says:   "origin load --descriptions DESCRIPTIONS --species homo_sapiens --db data/",
 		values: map[string]string{"DESCRIPTIONS": "$FILES/genes.gff3"}, gives: "a kinase"},
 	{name: "mart's sequences", covers: "NoDNA", get: martQuery("peptide", "ensembl_gene_id"), gives: "ENSG00000157764",
 		before: "cp -r $FILES/site/pub/release-115/mysql/homo_sapiens_core_115_38 . && rm */dna.txt && " +

@@ -24,12 +24,15 @@ type AddConfig struct {
 	Variants []string
 	// Xrefs are tables as in [GenomeConfig]. All loaded cross-references stay.
 	Xrefs []string
+	// Descriptions is a GFF3 file as in [GenomeConfig], for a genome from annotation files. A gene that it does not
+	// describe keeps its description.
+	Descriptions string
 	// Chains replace the species' chains from assemblies of the same names. Its other chains stay.
 	Chains []ChainFile
 	// Homologies replace the earlier files of the same species and collection. The others stay.
 	Homologies []HomologyFile
 
-	// CheckDisk, if not nil, gets the estimate before variants or cross-references are read. Its error ends the load.
+	// CheckDisk, if not nil, gets the estimate before the large files are read. Its error ends the load.
 	CheckDisk func(Disk) error
 	// Progress, if not nil, is called periodically from the goroutine of Add.
 	Progress func(Progress)
@@ -40,6 +43,7 @@ type AddReport struct {
 	Species      string           `json:"species,omitempty"` // empty if only homologies were added, without a species
 	Assembly     string           `json:"assembly,omitempty"`
 	Xrefs        int              `json:"xref_rows,omitempty"`
+	Descriptions int              `json:"descriptions,omitempty"` // the genes that the file describes
 	Variants     *VariantReport   `json:"variants,omitempty"`
 	KeptVariants []string         `json:"earlier_variant_files,omitempty"` // the names of the VCF files that stay
 	Chains       []ChainReport    `json:"chains,omitempty"`
@@ -49,7 +53,8 @@ type AddReport struct {
 
 // Add adds files to a loaded species, and changes nothing else. If it fails or ctx is done, c.DB is unchanged.
 func Add(ctx context.Context, c AddConfig) (report AddReport, err error) {
-	if c.DB == "" || len(c.Variants)+len(c.Xrefs)+len(c.Chains)+len(c.Homologies) == 0 {
+	hasFiles := c.Descriptions != "" || len(c.Variants)+len(c.Xrefs)+len(c.Chains)+len(c.Homologies) > 0
+	if c.DB == "" || !hasFiles {
 		return report, errors.New("both DB (the loaded data) and a file to add are needed")
 	}
 	if _, err := os.Stat(c.DB); err != nil {
@@ -86,7 +91,7 @@ func newAddition(c AddConfig) *addition {
 	return &addition{genomeLoader: &genomeLoader{
 		loader: newLoader(Config{DB: c.DB, Progress: c.Progress}),
 		config: GenomeConfig{DB: c.DB, Species: c.Species, MoreVariants: c.Variants, MoreXrefs: c.Xrefs,
-			Chains: c.Chains, Homologies: c.Homologies},
+			Descriptions: c.Descriptions, Chains: c.Chains, Homologies: c.Homologies},
 	}}
 }
 
@@ -112,7 +117,7 @@ func (a *addition) writeAll(ctx context.Context, checkDisk func(Disk) error) (al
 	if err := a.findSpecies(); err != nil {
 		return nil, err
 	}
-	if checkDisk != nil && a.hasVariantsOrXrefs() {
+	if checkDisk != nil && a.needsGenes() {
 		if err := a.checkSpace(ctx, checkDisk); err != nil {
 			return nil, err
 		}
@@ -124,7 +129,7 @@ func (a *addition) writeAll(ctx context.Context, checkDisk func(Disk) error) (al
 		}
 	}
 
-	steps := []func(context.Context) ([]Loaded, error){a.addChains, a.addHomologies, a.addXrefs, a.addVariants}
+	steps := []func(context.Context) ([]Loaded, error){a.addChains, a.addHomologies, a.extendCore, a.addVariants}
 	for _, add := range steps {
 		a.progress.Database = ""
 
@@ -148,12 +153,11 @@ func (a *addition) publish(ctx context.Context, loaded []Loaded) error {
 	return a.partial.finish(ctx, loaded, a.note)
 }
 
-func (a *addition) hasVariantsOrXrefs() bool {
-	return len(a.config.variantFiles()) > 0 || len(a.config.xrefFiles()) > 0
-}
+// needsGenes reports whether a file refers to the species' genes or sequences, and rewrites one of its databases.
+func (a *addition) needsGenes() bool { return len(a.config.variantFiles()) > 0 || a.extendsCore() }
 
 func (a *addition) findSpecies() (err error) {
-	onlyHomologies := !a.hasVariantsOrXrefs() && len(a.chains) == 0 // their files name the species
+	onlyHomologies := !a.needsGenes() && len(a.chains) == 0 // their files name the species
 	if onlyHomologies && a.config.Species == "" {
 		return nil
 	}
@@ -164,8 +168,12 @@ func (a *addition) findSpecies() (err error) {
 	}
 
 	core := a.species.Core()
-	if a.hasVariantsOrXrefs() && slices.Contains(a.earlier.Incomplete(), core) { // a further group would drop them
+	if a.needsGenes() && slices.Contains(a.earlier.Incomplete(), core) { // a further group would drop them
 		return fmt.Errorf("files cannot be added while %s", describeIncomplete(core, a.config.DB))
+	}
+	if a.config.Descriptions != "" && !core.FromAnnotation() {
+		return fmt.Errorf("%s is from Ensembl's dump, which has its own descriptions: leave out --descriptions",
+			a.species.Name)
 	}
 	return a.checkNoVariationDump()
 }
@@ -210,7 +218,7 @@ func (a *addition) fileOf(db *genomedb.Database) string {
 	return ""
 }
 
-// checkSpace gives check the disk space for the variants and the cross-references.
+// checkSpace gives check the disk space for the variants and the new core database.
 func (a *addition) checkSpace(ctx context.Context, check func(Disk) error) error {
 	e := genomeEstimate{compact: a.compact}
 	vcfs, tables := a.config.variantFiles(), a.config.xrefFiles()
@@ -223,7 +231,7 @@ func (a *addition) checkSpace(ctx context.Context, check func(Disk) error) error
 	}
 
 	// A database is written anew beside its earlier version.
-	if len(tables) > 0 {
+	if a.extendsCore() {
 		size, err := a.rewrittenBytes(ctx, a.species.Core())
 		if err != nil {
 			return err
@@ -269,6 +277,7 @@ func (a *addition) rewrittenBytes(ctx context.Context, db *genomedb.Database) (s
 func (a *addition) summary() AddReport {
 	r := AddReport{
 		Xrefs:        a.xrefRows(),
+		Descriptions: a.described,
 		Variants:     a.variants,
 		KeptVariants: a.keptVariants,
 		Chains:       a.chainReports,

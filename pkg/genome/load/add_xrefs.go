@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"mirrornet/pkg/genome/format/gff"
 	"mirrornet/pkg/genome/format/mysqldump"
 	"mirrornet/pkg/genome/format/packeddna"
 	"mirrornet/pkg/genome/format/sqlitefile"
@@ -13,9 +14,14 @@ import (
 	"mirrornet/pkg/genome/load/coredb"
 )
 
-// addXrefs writes the core database of a loaded species again with further cross-references, if there are tables.
-func (a *addition) addXrefs(ctx context.Context) (loaded []Loaded, err error) {
-	if len(a.config.xrefFiles()) == 0 {
+// extendsCore reports whether the core database gets cross-references or descriptions.
+func (a *addition) extendsCore() bool {
+	return len(a.config.xrefFiles()) > 0 || a.config.Descriptions != ""
+}
+
+// extendCore writes the core database of a loaded species again, if it gets a file.
+func (a *addition) extendCore(ctx context.Context) (loaded []Loaded, err error) {
+	if !a.extendsCore() {
 		return nil, nil
 	}
 	core := a.species.Core()
@@ -57,13 +63,15 @@ func (a *addition) addXrefs(ctx context.Context) (loaded []Loaded, err error) {
 	return loaded, nil
 }
 
-// writeExtended writes the stored tables with the further cross-references.
+// writeExtended writes the stored tables with the further cross-references and descriptions.
 func (a *addition) writeExtended(ctx context.Context, core *genomedb.Database, stored []coredb.StoredTable) error {
 	if core.FromAnnotation() {
-		tables, meta, err := a.core.Extend(ctx, core, stored)
+		describe := func(genes []*gff.Gene) error { return a.readDescriptions(ctx, genes) }
+		tables, meta, err := a.core.Extend(ctx, core, stored, describe)
 		if err != nil {
 			return err
 		}
+
 		return a.writeCoreTables(ctx, core.Name, tables, meta)
 	}
 

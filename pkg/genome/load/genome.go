@@ -151,6 +151,7 @@ type genomeLoader struct {
 	dna        *storedDNA
 	core       coredb.Database
 	comparison *geneset.Comparison // nil without the publisher's proteins
+	described  int                 // the genes that the file of descriptions describes
 	variants   *VariantReport      // nil without a VCF file
 
 	chains       []chain.File
@@ -180,7 +181,7 @@ func (g *genomeLoader) run(ctx context.Context) error {
 	if err := g.readAnnotationAndDNA(ctx); err != nil {
 		return err
 	}
-	if err := g.readDescriptions(ctx); err != nil {
+	if err := g.readDescriptions(ctx, g.annotation.Genes); err != nil {
 		return err
 	}
 

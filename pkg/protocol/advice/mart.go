@@ -72,10 +72,8 @@ func (d Data) NoDescriptions() Lack {
 		return d.NoCoreTables()
 	case slices.Contains(d.Files, "descriptions"): // the load has read the GFF3 file, which had none
 		return d.NoCoreTables()
-	case d.hasOwnFiles():
-		return d.reloadWith("the descriptions", "--descriptions", placeholder("DESCRIPTIONS"))
 	}
-	return d.reloadWith("this version") // versions up to 0.7.0 did not download them
+	return No("core", d.Species, d.addFile("the descriptions", "--descriptions", "DESCRIPTIONS"))
 }
 
 // NoDNA tells how to give the species its sequences.

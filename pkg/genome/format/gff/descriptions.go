@@ -3,18 +3,17 @@ package gff
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"fmt"
 
 	"mirrornet/pkg/util/textfile"
 )
 
 // Describe gives genes their descriptions from Ensembl's GFF3 file of the same gene set, because its GTF file has none.
-// It reads only the rows of genes, and returns how many of the annotation's genes it has found there.
-func (a *Annotation) Describe(gff3 Input) (found int, err error) {
-	genes := make(map[string]*Gene, len(a.Genes))
-	for _, gene := range a.Genes {
-		genes[gene.ID.Name] = gene
+// It reads only the rows of genes, and returns how many of them it has found there, and how many with a description.
+func Describe(genes []*Gene, gff3 Input) (found, described int, err error) {
+	open := make(map[string]*Gene, len(genes))
+	for _, gene := range genes {
+		open[gene.ID.Name] = gene
 	}
 
 	lines := bufio.NewScanner(textfile.UnixLines(gff3.Text))
@@ -27,19 +26,25 @@ func (a *Annotation) Describe(gff3 Input) (found int, err error) {
 			continue
 		}
 		if err := current.parse(current.columns[columnAttributes]); err != nil {
-			return found, fmt.Errorf("%s, line %d: %w", gff3.Name, line, err)
+			return 0, 0, fmt.Errorf("%s, line %d: %w", gff3.Name, line, err)
 		}
 
 		id := current.text(keyGeneID)
-		if gene := genes[id]; gene != nil {
-			gene.Description = cmp.Or(current.text(keyDescription), gene.Description)
-			delete(genes, id)
-			found++
+		gene := open[id]
+		if gene == nil {
+			continue
+		}
+		delete(open, id)
+		found++
+
+		if description := current.text(keyDescription); description != "" {
+			gene.Description = description
+			described++
 		}
 	}
 
 	if err := lines.Err(); err != nil {
-		return found, fmt.Errorf("%s: %w", gff3.Name, err)
+		return 0, 0, fmt.Errorf("%s: %w", gff3.Name, err)
 	}
-	return found, nil
+	return found, described, nil
 }

@@ -13,7 +13,7 @@ func FuzzDescribe(f *testing.F) {
 		gene := &Gene{ID: ID{Name: "g"}}
 		annotation := Annotation{Genes: []*Gene{gene}}
 
-		found, _ := annotation.Describe(Input{"genes.gff3", strings.NewReader(text)})
+		found, _, _ := Describe(annotation.Genes, Input{"genes.gff3", strings.NewReader(text)})
 		if found > 1 || (found == 0 && gene.Description != "") {
 			t.Errorf("%q: found %d of 1 gene, with the description %q", text, found, gene.Description)
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/genome/format/gff"
 	"mirrornet/pkg/genome/format/mysqldump"
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/schema/coreschema"
@@ -28,15 +29,19 @@ func (t StoredTable) columns() (names []string) {
 
 // Extend is like [Database.Tables] for a core database that was loaded from an annotation, and that gets the rows of
 // d.XrefTables. Its cross-references take the place of the annotation's. stored are its tables, without its DNA.
+// describe may change the descriptions of its genes.
 //
 // Of d, only Sources and XrefTables count. The annotation's file is not needed.
-func (d *Database) Extend(ctx context.Context, core *genomedb.Database,
-	stored []StoredTable) (tables []generate.Table, meta generate.Table, err error) {
+func (d *Database) Extend(ctx context.Context, core *genomedb.Database, stored []StoredTable,
+	describe func([]*gff.Gene) error) (tables []generate.Table, meta generate.Table, err error) {
 	schema, err := mysqldump.ParseSchema("core.sql", strings.NewReader(coreschema.SQL))
 	if err != nil {
 		return nil, meta, err
 	}
 	if err := d.readStored(ctx, core); err != nil {
+		return nil, meta, err
+	}
+	if err := d.describeStored(describe); err != nil {
 		return nil, meta, err
 	}
 

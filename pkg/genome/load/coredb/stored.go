@@ -20,6 +20,7 @@ type storedXrefs struct {
 	aliases     []alias
 
 	geneDisplays, transcriptDisplays []int32 // numbers in entries, or 0
+	redescribed                      []*gene // those that get another description
 }
 
 // storedEvidence is a row of ontology_xref.
@@ -216,6 +217,7 @@ func (s *storedXrefs) complete(x reference) reference {
 // writeStoredXrefs writes the stored entries and object xrefs after those of the new tables.
 func (d *Database) writeStoredXrefs() {
 	s, r := d.stored, &d.references
+	d.writeDescribedSymbols()
 	rows := d.writeStoredEntries()
 
 	keep := func(o objectXref) {
@@ -249,7 +251,7 @@ func (d *Database) writeStoredXrefs() {
 
 // These stand for the new row of a stored entry that gets none.
 const (
-	droppedEntry    = -1 // it held the symbol of a gene, for which a new table names the authority
+	droppedEntry    = -1 // it held the symbol of a gene, for which a new file names the authority
 	relabelledEntry = -2 // it has no label, and a new table has it with one
 )
 

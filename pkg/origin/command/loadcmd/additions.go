@@ -37,15 +37,17 @@ func (g *genomeFlags) adds() bool {
 
 // hasLargeAdditions reports whether the command names files whose disk space is estimated.
 func (g *genomeFlags) hasLargeAdditions() bool {
-	return g.config.Variants != "" || len(g.config.MoreXrefs) > 0
+	return g.config.Variants != "" || len(g.config.MoreXrefs) > 0 || g.config.Descriptions != ""
 }
 
 // additionFlags are the flags of origin load that apply when it adds to a loaded species.
-var additionFlags = strings.Fields("variants xrefs chain homologies species db output dry-run skip-disk-check")
+var additionFlags = strings.Fields("variants xrefs descriptions chain homologies species db output dry-run " +
+	"skip-disk-check")
 
 // addedFiles returns the configuration for the files that the command adds to db, without their species.
 func (g *genomeFlags) addedFiles(db string) (config load.AddConfig, err error) {
-	config = load.AddConfig{DB: db, Xrefs: g.config.MoreXrefs, Homologies: homologyFiles(g.homologies)}
+	config = load.AddConfig{DB: db, Xrefs: g.config.MoreXrefs, Descriptions: g.config.Descriptions,
+		Homologies: homologyFiles(g.homologies)}
 	if g.config.Variants != "" {
 		config.Variants = append([]string{g.config.Variants}, g.config.MoreVariants...)
 	}
@@ -62,8 +64,9 @@ func (g *genomeFlags) addition(c *cobra.Command, shared load.Config, disk diskFl
 	other := flagOutside(c, additionFlags)
 	switch {
 	case other != "":
-		return config, cli.Usagef("--%s does not apply when --variants, --xrefs, --chain or --homologies adds to a "+
-			"loaded species: leave it out, or load the genome again with --annotation or --genome", other)
+		return config, cli.Usagef("--%s does not apply when --variants, --xrefs, --descriptions, --chain or "+
+			"--homologies adds to a loaded species: leave it out, or load the genome again with --annotation or --genome",
+			other)
 	case len(shared.Species) > 1:
 		return config, cli.Usagef("--species %q: an added file belongs to one species", config.Species)
 	case disk.dryRun && !g.hasLargeAdditions():
@@ -124,6 +127,9 @@ func describeAddition(db string, r load.AddReport) string {
 	}
 
 	text.xrefs(r.Xrefs)
+	if r.Descriptions > 0 {
+		text.count(r.Descriptions, words.Noun(r.Descriptions, "description")+" of genes")
+	}
 	if r.Variants != nil {
 		text.variants(*r.Variants)
 	}

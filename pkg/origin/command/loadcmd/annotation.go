@@ -76,6 +76,11 @@ func (g *genomeFlags) checkNotMixed(all *pflag.FlagSet) error {
 		}
 	})
 
+	// A dump has its own descriptions.
+	if all.Changed("descriptions") {
+		forGenome = "descriptions"
+	}
+
 	if forGenome != "" && forDumps != "" {
 		return cli.Usagef("--%s is for an annotated genome and --%s for dumps: load one after the other", forGenome,
 			forDumps)

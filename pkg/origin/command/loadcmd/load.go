@@ -20,11 +20,11 @@ var flagGroups = []flaggroup.Group{
 	{Title: "For every load", Flags: "db species release replace dry-run skip-disk-check accept-stale-checksums " +
 		"connections output"},
 	{Title: "Load your own files",
-		Flags: "annotation fasta assembly proteins descriptions genetic-code allow-missing-sequences " +
+		Flags: "annotation fasta assembly proteins genetic-code allow-missing-sequences " +
 			"allow-faulty-transcripts"},
 	downloadGroup,
 	dumpsGroup,
-	{Title: "Add to a genome, in its load or later", Flags: "variants xrefs chain homologies"},
+	{Title: "Add to a genome, in its load or later", Flags: "variants xrefs descriptions chain homologies"},
 }
 
 func Command() *cobra.Command {
@@ -46,9 +46,10 @@ them. The report lists what was inferred or skipped.
 ` + dumpsHelp + `
 
 --variants, --xrefs, --chain and --homologies go with any load of one species.
-On their own, they add to a loaded species and change nothing else. --chain
-takes a UCSC or Ensembl chain file, for liftover. --homologies takes Ensembl's
-TSV files, for BioMart; a pair of species needs the files of both.
+On their own, they add to a loaded species and change nothing else. So does
+--descriptions, for a genome from a GTF file. --chain takes a UCSC or Ensembl
+chain file, for liftover. --homologies takes Ensembl's TSV files, for BioMart; a
+pair of species needs the files of both.
 
 Loading a genome again replaces it. Its chains, homologies and VCF files stay,
 and the report names all that is dropped or changed.
@@ -95,7 +96,7 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 		if cfg.DB == "" || !hasInput {
 			return cli.Usagef("load requires --db DIR/ and one of --species NAME, --from DIR|URL, " +
 				"--annotation FILE or --genome NAME; --replace needs one of the last three; " +
-				"--variants, --xrefs, --chain or --homologies and --db DIR/ add to a loaded species")
+				"--variants, --xrefs, --descriptions, --chain or --homologies and --db DIR/ add to a loaded species")
 		}
 		if err := checkLoad(cfg, output); err != nil {
 			return err

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"os"
 	"strings"
 	"testing"
 
@@ -143,6 +144,8 @@ id-LOC2|ZDB-3|other|unrelated|ZFIN
 		serveLoaded(t, config.DB).expectMart(t, "description", "ensembl_gene_id", "", fromXrefs)
 	})
 
+	t.Run("added later", func(t *testing.T) { checkAddedDescriptions(t, xrefs) })
+
 	t.Run("another file", func(t *testing.T) {
 		config, _ := importedFiles(t)
 		config.Descriptions = config.Annotation
@@ -150,4 +153,55 @@ id-LOC2|ZDB-3|other|unrelated|ZFIN
 			t.Error("a GTF file was accepted for the descriptions")
 		}
 	})
+}
+
+// A genome that gets its descriptions later answers as one that had them in its first load.
+func checkAddedDescriptions(t *testing.T, xrefs string) {
+	answers := func(db string) (all string) {
+		s := serveLoaded(t, db)
+		for _, target := range []string{
+			"/table/" + species + "/genes?columns=gene_id,gene_name,gene_description,hgnc_id,entrez_id",
+			"/table/" + species + "/xrefs?columns=gene_id,external_db,external_id,external_name,external_description",
+			"/sequence/region/" + species + "/1:101..190",
+		} {
+			status, text := s.send(t, http.MethodGet, target, nil)
+			all += fmt.Sprintf("%d %s\n", status, text)
+		}
+		return all
+	}
+
+	for _, c := range []struct{ name, db, xrefs string }{
+		{"a folder", "/data/", ""}, {"a folder with cross-references", "/data/", xrefs}, {"a file", "/genome.db", xrefs},
+	} {
+		config, gff3 := importedFiles(t)
+		rows, err := os.ReadFile(gff3)
+		if err != nil {
+			t.Fatal(err)
+		}
+		withSource := strings.Replace(string(rows), "kinase%3B 2", "kinase [Source:HGNC Symbol%3BAcc:HGNC:9]", 1)
+		gff3 = writeFile(t, "sourced.gff3", withSource)
+
+		config.DB, config.Xrefs = t.TempDir()+c.db, c.xrefs
+		atOnce := config
+		atOnce.DB, atOnce.Descriptions = t.TempDir()+c.db, gff3
+		for _, config := range []load.GenomeConfig{config, atOnce} {
+			if _, err := load.Genome(t.Context(), config); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		before := answers(config.DB)
+		_, err = load.Add(t.Context(), load.AddConfig{DB: config.DB, Descriptions: config.Annotation})
+		if got := answers(config.DB); err == nil || got != before {
+			t.Errorf("%s: a GTF file gives the error %v and\n%s\nwant an error and\n%s", c.name, err, got, before)
+		}
+
+		report, err := load.Add(t.Context(), load.AddConfig{DB: config.DB, Descriptions: gff3})
+		if err != nil || report.Descriptions != len(imported) {
+			t.Fatalf("%s: %d descriptions (%v), want %d", c.name, report.Descriptions, err, len(imported))
+		}
+		if got, want := answers(config.DB), answers(atOnce.DB); got != want || !strings.Contains(got, "\tHGNC:9\t") {
+			t.Errorf("%s: got\n%s\nwant HGNC:9 and\n%s", c.name, got, want)
+		}
+	}
 }
