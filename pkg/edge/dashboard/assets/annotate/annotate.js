@@ -1,25 +1,18 @@
-// The page that annotates a file or a pasted list. This module runs the job; annotate/view.js shows its results.
+// The page that annotates a file or a pasted list. This module prepares the job, and run.js sends it.
 import {assembliesIn, otherAssemblyIn, titleOfInput} from './assembly.js';
 import {showChooser} from './chooser.js';
-import {findCounting, statedCounting} from './colons.js';
 import {writeCommands} from './commands.js';
 import {NotUnicode, TooLarge} from '../files/file.js';
-import {acceptDrops, ask, doubtAbout, focusMenu, show, showForm, showMenu, showProgress} from './frame.js';
-import {annotateBatch, readInput} from './input.js';
+import {acceptDrops, focusMenu, show, showForm, showMenu, showProgress} from './frame.js';
+import {readInput} from './input.js';
 import {adviseWithoutLift, AssemblyMenu, titleNote} from './lift.js';
 import {previewOf} from './preview.js';
-import {Results} from './results.js';
+import {Run} from './run.js';
 import {findService} from './service.js';
-import {judgeList} from './verdict.js';
 import {describeSource, genomeOf, ResultsView} from './view.js';
 import {$, button, count, el} from '../shared/base.js';
 import {moveFocus, offerHiddenRows, sheetsOf, showSheets} from '../files/sheets.js';
 import {chooseSpecies, currentSpecies} from '../shared/species.js';
-
-const mostRows = 4_000_000;
-
-// An update of the table reads all rows. It waits until they have grown by this factor, so the total work is linear.
-const growthPerUpdate = 1.5;
 
 const fileField = $('file');
 const textField = $('variants');
@@ -71,24 +64,25 @@ async function checkDestination() {
   }
 }
 
-// A Job annotates one input. It keeps the batches that have arrived, so it can continue after a failure.
+// A Job annotates one input.
 class Job {
   controller = new AbortController();
-  doubtsWaived = false;
 
   // Only file is required. text is the Blob of its sheet. stated is the assembly that the visitor has chosen, and
   // proposed one that they have accepted. awaitsSheet tells that they have not yet confirmed one of several sheets.
   // consent is their answer about the lines in no known notation: 'send', 'keep', or none yet.
-  // countsFrom and isEitherOrder are their answers about the variants.
   // readsHidden tells that they want the sheet's hidden rows too.
   constructor(settings) {
     const {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, readsHidden} = settings;
-    const {consent, countsFrom, isEitherOrder} = settings;
     Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, readsHidden});
-    Object.assign(this, {consent, countsFrom, isEitherOrder});
+    this.consent = settings.consent;
     menu.show(this);
     this.liftFrom = menu.liftFrom;
     this.isOwnAssembly = Boolean(stated) && !this.liftFrom;
+  }
+
+  get results() {
+    return this.run?.results;
   }
 
   // restart begins a job with the same input, and with some other settings.
@@ -113,8 +107,7 @@ class Job {
     this.showResults();
 
     // Wrong columns make all rows fail, unless the page has found another cause.
-    const {done, annotated, ofOtherAssembly, swapped} = this.results ?? {};
-    if (this.choice && done > 0 && annotated + ofOtherAssembly + swapped === 0) this.offerColumns();
+    if (this.choice && this.run?.seemsMisread) this.offerColumns();
   }
 
   // offerColumns shows the chooser in place of the results, but below the errors if there is nothing else.
@@ -131,7 +124,7 @@ class Job {
     // The button does what it says, even if the menu is changed for another input meanwhile.
     let offered;
     this.updateChooser = showChooser(this.preview, (this.choice ?? this.preview).roles, {
-      accept: (choice) => this.restart({choice, awaitsSheet: false, consent: '', countsFrom: undefined, ...offered}),
+      accept: (choice) => this.restart({choice, awaitsSheet: false, consent: '', ...offered}),
       liftOf(choice) {
         const mayLift = menu.proposeFor(choice);
         if (mayLift) $('genome-fields').hidden = false;
@@ -144,7 +137,7 @@ class Job {
 
   // offerAssembly shows a button that annotates the input with the assembly in the menu.
   offerAssembly() {
-    const doubt = this.titleDoubt ?? doubtAbout(this.results);
+    const doubt = this.titleDoubt ?? this.run?.doubt;
     const message = doubt || 'The results below stay until you annotate again.';
 
     const {value: stated, liftFrom} = menu;
@@ -183,7 +176,7 @@ class Job {
     reset();
     menu.show({stated: this.stated});
     show('reading', '');
-    this.results = null;
+    this.run = null;
     this.offerColumns();
   }
 
@@ -294,149 +287,59 @@ class Job {
     const isAsking = await this.askAboutTitle(signal);
     if (isAsking) return;
 
-    this.results = new Results(this.input, chosen, this.liftFrom);
+    const {input, service, liftFrom, isOwnAssembly} = this;
+    this.run = new Run(
+      {input, service, species: chosen, menu, liftFrom, isOwnAssembly},
+      {
+        attempt: (step) => this.attempt(step),
+        cancel: () => this.controller.abort(),
+        showResults: (options) => this.showResults(options),
+      },
+    );
+
+    const send = () => {
+      this.preview.wasSent = true;
+      return this.run.start();
+    };
     if (!upstream) {
-      await this.run();
+      await send();
       return;
     }
 
     const question = `Nothing is sent yet. The positions and alleles of ${variants} would go to ${upstream}.`;
-    show('asking', question, `Send to ${upstream}`, () => this.run());
-  }
-
-  run() {
-    return this.attempt((signal) => this.sendBatches(signal));
-  }
-
-  // settleList gives the whole list its counting and its verdict. It returns false if it must ask the visitor first.
-  async settleList(signal) {
-    const {input, service} = this;
-    const {header} = input;
-    header.isEitherOrder = this.isEitherOrder;
-
-    // The loaded genome's bases cannot tell how the positions of another assembly count.
-    header.counting ??= this.liftFrom
-      ? (statedCounting(input) ?? {plain: this.countsFrom ?? 1})
-      : await findCounting(this.results.species.name, input, service, this.countsFrom, signal);
-
-    const {question} = header.counting;
-    const isJudgedByItsRequest = !service.upstream && input.variants.length <= service.batchSize && !question;
-    if (this.isOwnAssembly) header.verdict = {};
-    if (!isJudgedByItsRequest) header.verdict ??= await judgeList(service, input, signal);
-    signal.throwIfAborted();
-
-    // On another assembly, no counting would help.
-    if (!question || header.verdict.chromosomes?.error) return true;
-
-    const answer = (countsFrom) => () => this.restart({countsFrom});
-    this.question = 'How do your positions count?';
-    this.describe(genomeOf(species), '.');
-    showForm(false);
-    ask(question, [
-      ['From 1, as in VCF', answer(1)],
-      ['From 0, as in SPDI', answer(0)],
-      ['Mixed: annotate only the clear ones', answer('both')],
-    ]);
-    return false;
-  }
-
-  async sendBatches(signal) {
-    const {input, results, service} = this;
-    show('running', 'The rows appear as they arrive.', 'Cancel', () => this.controller.abort());
-    this.preview.wasSent = true;
-    if (this.view) showForm(false);
-
-    const isSettled = await this.settleList(signal);
-    if (!isSettled) return;
-
-    let rowsShown = 0;
-
-    while (!results.isComplete) {
-      if (results.rows.length > mostRows) throw new TooLarge(`The results have over ${count(mostRows, 'row')}.`);
-      showProgress(results);
-
-      const batch = input.variants.slice(results.done, results.done + service.batchSize);
-      const response = await annotateBatch(service, batch, input.header, signal);
-      signal.throwIfAborted();
-      results.add(response);
-
-      // The verdict on the assembly is that of the whole list, so its errors are no reason to stop.
-      const doubt = results.ofOtherAssembly === 0 && doubtAbout(results);
-      if (doubt && !this.doubtsWaived && !results.isComplete) {
-        await this.conclude(signal, 'stopped', doubt, 'Continue anyway', () => this.waiveDoubts());
-        return;
-      }
-
-      if (results.rows.length > growthPerUpdate * rowsShown) {
-        this.showResults({keepsTable: Boolean(document.activeElement?.closest('#table'))});
-        rowsShown = results.rows.length;
-      }
-    }
-
-    const doubt = doubtAbout(results);
-    await this.conclude(signal, doubt ? 'doubtful' : 'done', doubt);
-    if (results.ofOtherAssembly === 0 && results.swapped > 0) this.offerEitherOrder(doubt);
-  }
-
-  offerEitherOrder(doubt) {
-    const which = count(this.results.swapped, 'variant');
-    const message = `${doubt} The alleles of ${which} look swapped, as they can be in a GWAS list.`.trim();
-
-    if (!this.service.takesEitherOrder || this.isEitherOrder) show('doubtful', message);
-    else show('doubtful', message, 'Read alleles in either order', () => this.restart({isEitherOrder: true}));
-  }
-
-  // conclude is like show. For variants of another assembly, it adds a button that leads to the menu, or else advice.
-  async conclude(signal, ...status) {
-    const {input, results, service} = this;
-    if (results.ofOtherAssembly === 0) {
-      show(...status);
-      return;
-    }
-
-    await menu.load(service);
-    const mayLift = menu.mayLift(input.variants);
-    const advice = mayLift ? [] : await adviseWithoutLift(menu, service, input.variants);
-    signal.throwIfAborted();
-
-    // The genome's own assembly overrides the verdict.
-    const override = [
-      `They are of ${menu.own || 'this genome'}: annotate those that fit`,
-      () => this.overrideVerdict(),
-    ];
-    show(...status, ...(this.liftFrom ? [] : override));
-    $('job-message').append(' ', ...advice);
-    $('to-assembly').hidden = !mayLift;
+    show('asking', question, `Send to ${upstream}`, send);
   }
 
   // changeLinks returns the buttons that lead back to the choices behind the results.
   changeLinks() {
     const link = (id, label, act) => [' ', button(label, act, {id, class: 'link'})];
     const links = this.choice ? link('change-columns', 'Change columns', () => this.chooseColumns()) : [];
+    links.push(...this.run.links());
 
     const mayLift = this.liftFrom || menu.mayLift(this.input.variants);
     if (!mayLift || $('job').dataset.state === 'running') return links;
     return [...links, ...link('change-assembly', 'Change assembly', focusMenu)];
   }
 
-  overrideVerdict() {
-    this.restart({stated: menu.own, proposed: ''});
-  }
-
-  waiveDoubts() {
-    this.doubtsWaived = true;
-    this.run();
-  }
-
   openQuestion() {
     if (this.awaitsSheet) return 'Which sheet holds the variants?';
     if (this.question) return this.question;
+    if (this.run?.question) return this.run.question;
     return this.titleDoubt && 'Which assembly are your positions of?';
   }
 
   showResults({keepsTable} = {}) {
+    if (this.run) showCommands();
+
     const hasResults = this.results?.done > 0;
     showProgress(hasResults ? this.results : null, this.openQuestion());
+
+    // An answer replaces the results.
+    if (this.view && this.view.results !== this.results) {
+      this.view = null;
+      $('results').replaceChildren();
+    }
+    if (this.run?.question) this.describe(genomeOf(species), '.', ...this.changeLinks());
     if (!hasResults) return;
 
     if (!this.view) {

@@ -6,9 +6,11 @@ import {$, shellWord} from '../shared/base.js';
 
 // suitsCurl reports whether a job may go through curl. That would send unchosen cells of a table, and would not notice
 // a server that ignores a lift.
-function suitsCurl({preview, sheet, liftFrom, isEitherOrder, isOwnAssembly}) {
+function suitsCurl({preview, sheet, liftFrom, run, isOwnAssembly}) {
   if (!preview) return false; // it may be a table
-  return !preview.roles && !sheet.name && !liftFrom && !isEitherOrder && !isOwnAssembly;
+
+  const hasAnswered = Object.keys(run?.answers ?? {}).length > 0;
+  return !preview.roles && !sheet.name && !liftFrom && !hasAnswered && !isOwnAssembly;
 }
 
 /** writeCommands fills in the commands for a species, and for the job if there is one. */
@@ -24,8 +26,10 @@ export function writeCommands(species, job, annotatesItself) {
   const call = streamCall({species: species.name});
   const switches = Object.keys(call.params).filter((name) => name !== 'species');
   const flags = switches.sort().map((name) => `--${name}`);
-  if (liftFrom || job?.isOwnAssembly) flags.push('--input-assembly', shellWord(job.stated || liftFrom));
-  if (job?.isEitherOrder) flags.push('--either-order');
+  const {isAccepted, isEitherOrder} = job?.run?.answers ?? {};
+  const assembly = job?.stated || liftFrom || (isAccepted && species.assembly);
+  if (assembly) flags.push('--input-assembly', shellWord(assembly));
+  if (isEitherOrder) flags.push('--either-order');
 
   const columns = job?.choice?.roles.flatMap((role, i) => (role ? `${role}=${i + 1}` : []));
   if (columns) flags.push('--input-columns', columns.join(','));

@@ -9,9 +9,10 @@
 // to {release, records}, with the server's line of VCF for each variant. lacksGenome tells that this server has no data
 // of its own for the species, and lifts that it can lift variants. judge(variants, header, signal) resolves to {error,
 // warning} for up to judgedVariants variants. Either is set only if they may be of another assembly.
+import {assemblyLines} from './batch.js';
 import {countingLines, streamedText} from './colons.js';
 import {exchange, idPattern, mostSent, options} from './exchange.js';
-import {assemblyLines, mostVariants} from './input.js';
+import {mostVariants} from './input.js';
 import {fixedColumns} from './line.js';
 import {isOfOtherAssembly, verdictLines} from './verdict.js';
 import {prefix, withMANE} from '../shared/api.js';
@@ -105,7 +106,7 @@ function streams(genome, {text: emptyVCF, missing}, {params}) {
     if (variants[0]?.isUnordered) comments.push('chr\tpos\ta1\ta2');
 
     const lines = variants.map((variant) => streamedText(header, variant));
-    const call = streamCall(genome, tsv, [...comments, ...lines], missing);
+    const call = streamCall({...genome, isEitherOrder: header.isEitherOrder}, tsv, [...comments, ...lines], missing);
     const {text, ...data} = await exchange(call, signal);
     const table = readTable(text, comments.length + 1, variants.length);
 
@@ -126,7 +127,7 @@ function streams(genome, {text: emptyVCF, missing}, {params}) {
 
   async function annotateRecords(variants, header) {
     const lines = [fileFormat, ...verdictLines(header), vcfHeader[1], ...variants.map(({sent}) => sent)];
-    const call = streamCall(genome, 'text/x-vcf', lines, missing);
+    const call = streamCall({...genome, isEitherOrder: header.isEitherOrder}, 'text/x-vcf', lines, missing);
     const {text, release} = await exchange(call, new AbortController().signal);
     checkLifted(genome, text);
 
@@ -154,8 +155,8 @@ async function readCatalogue(signal) {
 const isID = ({sent, isWithheld}) => !isWithheld && idPattern.test(sent.trim());
 
 /** findService returns the service for a species, and for some variants if they are known. It sends none of them. */
-export async function findService(species, signal, variants = [], {liftFrom, isEitherOrder} = {}) {
-  const genome = {species, liftFrom, isEitherOrder};
+export async function findService(species, signal, variants = [], {liftFrom} = {}) {
+  const genome = {species, liftFrom};
   const {endpoints, upstream, offline} = await readCatalogue(signal);
   const endpoint = endpoints.find(({id}) => id === 'vep_region_post');
   if (!endpoint) throw new Error('This server does not annotate variants.');
@@ -170,11 +171,11 @@ export async function findService(species, signal, variants = [], {liftFrom, isE
       checkLifted(genome, empty.text);
       lacksGenome = false;
 
-      // A stream stays on this server, which may not know the IDs. Only a stream can be lifted or reordered.
-      const needsStream = liftFrom || isEitherOrder;
-      const maySend = upstream && !forbidden && !needsStream && variants.length <= mostSent;
+      // A stream stays on this server, which may not know the IDs. Only a stream can be lifted.
+      const maySend = upstream && !forbidden && !liftFrom && variants.length <= mostSent;
       const forwardsIDs = empty.missing.includes('variation') && maySend && variants.some(isID);
-      if (!forwardsIDs) return {...streams(genome, empty, endpoint), lifts: knowsLift};
+      const knowsIDs = !empty.missing.includes('variation') || Boolean(maySend);
+      if (!forwardsIDs) return {...streams(genome, empty, endpoint), lifts: knowsLift, knowsIDs};
     } catch (error) {
       const needsUpstream = error.status === 503 && upstream && !forbidden;
       if (!needsUpstream) throw error;
@@ -192,6 +193,7 @@ export async function findService(species, signal, variants = [], {liftFrom, isE
   return {
     ...batches(species, host, Math.min(endpoint.body.max_items, 200)),
     lacksGenome,
+    knowsIDs: true,
     lifts: knowsLift && !lacksGenome,
   };
 }
