@@ -124,7 +124,8 @@ type Deps struct {
 	Access    *observe.AccessLog // may be nil
 	Tracer    *tracing.Tracer    // nil disables tracing
 	Logger    *slog.Logger
-	Transport http.RoundTripper // defaults to a fetch.Pool
+	Pool      *fetch.Pool       // defaults to a new one
+	Transport http.RoundTripper // if not nil, replaces Pool; see [fetch.Config]
 	Now       func() time.Time  // defaults to time.Now
 }
 

@@ -103,7 +103,8 @@ func New(id Identity, deps Deps, s Settings) (*Edge, error) {
 func (e *Edge) newFetcher() *fetch.Client {
 	s := e.settings.Load()
 	return fetch.New(fetch.Config{
-		Node: e.id.Node, Transport: e.deps.Transport, HeaderTimeout: s.Timeout, UnsafeTimeout: s.UnsafeTimeout,
+		Node: e.id.Node, Pool: e.deps.Pool, Transport: e.deps.Transport,
+		HeaderTimeout: s.Timeout, UnsafeTimeout: s.UnsafeTimeout,
 		HopKeys: e.deps.HopKeys, ClientKeys: e.deps.ClientKeys, Now: e.deps.Now,
 		Hedged: e.deps.Metrics.Hedged, TransportFor: e.transportFor,
 		Report: func(try fetch.Try) { e.topology.Report(try) },

@@ -4,15 +4,13 @@ import (
 	"net/http"
 
 	"mirrornet/pkg/transport/egress"
-	"mirrornet/pkg/transport/fetch"
 )
 
-// wayToSites returns the transport below all requests to download sites. Only a [fetch.Pool] can be led through the
+// wayToSites returns the transport below all requests to download sites. Only a fetch.Pool can be led through the
 // environment's proxy, so a program's own transport keeps its own way.
 func (e *Edge) wayToSites() http.RoundTripper {
-	pool, isPool := e.fetcher.Transport().(*fetch.Pool)
-	if !isPool {
-		return e.fetcher.Transport()
+	if e.deps.Transport != nil {
+		return e.deps.Transport
 	}
-	return egress.New(pool, e.deps.Logger)
+	return egress.New(e.fetcher.ToSites(), e.deps.Logger)
 }

@@ -24,7 +24,7 @@ const (
 	checkLinksEvery = time.Second
 )
 
-// linkFaults holds the reachable nodes that refuse a link, with the warning for each.
+// linkFaults holds the reachable nodes to which no link opens, with the warning for each.
 type linkFaults struct {
 	mu     sync.Mutex
 	byNode map[string]string
@@ -41,7 +41,10 @@ func (e *Edge) keepLinks(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
 
+	var plain []string
 	wake.Every(ctx, checkLinksEvery, func() {
+		plain = e.warnOfPlainOrigins(plain)
+
 		wanted := e.wantedLinks()
 		e.linkFaults.keepOnly(wanted)
 
@@ -54,6 +57,32 @@ func (e *Edge) keepLinks(ctx context.Context) {
 			})
 		}
 	})
+}
+
+// PlainOrigins returns the URLs of the origins that get plain HTTP, because they accept no link.
+func (e *Edge) PlainOrigins() (urls []string) {
+	for _, ds := range e.datasets.all() {
+		for _, origin := range ds.originsInUse() {
+			if e.fetcher.HasDeclinedLink(origin) {
+				urls = append(urls, origin.Name)
+			}
+		}
+	}
+
+	slices.Sort(urls)
+	return slices.Compact(urls)
+}
+
+// warnOfPlainOrigins logs each origin that has begun to get plain HTTP. It returns the list for its next call.
+func (e *Edge) warnOfPlainOrigins(before []string) []string {
+	plain := e.PlainOrigins()
+	for _, origin := range plain {
+		if !slices.Contains(before, origin) {
+			e.deps.Logger.Warn("an origin accepts no encrypted link, so requests cross the network in plain text; "+
+				"give it an https URL, or let this node reach the origin's own port", "origin", origin)
+		}
+	}
+	return plain
 }
 
 // wantedLinks returns the servers that need links, by their names.
@@ -74,13 +103,13 @@ func (e *Edge) wantedLinks() map[string]spareLinks {
 	return wanted
 }
 
-// noteLink takes the result of opening links to a node. It logs a refusal once.
+// noteLink takes the result of opening links to a node. It logs a lasting failure once.
 func (e *Edge) noteLink(node string, err error) {
 	f := &e.linkFaults
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	// Health checks report a node whose connections fail.
+	// Health checks report a node that answers no plain request either.
 	if link.Advice(err) == "" {
 		delete(f.byNode, node)
 		return

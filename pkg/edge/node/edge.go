@@ -67,7 +67,7 @@ func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgePa
 		Documents: dashboard.Documents, Events: parts.hub.Events(), History: parts.history,
 		Complete: func(r status.Report) status.Report { return parts.hub.Complete(parts.cluster.withAbsent(r)) },
 
-		Metrics: parts.metrics, Logger: logs.Events, Access: logs.Access, Tracer: parts.tracer, Transport: parts.transport,
+		Metrics: parts.metrics, Logger: logs.Events, Access: logs.Access, Tracer: parts.tracer, Pool: parts.transport,
 	}
 
 	if cache.memcached != nil {

@@ -148,7 +148,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 		return nil, settingError("state", err)
 	}
 
-	toNodes := fetch.ToNodes(transport, keys.hopKeys)
+	toNodes := transport.ToNodes(keys.hopKeys)
 	hub := newHub(logger, toNodes, report)
 	history := newHistory(c, logger, metrics, toNodes, cluster)
 	pages, err := newPages(geo, history)

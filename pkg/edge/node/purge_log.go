@@ -58,7 +58,7 @@ func openPurgeLog(c settings.Config, logger *slog.Logger, restarts *restarts, ca
 			return purge.Probe{Summary: t.Purges, Sent: t.Asked, Arrived: t.Asked.Add(t.LastRTT)}
 		}
 		network.Keys = keys.gossipKeys
-		network.Transport = fetch.ToNodes(fetch.NewPool(c.Roots, fetch.ConnectTimeout), keys.hopKeys)
+		network.Transport = fetch.NewPool(c.Roots, fetch.ConnectTimeout).ToNodes(keys.hopKeys)
 	}
 
 	p.network = purge.New(network)

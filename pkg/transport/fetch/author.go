@@ -9,8 +9,8 @@ import (
 // checkAuthor refuses a response that another program has sent in the source's place.
 func (c *call) checkAuthor(resp *http.Response) error {
 	source := c.try.source
-	x := provenance.Exchange{Transport: c.transport, Request: c.out, Response: resp, Prefix: source.URL.EscapedPath(),
-		ForData: c.req.ForData, HasLogin: provenance.HasCredentials(c.req.Header)}
+	x := provenance.Exchange{Transport: c.transportOfKind(source), Request: c.out, Response: resp,
+		Prefix: source.URL.EscapedPath(), ForData: c.req.ForData, HasLogin: provenance.HasCredentials(c.req.Header)}
 
 	// Without a catalogue, an origin may be any site, and its word counts. A poll of the catalogue judges the body itself.
 	if source.Kind == Origin && !c.req.ForAPI && !c.req.ForData {

@@ -53,7 +53,7 @@ func (c *Client) newCall(ctx context.Context, t *try, req Request, body *body) *
 	}
 
 	next.http1 = req.Long || c.withoutHTTP2.Has(t.source.Name, t.began)
-	routed := c.withLinkTo(withRoute(ctx, t.source, next.http1), t.source)
+	routed := withRoute(ctx, t.source, next.http1)
 	next.ctx = httptrace.WithClientTrace(routed, next.trace())
 	next.out, next.buildErr = next.buildRequest()
 	return next
@@ -136,7 +136,7 @@ func (c *call) roundTrip() (*http.Response, error) {
 
 	transport := c.transportFor(source)
 	if transport == nil {
-		transport = c.transport
+		transport = c.transportOfKind(source)
 	}
 	resp, err := tracing.RoundTrip(transport, c.out, string(source.Kind), errorType)
 

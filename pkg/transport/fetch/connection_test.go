@@ -27,7 +27,7 @@ func (endless) Read(p []byte) (int, error) { return len(p), nil }
 
 // An origin that responds early and closes resets the connection. Its response is still used.
 func TestEarlyResponse(t *testing.T) {
-	client := New(Config{Transport: NewPool(nil, time.Minute)})
+	client := New(Config{Pool: NewPool(nil, time.Minute)})
 
 	for _, status := range []int{401, 403, 413, 417} {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -72,7 +72,7 @@ func TestTrailersAreRequested(t *testing.T) {
 			var got *http.Request
 			roots := serveTLS(n.Host("example.com"), http2, func(_ http.ResponseWriter, r *http.Request) { got = r })
 
-			a, err := New(Config{Transport: poolOf(dialerOn(n), roots)}).Do(t.Context(), []Source{secureOrigin},
+			a, err := New(Config{Pool: poolOf(dialerOn(n), roots)}).Do(t.Context(), []Source{secureOrigin},
 				Request{Method: "GET", Target: "/", Header: http.Header{"Te": {"trailers"}}})
 			if err != nil {
 				t.Fatal(err)
@@ -162,7 +162,7 @@ func TestNothingWritten(t *testing.T) {
 			return last.Load(), err
 		}
 
-		c := New(Config{Transport: poolOf(d, nil)})
+		c := New(Config{Pool: poolOf(d, nil)})
 		for i := range 3 {
 			if d := last.Load(); d != nil {
 				d.broken.Store(true)
@@ -215,7 +215,7 @@ func TestNewAddress(t *testing.T) {
 				d := dialerOn(n)
 				d.lookUp = func(context.Context, string) ([]netip.Addr, error) { return []netip.Addr{now.Load().Addr}, nil }
 
-				c := New(Config{Transport: poolOf(d, roots)})
+				c := New(Config{Pool: poolOf(d, roots)})
 				ask := func(path string) string {
 					time.Sleep(time.Millisecond) // connections become idle or close
 					a, err := c.Do(t.Context(), []Source{secureOrigin}, Request{Method: "GET", Target: path})

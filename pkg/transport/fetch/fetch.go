@@ -31,8 +31,8 @@
 // body, which streams, or other headers, which a proxy may change. Replays within [HopWindow] are not detected.
 // A signature only names the client and grants nothing, so a replay merely repeats that client's request.
 //
-// A [Pool] encrypts each request to an http URL that leaves the machine (link.go). A node that refuses the link gets
-// nothing, so callers need no rule about secrets. An origin that refuses it gets plain HTTP.
+// Each request to a node or an origin at an http URL is encrypted if it leaves the machine (link.go). A node that
+// refuses the link gets nothing, so callers need no rule about secrets. An origin that refuses it gets plain HTTP.
 //
 // Without gossip keys, hops are unsigned. The receiver decides whether to trust them.
 package fetch
@@ -74,7 +74,7 @@ type Source struct {
 	// Host is sent as the Host header. The default is the URL's authority: an origin never gets the client's
 	// Host.
 	Host string
-	// HostIsServerName uses Host for SNI and to verify the certificate. The transport must be a [Pool], or wrap one.
+	// HostIsServerName uses Host for SNI and to verify the certificate. It needs a transport of a [Pool].
 	HostIsServerName bool
 	// Timeout, if not zero, shortens the response header timeout for this source.
 	Timeout time.Duration
@@ -193,7 +193,9 @@ func (e *Error) Unwrap() error { return e.cause }
 type Config struct {
 	// Node names this node in CDN-Loop.
 	Node string
-	// Transport sends requests. The default is a [Pool].
+	// Pool holds the connections. The default is a new one.
+	Pool *Pool
+	// Transport, if not nil, replaces Pool for all sources, as in a simulated network. It opens no links.
 	Transport http.RoundTripper
 	// HeaderTimeout is the response header timeout of a repeatable request, for all sources together. The
 	// default is 30 s.
@@ -214,13 +216,15 @@ type Config struct {
 	Hedged func(won bool)
 	// Sending, if not nil, is called at the start of each try. It must not block.
 	Sending func(kind Kind, target string)
-	// TransportFor, if not nil, returns the transport that replaces Transport for a source, or nil.
+	// TransportFor, if not nil, returns the transport of a download site, and nil for any other source.
 	TransportFor func(Source) http.RoundTripper
 }
 
 // Client sends requests to sources. It is safe for concurrent use.
 type Client struct {
-	transport     http.RoundTripper
+	toNodes       http.RoundTripper
+	toOrigins     http.RoundTripper
+	toSites       http.RoundTripper
 	transportFor  func(Source) http.RoundTripper
 	node          string
 	loop          string
@@ -240,9 +244,6 @@ type Client struct {
 
 // New makes a Client.
 func New(c Config) *Client {
-	if c.Transport == nil {
-		c.Transport = NewPool(nil, ConnectTimeout)
-	}
 	c.HeaderTimeout = cmp.Or(c.HeaderTimeout, 30*time.Second)
 	c.UnsafeTimeout = cmp.Or(c.UnsafeTimeout, 60*time.Second)
 	if c.Report == nil {
@@ -261,18 +262,34 @@ func New(c Config) *Client {
 		c.TransportFor = func(Source) http.RoundTripper { return nil }
 	}
 
-	client := &Client{transport: c.Transport, node: c.Node, loop: loopMember(c.Node), sending: c.Sending,
+	client := &Client{node: c.Node, loop: loopMember(c.Node), sending: c.Sending,
 		hopKeys: c.HopKeys, clientKeys: c.ClientKeys, now: c.Now, report: c.Report, hedged: c.Hedged,
 		transportFor: c.TransportFor}
 	client.SetTimeouts(c.HeaderTimeout, c.UnsafeTimeout)
+
+	pool := cmp.Or(c.Pool, NewPool(nil, ConnectTimeout))
+	client.toNodes = cmp.Or(c.Transport, pool.ToNodes(c.HopKeys))
+	client.toOrigins = cmp.Or(c.Transport, pool.ToOrigins())
+	client.toSites = cmp.Or(c.Transport, pool.ToSites())
 	return client
 }
 
 // ToNodes returns the transport for a request to another node that does not pass [Client.Do].
-func (c *Client) ToNodes() http.RoundTripper { return ToNodes(c.transport, c.hopKeys) }
+func (c *Client) ToNodes() http.RoundTripper { return c.toNodes }
 
-// Transport returns [Config.Transport] or its default.
-func (c *Client) Transport() http.RoundTripper { return c.transport }
+// ToSites returns the transport that lies below those of [Config.TransportFor].
+func (c *Client) ToSites() http.RoundTripper { return c.toSites }
+
+// transportOfKind returns the transport for a source's kind of server.
+func (c *Client) transportOfKind(s Source) http.RoundTripper {
+	if s.Kind.Edge() {
+		return c.toNodes
+	}
+	if c.transportFor(s) != nil {
+		return c.toSites
+	}
+	return c.toOrigins
+}
 
 // SetTimeouts replaces [Config.HeaderTimeout] and [Config.UnsafeTimeout] for later requests. Both must be positive.
 func (c *Client) SetTimeouts(header, unsafe time.Duration) {

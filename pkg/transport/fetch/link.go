@@ -11,83 +11,52 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/protocol/provenance"
 	"mirrornet/pkg/transport/link"
 )
 
-// This file chooses the requests that a Pool sends over a link, and their links. link_dial.go opens links, and
-// link_spares.go keeps them open.
+// This file chooses the requests that a Pool sends over a link, and their links. link_dial.go opens links,
+// link_spares.go keeps them open, and link_declined.go deals with an origin that has none.
 
-// offerAgainAfter is how long an origin of ours that has declined a link gets plain requests without a new offer.
-const offerAgainAfter = time.Minute
+// ToNodes returns the transport for requests to other nodes. It sends nothing to a node that proves none of the keys.
+func (p *Pool) ToNodes(keys func() *HopKeys) http.RoundTripper { return linkTransport{p, true, keys} }
 
-// A linkOrder is the context of a request for which a Pool opens a link, if the URL needs one. A dial outlasts its
-// request, and learns from the order when that has ended.
-type linkOrder struct {
-	context.Context
-	nodeKeys func() *HopKeys // nil if the server is an origin
+// ToOrigins returns the transport for requests to origins. An origin that accepts no link gets plain HTTP.
+func (p *Pool) ToOrigins() http.RoundTripper { return linkTransport{pool: p} }
+
+// linkTransport sends each request over a link, if its URL needs one.
+type linkTransport struct {
+	pool    *Pool
+	toNodes bool
+	keys    func() *HopKeys // may be nil
 }
 
-type linkOrderKey struct{}
-
-// Value implements [context.Context].
-func (o *linkOrder) Value(key any) any {
-	if key == (linkOrderKey{}) {
-		return o
+func (t linkTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	l, needsLink := t.linksTo(r.URL)
+	if !needsLink {
+		return t.pool.roundTrip(r)
 	}
-	return o.Context.Value(key)
+
+	if l.refusal.takeOffer() {
+		go t.pool.offerAgain(l, r.URL)
+	}
+	return l.roundTrip(r)
 }
 
-// orderOf returns the order among the parents of ctx, or nil.
-func orderOf(ctx context.Context) *linkOrder {
-	order, _ := ctx.Value(linkOrderKey{}).(*linkOrder)
-	return order
-}
-
-// linkKeys returns the node's current keys, or nil for an origin.
-func (o *linkOrder) linkKeys() []link.PublicKey {
-	if o.nodeKeys == nil {
-		return nil
+// linksTo returns the connections to the server of u, unless that needs no link.
+func (t linkTransport) linksTo(u *url.URL) (l *links, needsLink bool) {
+	if !link.IsNeeded(u) {
+		return nil, false
 	}
-	return o.nodeKeys().Link().Public()
-}
-
-// withLinkTo orders a link for the requests to a source.
-func (c *Client) withLinkTo(ctx context.Context, s Source) context.Context {
-	if !link.IsNeeded(s.URL) {
-		return ctx
-	}
-	if s.Kind.Edge() {
-		return withLinkToNode(ctx, c.hopKeys)
+	if !t.toNodes {
+		return t.pool.linksTo(linkEnd{host: u.Host}, func() []link.PublicKey { return nil }), true
 	}
 
-	// A download site is not ours, learns nothing of a client, and may limit the connections of this node.
-	if c.transportFor(s) != nil {
-		return ctx
-	}
-	return &linkOrder{Context: ctx}
-}
-
-func withLinkToNode(ctx context.Context, keys func() *HopKeys) context.Context {
 	// Without a key, gossip runs only on loopback. All nodes are then on this machine, whatever they advertise.
-	if keys == nil || keys().None() {
-		return ctx
+	if t.keys == nil || t.keys().None() {
+		return nil, false
 	}
-	return &linkOrder{ctx, keys}
-}
-
-// ToNodes returns a transport for requests to other nodes that no [Client] sends. base must be a [Pool] to encrypt them.
-func ToNodes(base http.RoundTripper, keys func() *HopKeys) http.RoundTripper {
-	return nodeTransport{base, keys}
-}
-
-type nodeTransport struct {
-	base http.RoundTripper
-	keys func() *HopKeys
-}
-
-func (t nodeTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	return t.base.RoundTrip(r.WithContext(withLinkToNode(r.Context(), t.keys)))
+	current := func() []link.PublicKey { return t.keys().Link().Public() }
+	return t.pool.linksTo(linkEnd{host: u.Host, isNode: true}, current), true
 }
 
 // linkEnd names a server. A node's link never shares a connection with an origin's, whose server is not verified.
@@ -103,11 +72,14 @@ type linkEnd struct {
 type links struct {
 	first, others linkSet
 	dialer        *dialer
-	keys          []link.PublicKey // of this node, when the links were created
+	isNode        bool
+	currentKeys   func() []link.PublicKey // of this node
+	keys          []link.PublicKey        // the same, when the links were created
 
 	firstInUse  atomic.Bool
 	firstUsedAt atomic.Pointer[time.Time] // when its last response ended; nil before that
-	declined    atomic.Pointer[time.Time] // the last offer to an origin that gets plain requests; otherwise nil
+	opened      atomic.Int64              // handshakes that have succeeded
+	refusal     refusal
 
 	keeping sync.Mutex // guards each set's spares, and is held while they are opened
 }
@@ -118,6 +90,13 @@ type linkSet struct {
 	open   atomic.Int32 // encrypted connections
 	spares spares
 }
+
+// RoundTrip lets a dial see when its request ends. net/http gives a dial only the values of the request's context.
+func (set *linkSet) RoundTrip(r *http.Request) (*http.Response, error) {
+	return set.Transport.RoundTrip(r.WithContext(context.WithValue(r.Context(), requestKey{}, r.Context())))
+}
+
+type requestKey struct{}
 
 func (l *links) roundTrip(r *http.Request) (*http.Response, error) {
 	// The first link has been closed, and a spare one saves the handshake.
@@ -162,9 +141,9 @@ func (l *links) closeIdle() {
 	l.others.CloseIdleConnections()
 }
 
-// linksTo returns the connections to the server of u.
-func (p *Pool) linksTo(u *url.URL, order *linkOrder) *links {
-	end, keys := linkEnd{u.Host, order.nodeKeys != nil}, order.linkKeys()
+// linksTo returns the connections to a server.
+func (p *Pool) linksTo(end linkEnd, currentKeys func() []link.PublicKey) *links {
+	keys := currentKeys()
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -178,7 +157,7 @@ func (p *Pool) linksTo(u *url.URL, order *linkOrder) *links {
 		go l.closeIdle()
 	}
 
-	l = &links{dialer: p.newDialer(route{}), keys: keys}
+	l = &links{dialer: p.newDialer(route{}), isNode: end.isNode, currentKeys: currentKeys, keys: keys}
 	for _, set := range []*linkSet{&l.first, &l.others} {
 		set.Transport = NewTransport(p.roots, p.connect)
 		set.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -187,41 +166,4 @@ func (p *Pool) linksTo(u *url.URL, order *linkOrder) *links {
 	}
 	p.links[end] = l
 	return l
-}
-
-// roundTripLink sends a request over a link, or plainly to an origin that has declined one.
-func (p *Pool) roundTripLink(order *linkOrder, r *http.Request) (*http.Response, error) {
-	l := p.linksTo(r.URL, order)
-	resp, err := l.roundTrip(r)
-
-	// Our own origin may be upgraded, or lose its proxy. Any other server would only log each further offer as an attack.
-	declined := l.declined.Load()
-	if err != nil || declined == nil || !provenance.IsLabelled(resp.Header) {
-		return resp, err
-	}
-
-	if time.Since(*declined) >= offerAgainAfter {
-		isFirst := l.declined.CompareAndSwap(declined, new(time.Now()))
-		if isFirst {
-			go p.offerAgain(l, r.URL)
-		}
-	}
-	return resp, nil
-}
-
-// offerAgain gives up the plain connections to an origin if it accepts a link now.
-func (p *Pool) offerAgain(l *links, origin *url.URL) {
-	ctx, cancel := context.WithTimeout(context.Background(), offerAgainAfter)
-	defer cancel()
-
-	c, err := l.handshake(ctx, &l.others, link.Address(origin), &linkOrder{Context: ctx})
-	if err != nil {
-		return
-	}
-	c.Close()
-
-	p.mu.Lock()
-	delete(p.links, linkEnd{host: origin.Host})
-	p.mu.Unlock()
-	l.closeIdle()
 }

@@ -27,25 +27,20 @@ type spares struct {
 // at least two. Call it about once a second. isNews is false if it had nothing to do; otherwise err tells why no link
 // could be opened.
 func (c *Client) KeepLinks(ctx context.Context, s Source, count int) (isNews bool, err error) {
-	pool, isPool := c.transport.(*Pool)
-	if !isPool {
-		return false, nil
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, reopenEvery)
-	defer cancel()
-	ctx = c.withLinkTo(ctx, s)
-	order := orderOf(ctx)
-	if order == nil {
+	l, needsLink := c.linksTo(s)
+	if !needsLink {
 		return false, nil
 	}
 
 	// An origin may be another party's server, which an idle edge leaves alone. Only an open link shows that it is ours.
-	l := pool.linksTo(s.URL, order)
 	hasLink := l.first.open.Load()+l.others.open.Load() > 0
-	if s.Kind == Origin && (!hasLink || l.declined.Load() != nil) {
+	if s.Kind == Origin && (!hasLink || l.refusal.hasBegun()) {
 		return false, nil
 	}
+
+	// This leaves [links.open] the time to find out that a filter drops the handshakes.
+	ctx, cancel := context.WithTimeout(ctx, reopenEvery+l.dialer.timeout)
+	defer cancel()
 
 	isFree := l.keeping.TryLock()
 	if !isFree {
@@ -61,6 +56,15 @@ func (c *Client) KeepLinks(ctx context.Context, s Source, count int) (isNews boo
 		return false, nil
 	}
 	return true, l.others.openSpares(ctx, s.URL, count-1)
+}
+
+// linksTo returns the connections to a source, unless its transport opens no link to it.
+func (c *Client) linksTo(s Source) (l *links, needsLink bool) {
+	t, opensLinks := c.transportOfKind(s).(linkTransport)
+	if !opensLinks {
+		return nil, false
+	}
+	return t.linksTo(s.URL)
 }
 
 // keepFirst opens or renews the first link, unless requests keep it open.

@@ -16,7 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/simnet"
 	"mirrornet/pkg/transport/link"
 )
@@ -32,6 +31,7 @@ const (
 	readsHead   greeting = "reads up to an empty line" // as Starman does, below Ensembl's server
 	closes      greeting = "closes"
 	keepsSilent greeting = "hangs"
+	isSlow      greeting = "accepts after a long time"
 )
 
 // A linkStage has a client with a Pool, and one server that tells each request whether it was encrypted.
@@ -43,7 +43,6 @@ type linkStage struct {
 	keys       atomic.Pointer[HopKeys] // the client's
 	serverKeys atomic.Pointer[HopKeys]
 	greeting   atomic.Value
-	labelled   atomic.Bool // the server is an origin of ours
 	offers     atomic.Int32
 	plain      atomic.Int32                // requests
 	lastLink   atomic.Pointer[sniffedConn] // of the latest request
@@ -67,7 +66,7 @@ func runLinkStage(t *testing.T, kind Kind, g greeting, test func(*linkStage)) {
 		s.greeting.Store(g)
 		n.Everywhere().Delay(linkTrip / 2)
 
-		s.Client = New(Config{Transport: poolOf(dialerOn(n), nil), HopKeys: s.keys.Load})
+		s.Client = New(Config{Pool: poolOf(dialerOn(n), nil), HopKeys: s.keys.Load})
 
 		s.listen()
 		test(s)
@@ -82,10 +81,6 @@ func (s *linkStage) listen() {
 		return context.WithValue(ctx, s, c)
 	}
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if s.labelled.Load() {
-			w.Header().Set(header.Release, "115")
-		}
-
 		used := r.Context().Value(s).(*sniffedConn)
 		s.lastLink.Store(used)
 
@@ -129,6 +124,9 @@ func (c *sniffedConn) Read(p []byte) (int, error) {
 
 	c.stage.offers.Add(1)
 	switch c.stage.greeting.Load() {
+	case isSlow:
+		time.Sleep(4 * ConnectTimeout)
+		fallthrough
 	case accepts:
 		c.Conn = tls.Server(c.Conn, link.Server(func() *link.Keys { return c.stage.serverKeys.Load().Link() }))
 	case readsHead:
@@ -238,22 +236,74 @@ func TestLinkEndsWithItsKey(t *testing.T) {
 func TestForeignOriginGetsPlainRequests(t *testing.T) {
 	for g, wantOffers := range map[greeting]int32{refuses: 1, readsHead: 1, closes: 2, keepsSilent: 2} {
 		runLinkStage(t, Origin, g, func(s *linkStage) {
-			// Only time tells this server from one of ours that is slow.
-			if g == keepsSilent {
-				s.post()
-				time.Sleep(10 * time.Second)
+			began := time.Now()
+			s.want("plain")
+			if took := time.Since(began); took > 2*ConnectTimeout {
+				t.Errorf("it %s: the first request takes %s", g, took)
 			}
 
-			for range 3 {
-				s.want("plain")
-				s.KeepLinks(s.t.Context(), s.source, 8)
-				time.Sleep(time.Hour)
-			}
-			if got := s.offers.Load(); got != wantOffers {
-				t.Errorf("it %s: it has got %d handshakes, want %d", g, got, wantOffers)
+			// An idle edge leaves the server alone.
+			time.Sleep(time.Hour)
+			s.KeepLinks(s.t.Context(), s.source, 8)
+
+			if got := s.offers.Load(); got != wantOffers || !s.HasDeclinedLink(s.source) {
+				t.Errorf("it %s: it has got %d handshakes, want %d and a known refusal", g, got, wantOffers)
 			}
 		})
 	}
+}
+
+func TestPausesBetweenOffersDoubleUpToADay(t *testing.T) {
+	runLinkStage(t, Origin, refuses, func(s *linkStage) {
+		s.want("plain")
+
+		for _, minutes := range []time.Duration{1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 1440, 1440} {
+			before := s.offers.Load()
+
+			time.Sleep(minutes*time.Minute - 10*time.Second)
+			s.want("plain")
+			early := s.offers.Load() - before
+
+			time.Sleep(10 * time.Second)
+			s.want("plain")
+			time.Sleep(linkTrip)
+
+			if got := s.offers.Load() - before; early != 0 || got != 1 {
+				t.Fatalf("got %d offers shortly before %d minutes, and %d after them; want 0 and 1", early, minutes, got)
+			}
+		}
+	})
+}
+
+// A request that another source has answered must still lead to the verdict, or each later one would wait too.
+func TestDroppedHandshakeIsFoundOutAfterItsRequest(t *testing.T) {
+	runLinkStage(t, Origin, keepsSilent, func(s *linkStage) {
+		s.Do(s.t.Context(), []Source{s.source}, Request{Method: "GET", Target: "/", Repeatable: true, Total: 2 * linkTrip})
+		time.Sleep(2 * ConnectTimeout)
+
+		if !s.HasDeclinedLink(s.source) {
+			t.Error("the origin still gets handshakes")
+		}
+	})
+}
+
+func TestKeepLinksTellsWhyANodeHasNone(t *testing.T) {
+	for g, want := range map[greeting]error{refuses: link.ErrDeclined, closes: link.ErrDropped,
+		keepsSilent: link.ErrDropped, accepts: nil} {
+		runLinkStage(t, Region, g, func(s *linkStage) {
+			if isNews, err := s.KeepLinks(s.t.Context(), s.source, 2); !isNews || !errors.Is(err, want) {
+				t.Errorf("it %s: got %t and %v, want %v", g, isNews, err, want)
+			}
+		})
+	}
+
+	// Health checks report this node.
+	runLinkStage(t, Region, accepts, func(s *linkStage) {
+		s.host.Freeze()
+		if _, err := s.KeepLinks(s.t.Context(), s.source, 2); err == nil || link.Advice(err) != "" {
+			t.Errorf("got %v from a frozen node, want an error without advice", err)
+		}
+	})
 }
 
 func TestOriginInTroubleGetsNoPlainRequest(t *testing.T) {
@@ -272,6 +322,16 @@ func TestOriginInTroubleGetsNoPlainRequest(t *testing.T) {
 		})
 	})
 
+	t.Run("only some of its handshakes are slow", func(t *testing.T) {
+		runLinkStage(t, Origin, isSlow, func(s *linkStage) {
+			time.AfterFunc(ConnectTimeout, func() {
+				s.greeting.Store(accepts)
+				s.want("encrypted")
+			})
+			s.want("encrypted")
+		})
+	})
+
 	t.Run("it pauses for longer than a request waits", func(t *testing.T) {
 		runLinkStage(t, Origin, accepts, func(s *linkStage) {
 			s.host.Freeze()
@@ -286,7 +346,6 @@ func TestOriginInTroubleGetsNoPlainRequest(t *testing.T) {
 
 func TestUpgradedOriginLosesItsPlainConnections(t *testing.T) {
 	runLinkStage(t, Origin, refuses, func(s *linkStage) {
-		s.labelled.Store(true)
 		s.want("plain")
 
 		s.greeting.Store(accepts)
@@ -295,6 +354,10 @@ func TestUpgradedOriginLosesItsPlainConnections(t *testing.T) {
 			s.post()
 		}
 		s.want("encrypted")
+
+		if s.HasDeclinedLink(s.source) {
+			t.Error("the refusal is still reported")
+		}
 	})
 }
 

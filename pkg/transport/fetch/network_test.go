@@ -32,16 +32,10 @@ func poolOf(d *dialer, roots *x509.CertPool) *Pool {
 	return p
 }
 
+// clientOn offers no link, so that a test's server gets only the connections of its requests.
 func clientOn(n *simnet.Network, c Config) *Client {
-	c.Transport = withoutLinks{poolOf(dialerOn(n), nil)}
+	c.Transport = poolOf(dialerOn(n), nil).ToSites()
 	return New(c)
-}
-
-// withoutLinks offers no link, so that a test's server gets only the connections of its requests.
-type withoutLinks struct{ *Pool }
-
-func (p withoutLinks) RoundTrip(r *http.Request) (*http.Response, error) {
-	return p.Pool.RoundTrip(r.WithContext(context.WithValue(r.Context(), linkOrderKey{}, nil)))
 }
 
 // madeUpOrigin returns a source whose name no real network has.

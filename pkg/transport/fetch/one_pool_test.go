@@ -20,7 +20,7 @@ func TestDownloadSiteWithoutHTTP2SharesItsConnections(t *testing.T) {
 				addresses = append(addresses, r.RemoteAddr)
 			})
 			pool := poolOf(dialerOn(n), roots)
-			client := New(Config{TransportFor: func(Source) http.RoundTripper { return pool }})
+			client := New(Config{TransportFor: func(Source) http.RoundTripper { return pool.ToSites() }})
 
 			var version int
 			for _, long := range []bool{false, true, false} {

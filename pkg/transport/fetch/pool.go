@@ -10,12 +10,11 @@ import (
 	"time"
 
 	"mirrornet/pkg/transport/egress"
-	"mirrornet/pkg/transport/link"
 )
 
-// Pool is the default transport of a [Client]. It implements [Source.HostIsServerName] and the links of package link.
-// Different server names never share a connection. It uses a proxy only where an edge has chosen one for a download
-// site. A Pool is safe for concurrent use.
+// Pool holds a node's connections. It sends nothing itself: a caller takes [Pool.ToNodes], [Pool.ToOrigins] or
+// [Pool.ToSites], and so cannot forget a link. Each of these implements [Source.HostIsServerName]. Different server
+// names never share a connection. A Pool is safe for concurrent use.
 type Pool struct {
 	roots   *x509.CertPool
 	streams atomic.Int32 // requests that may hold an HTTP/2 window
@@ -48,12 +47,16 @@ func (p *Pool) SetConnectTimeout(connect time.Duration) {
 	}
 }
 
-// RoundTrip implements [http.RoundTripper].
-func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
-	if order := orderOf(r.Context()); order != nil && link.IsNeeded(r.URL) {
-		return p.roundTripLink(order, r)
-	}
+// ToSites returns the transport for download sites. It offers no link, because a site is not ours, learns nothing of a
+// client, and may limit the connections of this node. It uses a proxy where package egress has chosen one.
+func (p *Pool) ToSites() http.RoundTripper { return siteTransport{p} }
 
+type siteTransport struct{ pool *Pool }
+
+func (t siteTransport) RoundTrip(r *http.Request) (*http.Response, error) { return t.pool.roundTrip(r) }
+
+// roundTrip sends a request without a link.
+func (p *Pool) roundTrip(r *http.Request) (*http.Response, error) {
 	via, _ := r.Context().Value(routeKey{}).(route)
 	via.proxied = egress.IsChosen(r)
 

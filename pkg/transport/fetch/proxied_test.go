@@ -37,7 +37,7 @@ func TestOnlyDownloadSitesTakeTheProxy(t *testing.T) {
 			}))
 
 			d := dialerOn(n)
-			pool := poolOf(d, roots)
+			pool := poolOf(d, roots).ToSites()
 			ways := map[string]http.RoundTripper{"proxy": egress.New(pool, nil), "client": pool}
 
 			for _, want := range []string{"proxy", "client", "proxy"} {

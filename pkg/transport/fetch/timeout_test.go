@@ -88,7 +88,7 @@ func TestUnsentRequestFailsOver(t *testing.T) {
 		serveTLS(n.Host("example.com"), false, func(http.ResponseWriter, *http.Request) { asked++ })
 		broken := serve(n, "broken", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
 		good := serve(n, "good", func(w http.ResponseWriter, r *http.Request) { io.Copy(w, r.Body) })
-		client := New(Config{Transport: poolOf(dialerOn(n), x509.NewCertPool())})
+		client := New(Config{Pool: poolOf(dialerOn(n), x509.NewCertPool())})
 
 		for _, tt := range []struct {
 			name    string

@@ -18,7 +18,7 @@ func TestForgottenConnection(t *testing.T) {
 			})
 
 			d := dialerOn(n)
-			c := New(Config{Transport: poolOf(d, roots)})
+			c := New(Config{Pool: poolOf(d, roots)})
 			s := Source{Kind: Region, Name: "asia-1", URL: secureOrigin.URL}
 			ask := func() (string, error) {
 				a, err := c.Do(t.Context(), []Source{s}, Request{Method: "GET", Target: "/", Repeatable: true})

@@ -29,7 +29,7 @@ func TestPausedDownloadsHoldBoundedWindows(t *testing.T) {
 				overfilled <- struct{}{}
 			}
 		})
-		client := http.Client{Transport: poolOf(dialerOn(n), roots), Timeout: time.Minute}
+		client := http.Client{Transport: poolOf(dialerOn(n), roots).ToOrigins(), Timeout: time.Minute}
 
 		get := func(path string) *http.Response {
 			resp, err := client.Get(secureOrigin.URL.String() + path)

@@ -39,10 +39,12 @@ const (
 	endOfHead = "\r\n\r\n"
 )
 
-// Errors of [Open] and [Verify] that a second try would meet again.
+// Errors of a handshake that a second try would meet again.
 var (
 	ErrDeclined = errors.New("the server accepts no encrypted link")
 	ErrOtherKey = errors.New("the server has another gossip key")
+	// ErrDropped is a caller's conclusion from several connections. One handshake cannot tell a filter from a slow server.
+	ErrDropped = errors.New("the server answers plain requests, but no handshake for an encrypted link")
 )
 
 // Advice says what to do about a node that has failed with err. It is empty if err is a fault of the connection.
@@ -52,6 +54,8 @@ func Advice(err error) string {
 		return "upgrade that node, or let its advertise name its own listener and not an HTTP proxy"
 	case errors.Is(err, ErrOtherKey):
 		return "compare the nodes' keys with edge keys, and check that node's advertise"
+	case errors.Is(err, ErrDropped):
+		return "let each firewall and proxy on the way pass TLS to that port"
 	}
 	return ""
 }
@@ -135,11 +139,38 @@ func Server(current func() *Keys) *tls.Config {
 		SessionTicketsDisabled: true}
 }
 
-// Open performs the handshake on a new connection, which the caller still has to close. It accepts any server of ours.
-// Before anything is sent to a node, the link must also pass [Verify].
-func Open(ctx context.Context, plain net.Conn) (*tls.Conn, error) {
+// OpenToOrigin performs the handshake on a new connection, which the caller still has to close. It accepts any server
+// of ours.
+func OpenToOrigin(ctx context.Context, plain net.Conn) (*tls.Conn, error) {
+	return open(ctx, plain, func(PublicKey) bool { return true })
+}
+
+// OpenToNode is like [OpenToOrigin], but accepts only a server that proves one of the keys.
+func OpenToNode(ctx context.Context, plain net.Conn, keys func() []PublicKey) (*tls.Conn, error) {
+	// A rotation may add or retire the server's key while its answer is on the way.
+	before := keys()
+
+	return open(ctx, plain, func(shown PublicKey) bool {
+		return slices.Contains(before, shown) || slices.Contains(keys(), shown)
+	})
+}
+
+func open(ctx context.Context, plain net.Conn, accepts func(PublicKey) bool) (*tls.Conn, error) {
+	// The handshake goes on to prove that the server holds the private half of the key.
+	verify := func(state tls.ConnectionState) error {
+		if state.NegotiatedProtocol != protocol {
+			return ErrDeclined
+		}
+
+		shown, _ := state.PeerCertificates[0].PublicKey.(ed25519.PublicKey)
+		if !accepts(PublicKey(hex.EncodeToString(shown))) {
+			return ErrOtherKey
+		}
+		return nil
+	}
+
 	c := tls.Client(plain, &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{protocol, endOfHead},
-		InsecureSkipVerify: true})
+		InsecureSkipVerify: true, VerifyConnection: verify})
 
 	err := c.HandshakeContext(ctx)
 	if isRefusal(err) {
@@ -147,10 +178,6 @@ func Open(ctx context.Context, plain net.Conn) (*tls.Conn, error) {
 	}
 	if err != nil {
 		return nil, err
-	}
-
-	if c.ConnectionState().NegotiatedProtocol != protocol {
-		return nil, ErrDeclined
 	}
 	return c, nil
 }
@@ -163,13 +190,4 @@ func isRefusal(err error) bool {
 
 	step, ok := errors.AsType[*net.OpError](err)
 	return ok && step.Op == "remote error"
-}
-
-// Verify checks that the server has shown one of the keys. The handshake has proved that it holds the private half.
-func Verify(c *tls.Conn, accepted []PublicKey) error {
-	shown, _ := c.ConnectionState().PeerCertificates[0].PublicKey.(ed25519.PublicKey)
-	if !slices.Contains(accepted, PublicKey(hex.EncodeToString(shown))) {
-		return ErrOtherKey
-	}
-	return nil
 }

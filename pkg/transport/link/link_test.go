@@ -68,13 +68,14 @@ func TestWhichNodeIsAccepted(t *testing.T) {
 		{"a", "", ErrOtherKey},
 	} {
 		shown := keysOf(t, c.server)
-		secure, err := Open(t.Context(), connect(t, Server(func() *Keys { return shown })))
-		if err != nil || secure.ConnectionState().Version != tls.VersionTLS13 {
-			t.Fatalf("%+v: no TLS 1.3: %v", c, err)
-		}
+		server := connect(t, Server(func() *Keys { return shown }))
 
-		if got := Verify(secure, keysOf(t, c.client).Public()); got != c.want {
-			t.Errorf("%+v: got %v", c, got)
+		secure, err := OpenToNode(t.Context(), server, keysOf(t, c.client).Public)
+		if !errors.Is(err, c.want) {
+			t.Errorf("%+v: got %v", c, err)
+		}
+		if err == nil && secure.ConnectionState().Version != tls.VersionTLS13 {
+			t.Errorf("%+v: no TLS 1.3", c)
 		}
 	}
 }
@@ -87,7 +88,7 @@ func TestServerOfHTTPSIsNoLink(t *testing.T) {
 		"with ALPN":    {Certificates: certificates, NextProtos: []string{"h2", "http/1.1"}},
 		"TLS 1.2":      {Certificates: certificates, NextProtos: []string{protocol}, MaxVersion: tls.VersionTLS12},
 	} {
-		if _, err := Open(t.Context(), connect(t, server)); !errors.Is(err, ErrDeclined) {
+		if _, err := OpenToOrigin(t.Context(), connect(t, server)); !errors.Is(err, ErrDeclined) {
 			t.Errorf("%s: got %v, want a refusal", name, err)
 		}
 	}

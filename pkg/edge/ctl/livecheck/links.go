@@ -69,11 +69,8 @@ func (c *checker) openLink(ctx context.Context, advertise string) error {
 	}
 	defer plain.Close()
 
-	secure, err := link.Open(ctx, plain)
-	if err != nil {
-		return err
-	}
-	return link.Verify(secure, c.setup.LinkKeys)
+	_, err = link.OpenToNode(ctx, plain, func() []link.PublicKey { return c.setup.LinkKeys })
+	return err
 }
 
 // checkOwnLink opens a link to the node's advertised URL. The other nodes' probes are plain, so they pass an HTTP proxy

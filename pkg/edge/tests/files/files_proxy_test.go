@@ -38,7 +38,7 @@ func TestOnlyFilesComeThroughTheProxy(t *testing.T) {
 	})
 	e := n.Edge("europe-1", rig.NoCatalogue, func(c *rig.Config) {
 		c.Origins = []*url.URL{server}
-		c.Transport = fetch.NewPool(nil, time.Minute)
+		c.Transport, c.Pool = nil, fetch.NewPool(nil, time.Minute)
 	})
 
 	for path, want := range map[string]string{"/datasets/ftp/a.gz": "proxy", "/info/ping": "direct"} {

@@ -36,7 +36,8 @@ func TestLongResponsesHaveConnectionsOfTheirOwn(t *testing.T) {
 	n := rig.New(t)
 	e := n.Edge("europe-1", func(c *rig.Config) {
 		c.Origins = []*url.URL{{Scheme: "https", Host: origin.Listener.Addr().String()}}
-		c.Transport = fetch.NewPool(origin.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs, time.Minute)
+		c.Transport = nil
+		c.Pool = fetch.NewPool(origin.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs, time.Minute)
 	})
 	e.StartBackground()
 	n.Await(func() bool { return e.Get(apispec.WellKnown).Status == 200 })
