@@ -29,9 +29,14 @@ func (p *page) readWorkbooks(files ...[]byte) []sheetReading {
 
 	return eval[[]sheetReading](p, `(async () => {
 		const {readWorkbook} = await import(new URL('../files/workbook.js', document.querySelector('script[src]').src));
+		const {lineGroups} = await import(new URL('../files/file.js', document.querySelector('script[src]').src));
 		async function read(file) {
 			const sheets = await readWorkbook(new Blob([Uint8Array.from(atob(file), (c) => c.charCodeAt(0))]));
-			return {Text: await new Blob(await Promise.all(sheets.map((sheet) => sheet.read()))).text()};
+			let Text = '';
+			for (const sheet of sheets) {
+				for await (const lines of lineGroups(await sheet.read())) Text += lines.join('\n') + '\n';
+			}
+			return {Text};
 		}
 		return Promise.all(`+string(encoded)+`.map((file) => read(file).catch((error) => ({Error: error.message}))));
 	})()`)

@@ -1,4 +1,15 @@
 // Turns the bytes of a file into lines of text. It undoes gzip and bgzip, and decodes the text.
+import {padded, quoted} from './spreadsheet.js';
+
+/**
+ * @typedef {object} OpenSheet
+ * @property {import('./workbook.js').Sheet} sheet
+ * @property {boolean} readsHidden the visitor wants its hidden rows too
+ *
+ * @typedef {{bytes: Uint8Array, encoding?: string, isCut?: boolean}} TextFile
+ * @typedef {Partial<TextFile & OpenSheet>} Source one of the two
+ * @typedef {{lines: string[], isWhole: boolean} & Partial<OpenSheet>} Sample the first lines of a Source, or all
+ */
 
 /** mostBytes limits a file, before and after decompression. */
 export const mostBytes = 500e6;
@@ -182,9 +193,34 @@ function lineMaker() {
 /** cutLines returns the lines of a text, as pkg/util/textfile cuts them. */
 export const cutLines = (text, hasFeeds = text.includes('\n')) => lineMaker()(cutParts(text, hasFeeds));
 
-/** lineGroups yields the lines of a result of readFile, some at a time. */
+/**
+ * sheetCells returns the texts of a sheet's row, or none if it is not read. All rows have the same width, as in CSV.
+ * Otherwise a short row of titles would suggest R's names of rows.
+ * @type {(source: Source, index: number) => string[]}
+ */
+export function sheetCells({sheet, readsHidden}, index) {
+  const {cells, isHidden} = sheet.rows[index];
+  if (cells.length === 0 || (isHidden && !readsHidden)) return [];
+  return padded(cells, sheet.width).map((cell) => cell.text ?? cell);
+}
+
+// sheetLines yields one line with tabs for each row, so that a list in a sheet has the numbers of its rows.
+async function* sheetLines(source, pace) {
+  const rowsPerGroup = 2000;
+  const {rows} = source.sheet;
+  const oneLine = (cell) => quoted(cell.replace(/[\r\n]+/g, ' '));
+
+  for (let at = 0; at < rows.length; at += rowsPerGroup) {
+    yield rows.slice(at, at + rowsPerGroup).map((_, i) => sheetCells(source, at + i).map(oneLine).join('\t'));
+    await pace();
+  }
+}
+
+/** lineGroups yields the lines of a Source, some at a time. */
 export async function* lineGroups(file, signal) {
   const pace = pacer(signal);
+  if (file.sheet) return yield* sheetLines(file, pace);
+
   const linesOf = lineMaker();
   let rest = '';
   let lastReturn = ''; // the next character tells what it means
@@ -214,17 +250,25 @@ export async function bytesOf(blob) {
   return new Uint8Array(buffer);
 }
 
-/** readFile resolves to the first bytes of a Blob, or all. The Blob may have the encoding that the visitor named. */
+/**
+ * readFile resolves to the first bytes of a Blob, or all. The Blob may have the encoding that the visitor named. An
+ * OpenSheet is a Source already.
+ * @returns {Promise<Source>}
+ */
 export async function readFile(blob, size = blob.size) {
+  if (blob.sheet) return blob;
   if (Math.min(size, blob.size) > mostBytes) throw new TooLarge(`This file is larger than ${mostBytes / 1e6} MB.`);
   return {bytes: await bytesOf(blob.slice(0, size)), encoding: blob.encoding, isCut: size < blob.size};
 }
 
-/** firstLines resolves to {lines, isWhole}. It reads only enough of a Blob for some rows below the comments. */
+/**
+ * firstLines reads only enough of a Blob or an OpenSheet for some rows below the comments.
+ * @returns {Promise<Sample>}
+ */
 export async function firstLines(blob, signal, mostRows = 2000, size = 4 * chunkBytes) {
   const fewestRows = 20;
   const file = await readFile(blob, size);
-  const {isCut} = file;
+  const {isCut, sheet, readsHidden} = file;
   const lines = [];
   let rows = 0;
 
@@ -239,5 +283,5 @@ export async function firstLines(blob, signal, mostRows = 2000, size = 4 * chunk
   }
 
   if (isCut && rows < fewestRows) return firstLines(blob, signal, mostRows, 4 * size);
-  return {lines: isCut ? lines.slice(0, -1) : lines, isWhole: !isCut && rows <= mostRows};
+  return {lines: isCut ? lines.slice(0, -1) : lines, isWhole: !isCut && rows <= mostRows, sheet, readsHidden};
 }

@@ -1,5 +1,6 @@
 // Shows the first rows of the visitor's own table, on the pages Annotate and Tables.
 import {el} from '../shared/base.js';
+import {cellOf} from './rows.js';
 
 export const shownRows = 4;
 const longestCell = 200;
@@ -10,7 +11,7 @@ export const titleOf = (titles, column) =>
 
 /** columnCells returns the elements of a column's title and first cells. */
 export function columnCells(titles, rows, column) {
-  const texts = [titleOf(titles, column), ...rows.slice(0, shownRows).map((row) => row.cell(column))];
+  const texts = [titleOf(titles, column), ...rows.slice(0, shownRows).map((row) => cellOf(row, column))];
   return texts.map((text) => text.slice(0, longestCell)).map((title, i) => el(i ? 'span' : 'b', {title}, title));
 }
 

@@ -3,7 +3,9 @@
 // The options are format ('xlsx', 'tsv' or 'csv'), the guard of a text, a signal, and the sheet of workbook.js if the
 // user's table is from a workbook.
 import {pacer} from './file.js';
+import {cellOf, widthOf} from './rows.js';
 import {padded} from './spreadsheet.js';
+import {isRemark} from './table.js';
 import {workbookOf} from './workbook-write.js';
 
 const linesPerPart = 2000;
@@ -39,6 +41,29 @@ export function titleRowsAbove(above, header, separator) {
   return separator === ' ' ? [] : above.filter(hasTitles);
 }
 
+/**
+ * titleRowsOf returns the rows of titles for ownFileOf, without added. A table without titles gets an empty row.
+ * @param {import('./table.js').Table} table
+ * @returns {{number: number, own: string[], shift?: number}[]}
+ */
+export function titleRowsOf({layout, above, header}) {
+  if (!header) return [{number: 0, own: []}];
+
+  const shift = Number(layout.hasRowNames);
+  const {number, cells} = header;
+
+  // Between spaces, the mark of a comment is no column.
+  const hasLoneMark = layout.separator === ' ' && cells[0] === '#';
+  if (hasLoneMark) return [{number, own: [`#${cells[1] ?? ''}`, ...cells.slice(2)], shift}];
+  if (layout.separator === ' ' || shift) return [{number, own: cells, shift}];
+
+  // An upper row names groups of columns. A caption fills only the first.
+  const [first, width] = [cells.findIndex((_, column) => cellOf(header, column)), widthOf(header)];
+  const namesGroups = ({cells}) => cells.length >= width && cells.slice(first + 1, width).some((cell) => cell.trim());
+  const upper = above.filter((row) => namesGroups(row) && !isRemark(row, layout));
+  return [...upper, header].map((row) => ({number: row.number, own: row.cells}));
+}
+
 /** addedTitles puts a prefix before some names. If the user's table has such a title, the prefix gets a number. */
 export function addedTitles(prefix, names, own, number = 1) {
   const titles = names.map((name) => `${prefix}${number > 1 ? number : ''}_${name}`);
@@ -62,16 +87,16 @@ async function* besideSheet(rows, sheet, width, isText) {
     if (!isOmitted) yield Object.assign([...own, ...padded(added, addedWidth)], {isHidden});
   }
 
-  for await (const {line, added, shift} of rows) {
-    while (sheet.rows[next]?.lastLine < line) yield* take([]);
+  for await (const {line, number = line, added, shift} of rows) {
+    while (next + 1 < number) yield* take([]);
     addedWidth = added.length;
 
-    if (line > (sheet.rows[next - 1]?.lastLine ?? 0)) {
+    if (number > next) {
       yield* take(added, shift);
       continue;
     }
 
-    // These are titles that the sheet lacks, or the results of a cell's further line. They move the rows below.
+    // These are titles that the sheet lacks. They move the rows below.
     sheet.merges.length = 0;
     yield [...padded([], width), ...added];
   }
@@ -80,12 +105,13 @@ async function* besideSheet(rows, sheet, width, isText) {
 }
 
 /**
- * ownFileOf is like fileOf for rows {line, own, added, shift}: the line in the user's text, its cells, and ours. shift
- * is 1 for titles that lack a cell above R's names of rows.
+ * ownFileOf is like fileOf for rows {number, own, added, shift}: the number of the user's row, its cells, and ours.
+ * shift is 1 for titles that lack a cell above R's names of rows. The option titleRows has the result of titleRowsOf.
  */
 export function ownFileOf(rows, width, options) {
-  if (!options.sheet) return fileOf(joined(rows, width), options);
+  const {titleRows = [{number: 1}]} = options;
+  if (!options.sheet) return fileOf(joined(rows, width), options, {titleRow: titleRows.length});
 
-  const sheet = {...options.sheet, merges: [...options.sheet.merges]};
+  const sheet = {...options.sheet, merges: [...options.sheet.merges], titleRow: titleRows.at(-1).number || 1};
   return fileOf(besideSheet(rows, sheet, Math.max(width, sheet.width), options.format !== 'xlsx'), options, sheet);
 }

@@ -25,7 +25,7 @@ export function showSheets(sheets = [], choose) {
   offerHiddenRows();
 }
 
-/** offerHiddenRows shows a box if the Blob of a sheet has hidden rows. It calls choose with whether to read them. */
+/** offerHiddenRows shows a box if an open sheet has hidden rows. It calls choose with whether to read them. */
 export function offerHiddenRows({hiddenRows = 0, readsHidden} = {}, choose) {
   const box = $('read-hidden');
   box.parentElement.hidden = hiddenRows === 0;

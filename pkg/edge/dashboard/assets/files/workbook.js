@@ -1,7 +1,6 @@
-// Reads the sheets of an .xlsx workbook as text with tabs, and keeps their cells for saving.
-// This module does not use the DOM.
-import {cutLines, mostBytes, pacer} from './file.js';
-import {mostColumns, mostRows, printsAsNumber, quoted} from './spreadsheet.js';
+// Reads the sheets of an .xlsx workbook as typed cells. This module does not use the DOM.
+import {mostBytes} from './file.js';
+import {mostColumns, mostRows, printsAsNumber} from './spreadsheet.js';
 import {builtInFormat, dateWriter, daysOf} from './workbook-dates.js';
 import {check, entriesOf, readXML} from './workbook-zip.js';
 
@@ -192,48 +191,28 @@ async function readRows(entry, workbook, signal) {
   return {rows, merges};
 }
 
-// readSheet gives all rows the same width, as in CSV. Otherwise a short row of titles would suggest R's row names.
+/**
+ * @typedef {object} Sheet
+ * @property {string} name
+ * @property {{cells: any[], isHidden?: boolean}[]} rows a cell is a text, or {text, type, value, style}
+ * @property {number} width
+ * @property {string[]} merges
+ */
+
 async function readSheet({name, entry}, workbook, signal, readsHidden = false) {
   const {rows: filled, merges} = await readRows(entry, workbook, signal);
   if (filled.length === 0) throw new Refusal('This sheet is empty.');
 
   const rows = Array.from(filled, (row) => row ?? {cells: []});
   const width = rows.reduce((most, {cells}) => Math.max(most, cells.length), 0);
-  let size = 0; // many cells can refer to one long string
-  let lastLine = 0;
 
-  // A row that is not read is an empty line, so that the lines have the numbers of the rows.
-  function lineOf(row) {
-    const {cells, isHidden} = row;
-    const isRead = cells.length > 0 && (readsHidden || !isHidden);
-    const text = isRead ? cells.map((cell) => quoted(textOf(cell))).join('\t') + '\t'.repeat(width - cells.length) : '';
-    size += text.length;
-    checkSize(size);
-
-    const lines = cutLines(text, false);
-    lastLine += lines.length;
-    row.lastLine = lastLine;
-    return `${lines.join('\n')}\n`;
-  }
-
-  const rowsPerPart = 2000;
-  const pace = pacer(signal);
-  const parts = [];
-  for (let at = 0; at < rows.length; at += rowsPerPart) {
-    parts.push(
-      new Blob([
-        rows
-          .slice(at, at + rowsPerPart)
-          .map(lineOf)
-          .join(''),
-      ]),
-    );
-    await pace();
-  }
+  // Many cells can refer to one long string, and one far cell widens all rows.
+  const sizeOf = ({cells}) => cells.reduce((size, cell) => size + textOf(cell).length, width);
+  checkSize(filled.reduce((size, row) => size + sizeOf(row), 0));
 
   const {formats, from1904} = workbook;
   const sheet = {name, rows, width, merges, formats, from1904, plainText: (cell) => plainText(cell, workbook)};
-  return Object.assign(new Blob(parts), {sheet, readsHidden, hiddenRows: rows.filter((row) => row.isHidden).length});
+  return {sheet, readsHidden, hiddenRows: rows.filter((row) => row.isHidden).length};
 }
 
 async function openArchive(blob) {
@@ -279,7 +258,7 @@ async function listSheets(blob, signal) {
 }
 
 /**
- * readWorkbook resolves to {name, read} for each visible sheet. read(signal, readsHidden) resolves to a Blob of its
- * text. The Blob's hiddenRows counts the rows that a filter or the user has hidden, and its sheet has the typed cells.
+ * readWorkbook resolves to {name, read} for each visible sheet. read(signal, readsHidden) resolves to an
+ * OpenSheet of file.js, whose hiddenRows counts the rows that a filter or the user has hidden.
  */
 export const readWorkbook = (blob, signal) => listSheets(blob, signal).catch(explain);

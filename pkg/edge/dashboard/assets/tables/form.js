@@ -354,7 +354,7 @@ function showTable({table, titles = [], column, problem, ids}) {
 
   // A list that waits for Convert is shown as one column.
   if (!table) {
-    const rows = ids.slice(0, shownRows).map((id) => ({cell: () => id}));
+    const rows = ids.slice(0, shownRows).map((id) => ({cells: [id]}));
     $('own-rows').replaceChildren(el('div', {class: 'read'}, ...columnCells(['First rows'], rows, 0)));
     return;
   }
