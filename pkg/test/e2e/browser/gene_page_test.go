@@ -79,6 +79,35 @@ func testGeneTabs(t *testing.T, c *chromium) {
 	eval[string](p, `location.hash = 'tree'`)
 	p.showsOnlyTab("tree")
 	p.shows("#tree", "not loaded")
+
+	checkOverviewFollows(p)
+}
+
+// checkOverviewFollows chooses another transcript under Sequences. The picture must then be that of a reload.
+func checkOverviewFollows(p *page) {
+	const picture = `document.querySelector('#overview[data-state=ready] svg')?.textContent`
+
+	p.click("#tab-overview")
+	p.panels()
+	first := eval[string](p, picture)
+
+	p.click("#tab-sequences")
+	eval[bool](p, `{
+		const menu = document.querySelector('#sequences select');
+		menu.selectedIndex = 2;
+		menu.dispatchEvent(new Event('change', {bubbles: true}));
+	}`)
+	p.click("#tab-overview")
+	p.panels()
+	followed := eval[string](p, picture)
+
+	address := eval[string](p, `location.href`)
+	p.visit("about:blank")
+	p.visit(address)
+	p.panels()
+	if reloaded := eval[string](p, picture); followed != reloaded || followed == first {
+		p.Errorf("the picture went from %q to %q, and a reload gives %q", first, followed, reloaded)
+	}
 }
 
 // limitedRounds lists the page's calls by round, and never answers those after the round that the address names. A

@@ -196,6 +196,16 @@ func testVariantSummary(t *testing.T, network *chromium) {
 	p.hasFacts("Location", "22:50,627,003", "22:50,627,779")
 	p.hasFacts("Frequency", "0.11 in", "0.12 in")
 
+	// The page gives the server's reason, for a public variant and for the visitor's own.
+	p.expect(refused)
+	for _, address := range []string{"/?species=human&variant=", "/?page=variant&species=human#variant="} {
+		for variant, reason := range map[string]string{"22-50625988-A-G": "has T at", "22-50625988-T-T": "the same"} {
+			p.visit("about:blank")
+			p.visit(base + address + variant)
+			p.shows("#summary", reason)
+		}
+	}
+
 	// A shorter protein has its first residue elsewhere.
 	open("ARSA p.Met1Val")
 	p.hasFacts("Change", "c.1A>G", "c.259A>G")

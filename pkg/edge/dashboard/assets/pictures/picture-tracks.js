@@ -1,5 +1,6 @@
 // Shows features along the genome, with one track for each feature type. The reader can move the view and zoom.
 import {button} from '../shared/base.js';
+import {readPlace} from '../shared/place.js';
 import {enable, steps} from './picture-controls.js';
 import {capital, clamp, count, facts, groupBy, isObject, objects, range} from '../shared/values.js';
 import {extent, fromLookup, fromOverlap} from './picture-features.js';
@@ -20,13 +21,12 @@ export function subjects(value, parameters) {
         subject(`${capital(list[0].type)} ${facts(...new Set([list[0].name, list[0].id]))}`, list, extent(list)),
       );
 
-  const [, name, from, to] =
-    /^(.+?):(\d{1,12})(?:-|\.\.|:|_)(\d{1,12})/.exec(parameters.region?.replaceAll(',', '') ?? '') ?? [];
-  const requested = {start: Number(from), end: Number(to)};
+  // With one position, the API lists all features from there on.
+  const {sequence: name, start, end} = readPlace(parameters.region ?? '') ?? {};
   const byRegion = groupBy(fromOverlap(value), (f) => f.region);
   return Array.from(byRegion, ([region, list]) => {
-    const fits = [region, `chr${region}`].includes(name) && requested.start <= requested.end;
-    const whole = fits ? requested : extent(list);
+    const fits = [region, `chr${region}`].includes(name) && start < end;
+    const whole = fits ? {start, end} : extent(list);
     return subject(`Features in ${region}:${range(whole.start, whole.end)}`, list, whole);
   });
 }

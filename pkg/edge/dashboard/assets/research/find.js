@@ -47,7 +47,7 @@ function summary({matches: features, suggestions, notes, exactOnly}, species) {
   if (features.length === 0) {
     const cause = exactOnly
       ? 'This server finds only whole names.'
-      : 'The name may be missing from this server’s data, be of another species, or be written differently.';
+      : 'A name is found by its beginning. It may also be missing from this server’s data, or be of another species.';
     const isExplained = suggestions.length + notes.length > 0;
     const sentences = [`No gene, variant or interval matches ${where}.`, !isExplained && cause];
     return el('p', {class: 'notice', role: 'status'}, sentences.filter(Boolean).join(' '));

@@ -14,9 +14,8 @@ import {lacks} from '../shared/species.js';
 
 const hasOwnVariants = ({name}) => localSpecies.some((own) => own.name === name && !lacks(own, 'variation'));
 
-// A mirror pays for another server's list with its quota, so it waits until the reader asks. An older origin does not
-// describe its own genomes, so they have no groups.
-const listsAtOnce = (species) => !isMirror || offline || hasOwnVariants(species) || !species.groups;
+// A mirror pays for another server's list with its quota, so it waits until the reader asks.
+const listsAtOnce = (species) => !isMirror || offline || hasOwnVariants(species);
 
 /** firstCalls returns the calls that the picture needs besides the gene's lookup. */
 export function firstCalls(species, geneID, transcriptID) {
@@ -24,13 +23,29 @@ export function firstCalls(species, geneID, transcriptID) {
   return isWanted ? [listingCall(species, geneID, transcriptID)] : [];
 }
 
-/** genePanels returns the panels Overview and Variants. The second is null if the species has no variants. */
+/**
+ * genePanels returns the panels overview and variants, and follow, which makes them show another transcript. variants
+ * is null if the species has none.
+ */
 export function genePanels(gene, chosen) {
-  const page = new Overview(gene, chosen);
-  return [page.overview, page.variants];
+  const overview = panel({id: 'overview', title: 'Overview', lazy: true, load: (p) => shown.draw(p)});
+  const listing = {id: 'variants', title: 'Variants', lazy: true, load: (p) => shown.showVariants(p)};
+  const variants = lacks(gene.species, 'variation') ? null : panel(listing);
+  let shown = new Overview(gene, chosen, overview, variants);
+
+  function follow(transcript) {
+    shown.isReplaced = true;
+    shown = new Overview(gene, transcript, overview, variants);
+    overview.outdate();
+    variants?.outdate();
+  }
+  return {overview, variants, follow};
 }
 
+// An Overview fills the two panels for one choice of a transcript.
 class Overview {
+  isReplaced = false;
+
   #pending; // the promise of the variants, once they are asked for
   #listing;
   #awaitsVariants = false; // the picture does
@@ -43,19 +58,17 @@ class Overview {
   #more = button('', () => this.#toggleMore(), {class: 'link', hidden: true, 'data-more': true});
   #remark = el('span', {role: 'status'});
 
-  constructor(gene, chosen) {
-    this.gene = gene;
-    this.chosen = chosen;
+  constructor(gene, chosen, overview, variants) {
+    Object.assign(this, {gene, chosen, overview, variants});
     this.call = listingCall(gene.species, gene.id, chosen?.id);
     this.drawn = gene.crossesOrigin ? [] : fromLookup(gene.response).filter((f) => f.type === 'transcript');
 
     // Of a gene that crosses the origin of a circular sequence, the page first shows the part after the origin.
     this.interval = {start: gene.crossesOrigin ? 1 : gene.start, end: gene.end};
+  }
 
-    const load = (p) => showVariants(p, gene, this.interval, () => this.#list());
-    const hasNone = lacks(gene.species, 'variation');
-    this.variants = hasNone ? null : panel({id: 'variants', title: 'Variants', lazy: true, load});
-    this.overview = panel({id: 'overview', title: 'Overview', lazy: true, load: (p) => this.#load(p)});
+  showVariants(p) {
+    return showVariants(p, this.gene, this.interval, () => this.#list());
   }
 
   // list resolves to the variants, and passes them to the picture. After a failure, it asks again.
@@ -65,7 +78,7 @@ class Overview {
     this.#pending ??= fetchListing(this.gene, this.call).then(
       (listing) => {
         this.#listing = listing;
-        this.variants.setCount(listing.variants.length);
+        if (!this.isReplaced) this.variants.setCount(listing.variants.length);
         if (this.#short?.lanes.length === 0) this.#drawVariants();
         return listing;
       },
@@ -77,7 +90,7 @@ class Overview {
     return this.#pending;
   }
 
-  async #load(p) {
+  async draw(p) {
     await Promise.all([styled, pause()]); // the page's heading and tabs have a task of their own
     this.#short = this.#shortIntrons();
     this.#figure = new Figure([this.#short ?? (await this.#trueScale())], p.body, isSample());
@@ -101,7 +114,7 @@ class Overview {
     }
 
     const followAddress = () => location.hash === '#tracks' && this.#choose(1);
-    addEventListener('hashchange', followAddress);
+    addEventListener('hashchange', followAddress, {signal: p.signal});
     await followAddress();
     return element;
   }

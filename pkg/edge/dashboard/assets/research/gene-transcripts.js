@@ -73,8 +73,11 @@ function offerProtein(gene, transcript, isChosen) {
   $('actions').append(saveLink(gene, transcript, 'protein', label, attributes));
 }
 
-/** transcriptPanels returns the panels Transcripts and Sequences. chosen is the transcript that the address names. */
-export function transcriptPanels(gene, chosen) {
+/**
+ * transcriptPanels returns the panels Transcripts and Sequences. chosen is the transcript that the address names, and
+ * onChoose gets each one that the reader chooses later.
+ */
+export function transcriptPanels(gene, chosen, onChoose) {
   const first = chosen ?? gene.transcripts[0];
   offerProtein(gene, first, Boolean(chosen));
 
@@ -85,6 +88,7 @@ export function transcriptPanels(gene, chosen) {
     setParameter('transcript', chosen.id);
     offerProtein(gene, chosen, true);
     if (list.signal) list.run(); // it has loaded with the previous choice
+    onChoose(chosen);
   }
   return [list, sequencesPanel(gene, first, choose)];
 }

@@ -67,8 +67,8 @@ const transcriptNamed = ({transcripts}, name) =>
   transcripts.find((t) => t.id === name) ?? transcripts.find((t) => t.isNamed(name));
 
 function showTabs(gene, chosen) {
-  const [overview, variants] = genePanels(gene, chosen);
-  const ofTranscripts = gene.summaryOnly ? [absentTranscripts(gene)] : transcriptPanels(gene, chosen);
+  const {overview, variants, follow} = genePanels(gene, chosen);
+  const ofTranscripts = gene.summaryOnly ? [absentTranscripts(gene)] : transcriptPanels(gene, chosen, follow);
 
   const panels = [overview, variants, ...ofTranscripts, ...relatedPanels(gene)];
   addTabs(panels.filter(Boolean), variants ? [] : ['variants']);

@@ -2,6 +2,7 @@
 import {pageLink} from '../shared/api.js';
 import {$, el} from '../shared/base.js';
 import {panel} from '../shared/panel.js';
+import {certainPlace} from '../shared/place.js';
 import {choice} from '../pictures/picture-controls.js';
 import {count, grouped, number, strandName, text, words} from '../shared/values.js';
 import {table} from './result-table.js';
@@ -63,7 +64,7 @@ async function load(p) {
     open: async () => sequence,
     interval: isShort ? flanked(interval) : interval,
     highlight: isShort && {...interval, label: placeName(sequence.name, interval)},
-    onMove: follow(lists),
+    onMove: (view) => moveTo(view, lists),
   });
 
   opening.element.replaceWith(...wanted.notes.map((note) => notice(note)));
@@ -78,16 +79,14 @@ async function readInterval(typed, signal) {
   const found = typed && (await search(species, typed, signal));
   const notes = found?.notes ?? [];
   const result = found?.results?.find(({type}) => type === 'interval');
-  const location = (found ? text(result?.id) : typed).replace(/[,\s]/g, '');
-
-  const [, name, start, end] = /^(.+?)(?::(\d+)(?:(?:-|\.\.|–)(\d+))?(?::[-+]?1?)?)?$/.exec(location) ?? [];
-  if (!name) {
+  const location = found ? text(result?.id) : typed;
+  if (!location) {
     const advice = 'Write a sequence’s name and two positions, as in NAME:1,000-2,000.';
     throw new Error([`“${typed}” is not an interval of ${species.display_name}.`, ...notes, advice].join(' '));
   }
 
-  const isReverse = /:-1?$/.test(result?.matched_text ?? location);
-  return {name, start: Number(start ?? 1), end: Number(end ?? start ?? Infinity), isReverse, notes};
+  const {sequence: name, start, end} = certainPlace(location) ?? {sequence: location, start: 1, end: Infinity};
+  return {name, start, end, isReverse: certainPlace(typed)?.strand === -1, notes};
 }
 
 function clip({start, end}) {
@@ -108,29 +107,11 @@ function showPlace() {
   if (field !== document.activeElement) field.value = located();
 }
 
-// follow returns the function that moves the page to an interval. A hidden tab loads when it is shown again.
-function follow(lists) {
-  const outdated = new Set();
-  const loaders = [listGenes, showSequence, listOwnVariants];
-
-  function update() {
-    lists.forEach((p, i) => {
-      if (p.isShown && outdated.delete(p)) p.run(loaders[i]);
-    });
-  }
-  for (const p of lists) new MutationObserver(update).observe(p.element, {attributeFilter: ['hidden']});
-
-  return (view) => {
-    interval = view;
-    setParameter('interval', located());
-    showPlace();
-
-    for (const p of lists) {
-      p.setCount(undefined);
-      if (p.element.dataset.state !== 'idle') outdated.add(p);
-    }
-    update();
-  };
+function moveTo(view, lists) {
+  interval = view;
+  setParameter('interval', located());
+  showPlace();
+  for (const list of lists) list.outdate();
 }
 
 // listGenes reads the tiles of the tracks, so it sends no request of its own.

@@ -150,7 +150,7 @@ export function evidenceReader(p, species, {omitsKnown}) {
 export async function loadedKinds(species) {
   if (!(await hasVariants(species))) return [];
 
-  // The Perl server and earlier origins ignore the parameter.
+  // The Perl server ignores the parameter.
   const [source] = objects(await request({endpoint: 'info_variation', params: {species: species.name, loaded: 1}}));
   return Array.isArray(source?.loaded) ? strings(source.loaded) : null;
 }

@@ -5,7 +5,8 @@ import {rolesOf} from '../shared/consequence-terms.js';
 import {ownConsequences} from '../shared/consequences.js';
 import {loggedButton} from '../shared/own-text.js';
 import {panel} from '../shared/panel.js';
-import {objects, text} from '../shared/values.js';
+import {readPlace} from '../shared/place.js';
+import {objects, sentence, strings, text} from '../shared/values.js';
 import {addPanels, dataFact, hasVariants, notLoaded, omits, setHeading, showFacts, startPage} from './result.js';
 import {allelesOf} from './variant-alleles.js';
 import {evidenceReader} from './variant-evidence.js';
@@ -39,7 +40,10 @@ async function load(p) {
 
   const prediction = await predict(p);
   const {results} = prediction;
-  if (results.length === 0) throw new Error(`“${subject}” has no position on the genome of ${species.display_name}.`);
+  if (results.length === 0) {
+    throw new Error(prediction.reason || `“${subject}” has no position on the genome of ${species.display_name}.`);
+  }
+  if (results.every(changesNothing)) throw new Error(`Both alleles of “${title}” are the same, so it is no variant.`);
 
   const residue = residueOf(subject);
   const alleles = mainFirst(allelesOf(results), residue);
@@ -57,6 +61,11 @@ async function load(p) {
   );
 
   return summary({species, residue, alleles, evidenceOf: evidenceReader(p, species, prediction)});
+}
+
+function changesNothing(result) {
+  const [ref, ...alts] = sentence(result.allele_string).split('/');
+  return alts.length > 0 && alts.every((alt) => alt === ref);
 }
 
 function tracksAround(result, {flanked, openSequence, tracksPanel}) {
@@ -94,14 +103,15 @@ function residueOf(notation) {
 
 // asVCF returns the call for a notation such as 7-43810-C-A as a line of VCF, or null for other notations.
 function asVCF(notation) {
-  const [, name, position, ref, alt] = /^([\w.]+)[-_: ](\d+)[-_: ]([ACGTN]+)[-_:>/ ]([ACGTN]+)$/i.exec(notation) ?? [];
-  if (!name) return null;
+  const {sequence, start, ref, alt} = readPlace(notation) ?? {};
+  if (!alt) return null;
 
-  const variants = [`${name} ${position} . ${ref.toUpperCase()} ${alt.toUpperCase()} . . .`];
+  const variants = [`${sequence} ${start} . ${ref} ${alt} . . .`];
   return {endpoint: 'vep_region_post', params: {...options, species: species.name}, body: {variants}};
 }
 
-// predict resolves to {call, results, omitsKnown, uncovered, omitsLocal, release}.
+// predict resolves to {call, results, reason, omitsKnown, uncovered, omitsLocal, release}. reason is the server's for
+// a variant without results.
 async function predict(p) {
   const call = callOf(subject);
   if (/^rs\d+$/i.test(subject) && refuses(call, 'variant-ids')) throw lacksIDs();
@@ -128,6 +138,7 @@ async function run(p, plainCall, call = withMANE(plainCall)) {
   if (call !== plainCall && omits(received, 'mane')) return run(p, plainCall, plainCall); // without its warning
 
   const results = objects(response).filter((result) => text(result.seq_region_name));
+  const reason = objects(response).map(failureOf).find(Boolean);
   const hasKnown = results.some((result) => objects(result.colocated_variants).length > 0);
   const lacksAll = omits(received, 'variation');
 
@@ -135,8 +146,11 @@ async function run(p, plainCall, call = withMANE(plainCall)) {
   const uncovered = lacksAll ? '' : text(results.find((result) => result.colocated_variants === null)?.seq_region_name);
   const omitsKnown = (lacksAll || uncovered !== '') && !hasKnown;
   const omitsLocal = omits(received, 'local-variants');
-  return {call, results, omitsKnown, uncovered, omitsLocal, release: releaseIn(received)};
+  return {call, results, reason, omitsKnown, uncovered, omitsLocal, release: releaseIn(received)};
 }
+
+// failureOf returns the warning that tells why a variant was not annotated.
+const failureOf = (result) => strings(result.warnings)[strings(result.warning_codes).indexOf('not_annotated')];
 
 function lacksIDs() {
   const error = notLoaded('Known variants', species);

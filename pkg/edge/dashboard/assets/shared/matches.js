@@ -6,6 +6,7 @@ import {firstStored, has, isMirror, localSpecies, orStored, pageLink, prefix, re
 import {el} from './base.js';
 import {pasted, tidy} from './list.js';
 import {isVariant, mayBeVariant, unloggedLink} from './own-text.js';
+import {certainPlace, writePlace} from './place.js';
 
 /** cleaned returns a search text without typographic characters, surrounding quotes and extra spaces. */
 export const cleaned = (text) =>
@@ -126,7 +127,8 @@ export async function endpointMatches(text) {
 // pageOf returns the parameters of the page that shows a result of /search.
 function pageOf(result) {
   // The ID of an interval leaves out the strand that was typed.
-  if (result.type === 'interval' && /:-1?$/.test(result.matched_text)) return {interval: `${result.id}:-1`};
+  const isReverse = result.type === 'interval' && certainPlace(result.matched_text ?? '')?.strand === -1;
+  if (isReverse) return {interval: `${result.id}:-1`};
 
   const hasOwnPage = ['gene', 'variant', 'interval'].includes(result.type);
   return hasOwnPage ? {[result.type]: result.id} : {gene: result.gene_id, transcript: result.transcript_id};
@@ -177,12 +179,13 @@ export async function searchGenome(text, species, limit, ask = request) {
   return {matches, suggestions, notes: found.notes, exactOnly: found.exact_only};
 }
 
-const twoPositions = /^[\w.-]+[: ]+(\d[\d,.]*[kmb]*)(?:[ _–-]+|\.\.)(?!\1\b)\d[\d,.]*[kmb]*(:[-+]?1?)?$/i;
-
 /** searchUnlogged is searchGenome for a text that must enter no URL, and reach no upstream server. */
 export async function searchUnlogged(text, species, limit, ask) {
   const only = (match, certain) => ({matches: [{...match, exact: true, certain}], suggestions: [], notes: []});
-  if (twoPositions.test(text)) return only(matchOf({type: 'interval', id: text}, species), false);
+
+  // One position may be that of a variant.
+  const place = certainPlace(text);
+  if (place && place.start !== place.end) return only(matchOf({type: 'interval', id: text}, species), false);
 
   // NKX2-1 and S100P are genes.
   if (!isVariant(text) && (!isMirror || localSpecies.some(({name}) => name === species.name))) {
@@ -216,15 +219,11 @@ function geneResult({id, display_name: name, description, species}) {
 
 // exactResults stands in for /search on a server that lacks it. It finds only whole names.
 async function exactResults(text, species, ask) {
-  const entries = pasted(text);
-  const locus = entries.length === 1 && /^([^:]+):(\d+)(?:(?:-|\.\.)(\d+))?(:-?1)?$/.exec(entries[0]);
-  if (locus) {
-    const [, sequence, start, end = start, strand = ''] = locus;
-    return [{type: 'interval', id: `${sequence}:${start}-${end}${strand}`, exact: true}];
-  }
-
+  const place = certainPlace(text);
+  if (place && !place.ref) return [{type: 'interval', id: writePlace(place), exact: true}];
   if (isVariant(text)) return [{type: 'variant', id: text, exact: true}];
 
+  const entries = pasted(text);
   const calls = [
     symbolCall(text, species.name),
     {endpoint: 'lookup_id', params: {id: entries.length === 1 ? entries[0] : text}},

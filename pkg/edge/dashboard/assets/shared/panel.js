@@ -50,6 +50,7 @@ function notStoredNotice(error) {
 export const panel = (options) => new Panel(options);
 
 class Panel {
+  #firstLoad; // a run may replace #load by one for its own subject
   #load;
   #running; // AbortController of the latest run
   #calls = [];
@@ -74,6 +75,7 @@ class Panel {
 
   constructor({id, title, lazy = false, bare = false, load}) {
     this.title = title;
+    this.#firstLoad = load;
     this.#load = load;
     this.#heading = el('h2', {id: `${id}-title`, class: bare && 'visually-hidden', tabindex: lazy ? null : -1}, title);
     this.element = el('section', {id, class: 'panel', 'aria-labelledby': this.#heading.id, 'data-state': 'idle'});
@@ -105,6 +107,15 @@ class Panel {
   /** start loads a panel when it is first shown. */
   start() {
     if (this.#load && !this.#running && this.isShown) this.run();
+  }
+
+  /** outdate makes a panel load again: at once if it is shown, and otherwise when it is. */
+  outdate() {
+    this.#running?.abort();
+    this.#running = undefined;
+    this.#load = this.#firstLoad;
+    this.setCount(undefined);
+    this.start();
   }
 
   /** asTab turns a lazy panel into a hidden tab panel, and returns its tab. */

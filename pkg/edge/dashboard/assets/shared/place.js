@@ -76,10 +76,22 @@ export function readPlace(typed) {
 }
 
 /**
+ * certainPlace is readPlace for a text that may also hold names. "1 2 3" lists chromosomes, and NKX2-1 is a gene.
+ * @type {(text: string) => Place | null}
+ */
+export function certainPlace(text) {
+  const place = readPlace(text);
+  if (!place || place.ref || text.includes(':')) return place;
+
+  return place.end >= 1000 && place.end !== place.start ? place : null;
+}
+
+/**
  * writePlace writes an interval as the API reads it.
  * @type {(place: Place) => string}
  */
-export const writePlace = ({sequence, start, end, strand}) => `${sequence}:${start}-${end}${strand ? `:${strand}` : ''}`;
+export const writePlace = ({sequence, start, end, strand}) =>
+  `${sequence}:${start}-${end}${strand ? `:${strand}` : ''}`;
 
 /**
  * listedPlaces returns the entries of a list of places and whole sequences, as the API reads them. An entry that is no
@@ -91,17 +103,7 @@ export function listedPlaces(list) {
   const parts = tidy(list).split(/[\n\r]|;(?![a-z]+=)|,(?!\d{3}(?!\d|[^\s,]*:\d))/i);
 
   return parts.flatMap((part) => {
-    const whole = asEntry(part);
-    return whole ? [whole] : pasted(part).map((entry) => asEntry(entry) ?? entry);
+    const entries = certainPlace(part) ? [part] : pasted(part);
+    return entries.map((entry) => (certainPlace(entry) ? writePlace(certainPlace(entry)) : entry));
   });
-}
-
-/** @type {(text: string) => string | null} */
-function asEntry(text) {
-  const place = readPlace(text);
-  if (!place) return null;
-
-  // "1 2 3" lists chromosomes, and "scaffold-1234" names one sequence.
-  const mayBeNames = !text.includes(':') && !place.ref && (place.end < 1000 || place.end === place.start);
-  return mayBeNames ? null : writePlace(place);
 }
