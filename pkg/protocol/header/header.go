@@ -53,6 +53,8 @@ const (
 	// Input tells which column of a posted table was read, and what was left out. The server that has read the text
 	// sets it, so no cache stores it.
 	Input = "Ensembl-Input"
+	// Verdict tells as JSON how the lines of a stream to /vep fit the genome, if its header asks for that.
+	Verdict = "Ensembl-Verdict"
 
 	// Refusal carries an advice.Refusal as JSON.
 	Refusal = "Ensembl-Refusal"
@@ -70,6 +72,8 @@ const (
 	Catalogue = "Mirror-Catalogue"
 	// Pull holds a replica's apispec.Pull.
 	Pull = "Mirror-Pull"
+	// Unpublished tells an edge since when an origin's folder has had unpublished changes, as an apispec.DateField.
+	Unpublished = "Mirror-Unpublished"
 	// Upstream holds a mirror's apispec.UpstreamStatus as JSON. It also comes with a 503.
 	Upstream = "Mirror-Upstream"
 	// Lead holds a node's report on its leading origin, as JSON.
