@@ -1,12 +1,14 @@
 package annotate
 
 import (
+	"archive/zip"
+	"compress/flate"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
-	"math"
-	"regexp"
+	"io/fs"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,6 +17,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"mirrornet/pkg/origin/ensembl/shared/spreadsheet"
 	"mirrornet/pkg/util/textfile"
 	"mirrornet/pkg/util/words"
 )
@@ -49,7 +52,7 @@ func (w *workbook) finish(cause error) error {
 }
 
 func writeWorkbook(out io.Writer, tsv io.Reader) error {
-	file := excelize.NewFile()
+	file := excelize.NewFile().SetZipWriter(newQuickZip)
 	defer file.Close()
 
 	s, err := newSheet(file)
@@ -75,39 +78,61 @@ func writeWorkbook(out io.Writer, tsv io.Reader) error {
 		}
 	}
 
-	if err := s.Flush(); err != nil {
+	if err := s.finish(); err != nil {
 		return err
 	}
 	return file.Write(out)
 }
 
-// sheet writes the rows of a table, of which the first has the titles.
+// newQuickZip compresses at the lowest level. The default would take twice as long, to save a sixth of the bytes.
+func newQuickZip(out io.Writer) excelize.ZipWriter {
+	archive := zip.NewWriter(out)
+	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
+		return flate.NewWriter(w, flate.BestSpeed)
+	})
+	return archive
+}
+
+const sheetName = "Annotated"
+
+// sheet writes the rows of a table, of which the first has the titles. All have the same number of cells.
 type sheet struct {
 	*excelize.StreamWriter
+	file       *excelize.File
 	titleStyle int
+	styles     map[string]int // by the format of their numbers
+
+	// These hold the cells of the latest row below the titles.
+	texts  []string
+	values []any
 
 	rows       int
-	lineColumn int // has the line of the input; the results begin with it, and the user's own columns precede it
+	lineColumn int // has the line of the input, by which the user finds a faulty cell
 }
 
 func newSheet(file *excelize.File) (s *sheet, err error) {
-	const name = "Annotated"
-
-	s = &sheet{}
+	s = &sheet{file: file, styles: map[string]int{}}
 	if s.titleStyle, err = file.NewStyle(&excelize.Style{Font: &excelize.Font{Bold: true}}); err != nil {
 		return nil, err
 	}
 
-	if err := file.SetSheetName(file.GetSheetName(0), name); err != nil {
+	if err := file.SetSheetName(file.GetSheetName(0), sheetName); err != nil {
 		return nil, err
 	}
-	if s.StreamWriter, err = file.NewStreamWriter(name); err != nil {
+
+	// A title needs room beside its filter button.
+	if err := file.SetSheetProps(sheetName, &excelize.SheetPropsOptions{DefaultColWidth: new(18.0),
+		DefaultRowHeight: new(15.0)}); err != nil {
+		return nil, err
+	}
+
+	if s.StreamWriter, err = file.NewStreamWriter(sheetName); err != nil {
 		return nil, err
 	}
 	return s, s.SetPanes(&excelize.Panes{Freeze: true, YSplit: 1, TopLeftCell: "A2", ActivePane: "bottomLeft"})
 }
 
-func (s *sheet) add(cells []string) error {
+func (s *sheet) add(cells []string) (err error) {
 	s.rows++
 	switch {
 	case s.rows > excelize.TotalRows:
@@ -116,31 +141,43 @@ func (s *sheet) add(cells []string) error {
 		return fmt.Errorf("a workbook holds at most %s; %s", words.Count(excelize.MaxColumns, "column"), useTSV)
 	}
 
-	values := make([]any, len(cells))
+	if s.rows == 1 {
+		return s.addTitles(cells)
+	}
+
 	for i, cell := range cells {
-		if err := checkCell(cell); err != nil {
-			return fmt.Errorf("column %d of %s %w", i+1, s.place(cells), err)
-		}
-		if s.rows > 1 {
-			values[i] = s.value(cell, i > s.lineColumn)
+		// The rows of one variant share most cells.
+		if cell == s.texts[i] {
 			continue
 		}
 
-		// A table that was annotated before has this title twice.
-		if cell == "LINE" || cell == "vep_LINE" {
-			s.lineColumn = i
+		if err := checkCell(cell); err != nil {
+			return fmt.Errorf("column %d of line %s %w", i+1, cells[s.lineColumn], err)
 		}
-		values[i] = excelize.Cell{StyleID: s.titleStyle, Value: cell}
+		s.texts[i] = cell
+		if s.values[i], err = s.value(cell); err != nil {
+			return err
+		}
 	}
-	return s.SetRow("A"+strconv.Itoa(s.rows), values)
+	return blameTempFolder(s.SetRow("A"+strconv.Itoa(s.rows), s.values))
 }
 
-// place names the current row as the user finds it in the input.
-func (s *sheet) place(cells []string) string {
-	if s.rows == 1 {
-		return "the line of the titles"
+func (s *sheet) addTitles(titles []string) error {
+	s.texts, s.values = make([]string, len(titles)), make([]any, len(titles))
+
+	row := make([]any, len(titles))
+	for i, title := range titles {
+		if err := checkCell(title); err != nil {
+			return fmt.Errorf("column %d of the line of the titles %w", i+1, err)
+		}
+
+		// A table that was annotated before has this title twice.
+		if title == "LINE" || title == "vep_LINE" {
+			s.lineColumn = i
+		}
+		row[i] = excelize.Cell{StyleID: s.titleStyle, Value: title}
 	}
-	return "line " + cells[s.lineColumn]
+	return s.SetRow("A1", row)
 }
 
 // checkCell refuses a text that the library would change or cut in silence. Its error is a predicate.
@@ -159,36 +196,53 @@ func checkCell(text string) error {
 	return nil
 }
 
-// smallNumber matches a frequency or a score as the results have it. No name has a negative exponent.
-var smallNumber = regexp.MustCompile(`^-?\d(?:\.\d+)?[eE]-\d\d?$`)
-
-// value returns what a cell holds. A text is a number only if a spreadsheet prints it back unchanged, so 00017, 1.10
-// and the gene 2310009E13 stay text.
-func (s *sheet) value(text string, isResult bool) any {
-	const (
-		mostDigits = 15   // that Excel keeps
-		leastLong  = 1e11 // from which on it shows an exponent
-	)
-
+// value returns what the library takes for a cell below the titles.
+func (s *sheet) value(text string) (any, error) {
 	if text == "" {
-		return nil
-	}
-	if last := text[len(text)-1]; last < '0' || last > '9' {
-		return text
+		return nil, nil
 	}
 
-	number, err := strconv.ParseFloat(text, 64)
-	digits := strings.TrimLeft(strings.Replace(text, ".", "", 1), "-0")
-
-	switch {
-	case err != nil:
-		return text
-	case isResult && smallNumber.MatchString(text):
-		return number
-	case strconv.FormatFloat(number, 'f', -1, 64) != text || text == "-0":
-		return text
-	case len(digits) > mostDigits || math.Abs(number) >= leastLong:
-		return text
+	number, isNumber := spreadsheet.ParseNumber(text)
+	if !isNumber {
+		return text, nil
 	}
-	return number
+	if number.Format == "" {
+		return int64(number.Value), nil
+	}
+
+	style, isKnown := s.styles[number.Format]
+	if !isKnown {
+		// A number that is wider than its column would show as ####.
+		var err error
+		style, err = s.file.NewStyle(&excelize.Style{CustomNumFmt: new(number.Format),
+			Alignment: &excelize.Alignment{ShrinkToFit: true}})
+		if err != nil {
+			return nil, err
+		}
+		s.styles[number.Format] = style
+	}
+	return excelize.Cell{StyleID: style, Value: number.Value}, nil
+}
+
+// finish gives the titles their filter buttons, and ends the sheet.
+func (s *sheet) finish() error {
+	lastCell, err := excelize.CoordinatesToCellName(max(len(s.values), 1), max(s.rows, 1))
+	if err != nil {
+		return err
+	}
+	if err := s.file.AutoFilter(sheetName, "A1:"+lastCell, nil); err != nil {
+		return err
+	}
+	return blameTempFolder(s.Flush())
+}
+
+// blameTempFolder explains a failure of the file in which the library collects the rows. It may be on another disk than
+// the output. err may be nil.
+func blameTempFolder(err error) error {
+	failed, ok := errors.AsType[*fs.PathError](err)
+	if !ok {
+		return err
+	}
+	return fmt.Errorf("a workbook's rows are collected in the temporary folder %s: %w. Make room there, or name "+
+		"another folder in TMPDIR", filepath.Dir(failed.Path), failed.Err)
 }

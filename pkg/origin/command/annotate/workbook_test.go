@@ -3,33 +3,13 @@ package annotate
 import (
 	"bytes"
 	"io"
+	"io/fs"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/xuri/excelize/v2"
 )
-
-func TestTypesOfCells(t *testing.T) {
-	var s sheet
-	for text, want := range map[string]any{
-		"17": 17.0, "0": 0.0, "-0.25": -0.25, "0.0000001": 1e-7, "99999999999": 99999999999.0, "": nil,
-	} {
-		if got := s.value(text, false); got != want {
-			t.Errorf("%q becomes %#v, want %#v", text, got, want)
-		}
-	}
-
-	for text := range strings.FieldsSeq(`SEPT2 1/1 00017 =1+1 1.10 +1 -0 .5 1,5 1e5 2310009E13 0x10 1_000 NaN +Inf
-		100000000000 0.1234567890123456`) {
-		if own, result := s.value(text, false), s.value(text, true); own != text || result != text {
-			t.Errorf("%q becomes %#v and %#v", text, own, result)
-		}
-	}
-
-	if own, result := s.value("3.98e-06", false), s.value("3.98e-06", true); own != "3.98e-06" || result != 3.98e-06 {
-		t.Errorf("a frequency becomes %#v in the user's columns, and %#v in the results", own, result)
-	}
-}
 
 func TestWorkbookRefusesWhatItCannotHold(t *testing.T) {
 	const titles = "note\tvep_LINE\n"
@@ -61,9 +41,21 @@ func TestWorkbookHasRoomForExcelsLastRow(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	must(t, s.add([]string{"LINE"}))
 	s.rows = excelize.TotalRows - 1
 	last, beyond := s.add([]string{"1"}), s.add([]string{"2"})
 	if last != nil || beyond == nil || !strings.Contains(beyond.Error(), "TSV") {
 		t.Errorf("the last row gives %v, and the next %v", last, beyond)
+	}
+}
+
+func TestFullTemporaryFolderIsNamed(t *testing.T) {
+	full := &fs.PathError{Op: "write", Path: "/scratch/excelize-1", Err: syscall.ENOSPC}
+
+	message := writeError(blameTempFolder(full)).Error()
+	for _, want := range []string{"/scratch:", "TMPDIR", syscall.ENOSPC.Error()} {
+		if !strings.Contains(message, want) {
+			t.Errorf("%q lacks %q", message, want)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"cmp"
 	"encoding/csv"
 	"fmt"
 	"math/rand/v2"
@@ -116,7 +117,7 @@ func testAwkwardCells(p saver) {
 		p.run("txt", text.String())
 
 		sheet = p.sheet()
-		p.checkCells("the workbook", sheet.texts(), table, nil)
+		p.checkCells("the workbook", sheet.texts(), asStored(table), nil)
 		p.checkCells("raw text", p.records("tsv-raw"), table, nil)
 		p.checkCells("guarded text", p.records("tsv"), table, formulas)
 	}
@@ -127,6 +128,21 @@ func testAwkwardCells(p saver) {
 			t.Errorf("LibreOffice shows\n%s", shown)
 		}
 	})
+}
+
+// asStored returns a table of awkward cells with the values of its numbers, whose look a workbook keeps as a format.
+func asStored(table [][]string) (stored [][]string) {
+	values := map[string]string{"1.50": "1.5", "1e-08": "1e-8", "+3": "3", "-0": "0",
+		"0.1234567890123456789": "0.12345678901234568"}
+
+	for _, row := range table {
+		row = slices.Clone(row)
+		for i, cell := range row {
+			row[i] = cmp.Or(values[cell], cell)
+		}
+		stored = append(stored, row)
+	}
+	return stored
 }
 
 func (p saver) checkCells(what string, saved, table [][]string, guarded []string) {

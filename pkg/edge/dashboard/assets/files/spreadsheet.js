@@ -3,10 +3,57 @@
 // These are the limits of Excel.
 export const mostRows = 2 ** 20;
 export const mostColumns = 2 ** 14;
+const mostDigits = 15; // of a number
+const mostPlain = 11; // digits of an integer that it shows without a format, before it turns to an exponent
+const mostDecimals = 30; // of a format
+const smallest = 2.2251e-308;
+const largest = 9.99999999999999e307;
 
-/** printsAsNumber reports whether Excel would print a text unchanged as a number. It keeps 15 digits, and shows 11. */
-export const printsAsNumber = (text) =>
-  /^(?!-0$)-?(?:0|[1-9]\d{0,10})(?:\.\d*[1-9])?$/.test(text) && text.replace(/^[-0.]+|\./g, '').length <= 15;
+// An exponent needs its sign, because 9E10 is an antibody and 2310009E13 a gene. A leading zero, as in 00017, marks a
+// label too.
+const numberParts = /^([-+]?)(?=[\d.])(0|[1-9]\d*)?(?:\.(\d+))?(?:[eE][-+](\d+))?$/;
+
+/** @param {number} count */
+const decimalPlaces = (count) => (count > 0 ? `.${'0'.repeat(count)}` : '');
+
+/**
+ * numberFormatOf returns the format in which a workbook shows up to 15 of a number's written digits, so that 11.50
+ * keeps its zero. That is '' for a short integer, and null for a text that must stay text. ParseNumber in
+ * pkg/origin/ensembl/shared/spreadsheet has the same rules, and both pass its testdata/numbers.json.
+ * @param {string} text
+ * @returns {string | null}
+ */
+export function numberFormatOf(text) {
+  const parts = numberParts.exec(text);
+  if (!parts) return null;
+
+  // Each digit of a barcode counts.
+  const [, sign, whole = '', fraction = '', exponent = ''] = parts;
+  const isInteger = !fraction && !exponent;
+  if (isInteger && whole.length > mostDigits) return null;
+  if (isInteger && whole.length <= mostPlain && sign !== '+') return '';
+
+  // A p-value of 1e-400 would become 0.
+  const significant = (whole + fraction).replace(/^0+/, '').length;
+  const size = Math.abs(Number(text));
+  if (significant > 0 && (size < smallest || size > largest)) return null;
+
+  const digits = significant || fraction.length + 1;
+  const shown = Math.min(digits, mostDigits);
+  const decimals = fraction.length - (digits - shown);
+  const needsExponent = exponent !== '' || decimals < 0 || decimals > mostDecimals;
+
+  const format = needsExponent
+    ? `0${decimalPlaces(shown - 1)}E+${exponent.length === 1 ? '0' : '00'}`
+    : `${whole ? '0' : '#'}${decimalPlaces(decimals)}`;
+  return sign === '+' ? `+${format};-${format}` : format;
+}
+
+/**
+ * printsAsNumber reports whether a workbook stores a text as a number.
+ * @param {string} text
+ */
+export const printsAsNumber = (text) => numberFormatOf(text) !== null;
 
 // These values begin with a sign, but programs compare them. pkg/origin/ensembl/shared/spreadsheet has the same patterns.
 const numberOrSigns = /^(?:[-+](?:[\d.,]+(?:e[-+]?\d+)?%?|inf(?:inity)?|nan)|[-+?./]+)$/i;

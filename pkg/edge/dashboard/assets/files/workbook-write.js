@@ -1,10 +1,11 @@
 // Writes an .xlsx workbook with one sheet. This module does not use the DOM.
 //
 // A cell is a text, or {type, value, style} as workbook.js has read it.
-import {mostColumns, mostRows, printsAsNumber} from './spreadsheet.js';
+import {mostColumns, mostRows, numberFormatOf} from './spreadsheet.js';
 
 const longestCell = 32_767;
 const mostBytes = 2 ** 32 - 2; // of a file in a ZIP archive without ZIP64
+const lastBuiltInFormat = 163;
 const pieceLength = 1 << 18;
 
 const schemas = 'http://schemas.openxmlformats.org/';
@@ -23,10 +24,58 @@ const inXML = (text) => text.replace(/[<>&"]/g, (c) => `&#${c.charCodeAt(0)};`);
 const unwritable = /[^\t\n -\ufffd]|_(?=x[\da-f]{4})/gi;
 const asCode = (c) => `_x${c.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}_`;
 
-function cellXML(cell, place) {
+// Styles holds the number formats of the user's own workbook, and then those that the written numbers need.
+class Styles {
+  #own;
+  #added = new Map(); // a style's number by its format
+
+  constructor(own) {
+    this.#own = own;
+  }
+
+  // Style 0 has no format.
+  numberOf(format) {
+    if (format === '') return 0;
+    if (!this.#added.has(format)) this.#added.set(format, 1 + this.#own.length + this.#added.size);
+    return this.#added.get(format);
+  }
+
+  // This is a generator, so that it runs after the sheet is written.
+  *xml() {
+    const firstFree = this.#own.reduce((most, {id}) => Math.max(most, id), lastBuiltInFormat) + 1;
+    const added = [...this.#added.keys()].map((code, i) => ({id: firstFree + i, code}));
+
+    const declared = new Map([...this.#own, ...added].filter(({code}) => code).map(({id, code}) => [id, code]));
+    const codes = [...declared].map(([id, code]) => `<numFmt numFmtId="${id}" formatCode="${inXML(code)}"/>`);
+
+    // A number that is wider than its column would show as ####.
+    const shrinks = 'applyAlignment="1"><alignment shrinkToFit="1"/></xf>';
+    const styles = [
+      ...this.#own.map(({id}) => `<xf numFmtId="${id}" applyNumberFormat="1"/>`),
+      ...added.map(({id}) => `<xf numFmtId="${id}" applyNumberFormat="1" ${shrinks}`),
+    ];
+
+    yield (
+      `<styleSheet ${main}><numFmts>${codes.join('')}</numFmts>` +
+      '<fonts><font><sz val="11"/><name val="Calibri"/></font></fonts>' +
+      '<fills><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills>' +
+      `<borders><border/></borders><cellStyleXfs><xf/></cellStyleXfs><cellXfs><xf/>${styles.join('')}</cellXfs>` +
+      '</styleSheet>'
+    );
+  }
+}
+
+// typed returns the type, the value and the style that a text gets.
+function typed(text, styles) {
+  const format = numberFormatOf(text);
+  if (format === null) return {type: 's', value: text};
+  return {type: 'n', value: Number(text), style: styles.numberOf(format)};
+}
+
+function cellXML(cell, place, styles) {
   if (!cell) return '';
 
-  const {value = cell, type = printsAsNumber(cell) ? 'n' : 's', style} = cell;
+  const {type, value, style} = typeof cell === 'string' ? typed(cell, styles) : cell;
   const start = style ? `<c r="${place}" s="${style}"` : `<c r="${place}"`;
   if (type === 'n') return `${start}><v>${value}</v></c>`;
   if (type !== 's') return `${start} t="${type}"><v>${inXML(value)}</v></c>`;
@@ -39,19 +88,34 @@ function cellXML(cell, place) {
 const lettersOf = (column) =>
   column < 0 ? '' : lettersOf(Math.floor(column / 26) - 1) + String.fromCharCode(65 + (column % 26));
 
-async function* sheetXML(rows, merges) {
+// Frozen rows never scroll away, so more of them would fill a small screen.
+const mostFrozen = 10;
+
+function frozenXML(titleRow) {
+  if (titleRow === 0 || titleRow > mostFrozen) return '';
+
+  const pane = `<pane ySplit="${titleRow}" topLeftCell="A${titleRow + 1}" activePane="bottomLeft" state="frozen"/>`;
+  return `<sheetViews><sheetView workbookViewId="0">${pane}</sheetView></sheetViews>`;
+}
+
+// sheetXML sets sheet.filtered to the range of the titles and the rows below them, if there are titles.
+async function* sheetXML(rows, sheet, styles) {
+  const {titleRow, merges} = sheet;
   const letters = [];
   let number = 0;
+  let width = 0;
 
   // In a narrower column, a date would show as ####.
-  let xml = `<worksheet ${main}><sheetFormatPr defaultColWidth="18" defaultRowHeight="15"/><sheetData>`;
+  let xml = `<worksheet ${main}>${frozenXML(titleRow)}`;
+  xml += '<sheetFormatPr defaultColWidth="18" defaultRowHeight="15"/><sheetData>';
 
   for await (const row of rows) {
     checkLimit(++number, mostRows, 'rows');
     checkLimit(row.length, mostColumns, 'columns');
+    width = Math.max(width, row.length);
 
     xml += `<row r="${number}"${row.isHidden ? ' hidden="1"' : ''}>`;
-    row.forEach((cell, column) => (xml += cellXML(cell, (letters[column] ??= lettersOf(column)) + number)));
+    row.forEach((cell, column) => (xml += cellXML(cell, (letters[column] ??= lettersOf(column)) + number, styles)));
     xml += '</row>';
     if (xml.length < pieceLength) continue;
 
@@ -59,22 +123,29 @@ async function* sheetXML(rows, merges) {
     xml = '';
   }
 
+  const hasTitles = titleRow > 0 && titleRow <= number && width > 0;
+  if (hasTitles) sheet.filtered = `$A$${titleRow}:$${lettersOf(width - 1)}$${number}`;
+
+  const buttons = hasTitles ? `<autoFilter ref="${sheet.filtered}"/>` : '';
   const merged = merges.map((range) => `<mergeCell ref="${range}"/>`).join('');
-  yield `${xml}</sheetData>${merged && `<mergeCells>${merged}</mergeCells>`}</worksheet>`;
+  yield `${xml}</sheetData>${buttons}${merged && `<mergeCells>${merged}</mergeCells>`}</worksheet>`;
 }
 
-function stylesXML(formats) {
-  const declared = new Map(formats.filter(({code}) => code).map(({id, code}) => [id, code]));
-  const codes = [...declared].map(([id, code]) => `<numFmt numFmtId="${id}" formatCode="${inXML(code)}"/>`);
-  const styles = formats.map(({id}) => `<xf numFmtId="${id}" applyNumberFormat="1"/>`);
+// bookXML is a generator, so that it runs after the sheet is written.
+function* bookXML(sheet) {
+  const {name, from1904, filtered} = sheet;
 
-  return (
-    `<styleSheet ${main}><numFmts>${codes.join('')}</numFmts>` +
-    '<fonts><font><sz val="11"/><name val="Calibri"/></font></fonts>' +
-    '<fills><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills>' +
-    `<borders><border/></borders><cellStyleXfs><xf/></cellStyleXfs><cellXfs><xf/>${styles.join('')}</cellXfs>` +
-    '</styleSheet>'
-  );
+  yield `<workbook ${main} xmlns:r="${relationships}"><workbookPr date1904="${Number(from1904)}"/>`;
+  yield '<bookViews><workbookView/></bookViews>';
+  yield `<sheets><sheet name="${inXML(name)}" sheetId="1" r:id="worksheet"/></sheets>`;
+
+  // Spreadsheets find the filter's range under this name.
+  if (filtered) {
+    const range = inXML(`'${name.replaceAll("'", "''")}'!${filtered}`);
+    yield '<definedNames><definedName name="_xlnm._FilterDatabase" localSheetId="0" hidden="1">';
+    yield `${range}</definedName></definedNames>`;
+  }
+  yield '</workbook>';
 }
 
 // deflated compresses some texts as gzip, because the end of that has the checksum that ZIP needs.
@@ -126,8 +197,14 @@ const typeXML = (path, type) =>
   `<Override PartName="/xl/${path}.xml" ` +
   `ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.${type}+xml"/>`;
 
-/** workbookOf resolves to a Blob, given an iterable of rows. A row is a list of cells, and may have isHidden. */
-export function workbookOf(rows, {name = 'Results', formats = [], merges = [], from1904 = false} = {}) {
+/**
+ * workbookOf resolves to a Blob, given an iterable of rows. A row is a list of cells, and may have isHidden. titleRow
+ * is the number of the row that is frozen and gets the filter buttons, from 1. It is 0 for a table without titles.
+ */
+export function workbookOf(rows, {name = 'Results', formats = [], merges = [], from1904 = false, titleRow = 1} = {}) {
+  const sheet = {name, merges, from1904, titleRow, filtered: ''};
+  const styles = new Styles(formats);
+
   return zipped({
     '[Content_Types].xml': [
       `<Types xmlns="${schemas}package/2006/content-types">`,
@@ -137,11 +214,8 @@ export function workbookOf(rows, {name = 'Results', formats = [], merges = [], f
     ],
     '_rels/.rels': [linksXML({officeDocument: 'xl/workbook.xml'})],
     'xl/_rels/workbook.xml.rels': [linksXML({worksheet: 'worksheets/sheet1.xml', styles: 'styles.xml'})],
-    'xl/workbook.xml': [
-      `<workbook ${main} xmlns:r="${relationships}"><workbookPr date1904="${Number(from1904)}"/>`,
-      `<sheets><sheet name="${inXML(name)}" sheetId="1" r:id="worksheet"/></sheets></workbook>`,
-    ],
-    'xl/styles.xml': [stylesXML(formats)],
-    'xl/worksheets/sheet1.xml': sheetXML(rows, merges),
+    'xl/worksheets/sheet1.xml': sheetXML(rows, sheet, styles),
+    'xl/workbook.xml': bookXML(sheet),
+    'xl/styles.xml': styles.xml(),
   });
 }

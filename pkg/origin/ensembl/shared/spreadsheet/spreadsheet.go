@@ -1,4 +1,4 @@
-// Package spreadsheet tells which cells of a text file a spreadsheet would run as a formula.
+// Package spreadsheet tells which cells a spreadsheet would run as a formula, and which it should get as numbers.
 package spreadsheet
 
 import (
