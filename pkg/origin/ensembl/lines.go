@@ -105,6 +105,8 @@ type Line struct {
 	Doubt string
 	// Row holds the cells of the input that the result repeats, if [Lines.Rewrite] has kept them.
 	Row string
+	// Guarded is the number of cells in Row that have got an apostrophe.
+	Guarded int
 }
 
 // MaxLine is the maximum length of [Line.Text].

@@ -62,9 +62,9 @@ func Command() *cobra.Command {
 HGVS names. It may be compressed with gzip or bgzip. Without FILE, or with -, the
 command reads standard input. It needs no server.
 
-If FILE is a table, the summary names the columns that were read, and
---input-columns chooses others. --format appended returns your table with the
-results in added columns.
+--format appended returns your table or VCF file with the results in added columns,
+and with a column for each sample's genotype. If FILE is a table, the summary names
+the columns that were read, and --input-columns chooses others.
 
 The name of the output selects its format:
 
@@ -90,12 +90,14 @@ note. These filters of VEP work:
   --filter_common  leave out the alleles with a frequency of 1% or more
 
 If --coding_only or --no_intergenic removes all consequences of a variant, a VCF file
-still has that variant. A .tsv file omits it, unless it has a warning.
+still has that variant. A table omits it, unless it has a warning. That holds for
+--format appended too.
 
 --pick prefers the best-supported transcript, even of a neighbouring gene, so it can
-hide a missense variant. The second example keeps each gene's most severe consequence.
+hide a missense variant. The third example keeps each gene's most severe consequence.
 Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein.`,
 		Example: `  origin annotate --db data/ in.vcf.gz -o out.vcf.gz
+  origin annotate --db data/ trio.vcf.gz --format appended -o trio.xlsx
   origin annotate --db data/ --hgvs --pick-allele-gene --pick-order rank in.vcf.gz -o out.tsv
   origin annotate --db data/ --input-columns chr=1,pos=4,a1=5,a2=6 --format appended in.bim
   origin annotate --db data/ --input-assembly GRCh37 --format appended in.csv -o out.xlsx

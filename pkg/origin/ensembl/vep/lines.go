@@ -22,7 +22,10 @@ type stream struct {
 	list   string               // the endpoint's list field
 	file   *output.File         // nil if the response is NDJSON
 	notify func(ensembl.Notice) // may be nil
-	titles string               // the user's titles, for [FileOptions.Appended]
+
+	// These describe the user's table, for [FileOptions.Appended].
+	titles     string
+	repeatsVCF bool
 }
 
 // lines returns the handler of streams for a list field. Each line is treated like a JSON POST with one element.
@@ -48,8 +51,9 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 		s.local.Appended = s.local.Appended && file != nil && file.TSV
 		if s.local.Appended {
 			file.OnlyWorst = true
-			tables.Cells = file.Cells
+			tables.Cells = file.Own.Cells
 			tables.Titles = func(cells string) { s.titles = cells }
+			tables.FoundVCF = func() { s.repeatsVCF = true }
 		}
 		if err := tables.Choose(c.Query.Get(input.ColumnsParam)); err != nil {
 			return ensembl.Lines{}, err
@@ -75,7 +79,7 @@ func (req *request) newFile(c ensembl.Call) *output.File {
 		return nil
 	}
 
-	file.Cells = varfile.Cells{Raw: req.local.Raw, Guarded: req.local.GuardedCells}
+	file.Own.Cells = varfile.Cells{Raw: req.local.Raw, Guarded: req.local.GuardedCells}
 	return file
 }
 
@@ -198,14 +202,26 @@ func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, deferLong
 		return g.appendMisfit(dst[:start], line, in, v)
 	}
 
-	if g.local.Appended && err == nil { // one row remains, even of a line without a result
-		out = g.file.AppendEmptyRow(out, &in.Line, varfile.Remarks{})
+	if err != nil {
+		return out, err
+	}
+
+	if g.local.Appended {
+		// A record without an alternative allele has no result, but keeps its place.
+		if len(w.reader.All) == 0 {
+			out = g.file.AppendEmptyRow(out, &in.Line, varfile.Remarks{})
+		}
+
+		// A filter has removed all results. With blank cells in their place, a common variant would look novel.
+		if len(out) == len(dst) {
+			g.file.Own.Uncount(line.Guarded)
+			return out[:start], nil
+		}
 		out = out[:len(dst)+bytes.IndexByte(out[len(dst):], '\n')+1]
 	}
-	if err == nil {
-		g.file.CountGuarded(out[len(dst):])
-	}
-	return out, err
+
+	g.file.CountGuarded(out[len(dst):])
+	return out, nil
 }
 
 // read gives the worker's reader the validated variants of a line.
@@ -369,6 +385,11 @@ func (s *stream) readHeader(ctx context.Context, comments []string, first ensemb
 	if s.input.Strict && len(doubts) > 0 {
 		return nil, ensembl.BadRequest("strict=1 refuses the header: %s", doubts[0])
 	}
+
+	// The user's own columns have FILTER already, and the site too, unless a lift or a swap of alleles changes it.
+	mayChangeSite := s.data.Lift != nil || s.input.EitherOrder
+	s.file.Own.OmitsSite = s.repeatsVCF && !mayChangeSite
+	s.file.Own.HasFilter = h.IsOfVCF() && !s.local.Appended
 
 	header, err := s.file.Header(ctx, h, doubts)
 	if s.local.Appended {

@@ -32,6 +32,8 @@ type TableOptions struct {
 	Offer  func(advice string)   // is told how to choose others
 	Titles func(cells string)    // is told the user's titles, and asks for [ensembl.Line.Row]
 	Cells  varfile.Cells         // writes those titles and rows
+
+	FoundVCF func() // if set beside Titles, it is told that those titles are VCF's
 }
 
 // tableReader passes on the lines of a stream, with the variant in place of each row of a table. Titles and
@@ -60,6 +62,7 @@ type tableReader struct {
 	latest  *table  // the table of that row, if it has one
 	first   *titles // the titles of the first row
 	width   int     // the number of cells that are repeated
+	samples int     // the number of those that are samples of VCF
 	hasIDs  bool    // a row was read by its ID
 }
 
@@ -230,11 +233,7 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 	rows := r.firstRows(t, first)
 	t.lacksRowNames = t.ruleOutRowNames(rows)
 
-	if r.choice != nil {
-		r.latest, err = r.choice.table(t, rows)
-	} else {
-		r.latest, err = newTable(t, first)
-	}
+	r.latest, err = r.proposeTable(t, rows)
 	if err != nil {
 		return r.refuseTable(t, first, err.Error())
 	}
@@ -251,6 +250,14 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 		r.table = r.latest
 	}
 	return nil
+}
+
+// proposeTable returns the columns that the user has chosen, or else those that the titles name. See newTable.
+func (r *tableReader) proposeTable(t *titles, firstRows []idlist.Row) (*table, error) {
+	if r.choice != nil {
+		return r.choice.table(t, firstRows)
+	}
+	return newTable(t, firstRows[0])
 }
 
 // refuseTable returns the error that asks the user to choose the columns of the latest table.
@@ -322,7 +329,7 @@ func (r *tableReader) complete(first string, separator byte, above *titles) stri
 		}
 
 		// A comment has one line.
-		if mayBeComment && !above.holdMarkedRow(string(text)) {
+		if mayBeComment && !above.holdMarkedRow(string(text)) && !hasVariant(string(text)) {
 			break
 		}
 
@@ -338,7 +345,7 @@ func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
 
 	row := r.cut(t.titles, &line)
 	hasMark := isMarked(line.Text)
-	if hasMark && (!t.holdMarkedRow(line.Text) || t.isCommentedOut(row)) {
+	if hasMark && (!t.hasMarkedRow(line.Text) || t.isCommentedOut(row)) {
 		return asComment(line)
 	}
 

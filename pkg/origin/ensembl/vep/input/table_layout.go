@@ -146,7 +146,7 @@ func (r *tableReader) isRow(line ensembl.Line) bool {
 	// Only the user's own table has a place for a row that is commented out.
 	if textfile.IsComment(line.Text) {
 		above := cmp.Or(r.latest, tableOf(r.layout))
-		return r.Titles != nil && r.titles == nil && above.holdMarkedRow(r.row)
+		return r.Titles != nil && r.titles == nil && above.hasMarkedRow(r.row)
 	}
 	return !isBlank(line.Text)
 }
@@ -176,17 +176,6 @@ func (r *tableReader) remarkOnIDs(line ensembl.Line) {
 	}
 }
 
-// withUserCells adds the cells that the output repeats.
-func (r *tableReader) withUserCells(line ensembl.Line) (ensembl.Line, error) {
-	// The cells of a second table would stand below the titles of the first.
-	if r.latest != nil && !slices.Equal(r.latest.Cells(), r.first.Cells()) {
-		return line, ensembl.BadRequest("Line %d belongs to a second table. Give each table its own file", line.Number)
-	}
-
-	line.Row = r.Cells.OfUser(idlist.PaddedCells(r.row, r.first.separator), r.width)
-	return line, nil
-}
-
 // reportColumns tells the command the titles, and how to choose other columns. It is called at the first row.
 func (r *tableReader) reportColumns() {
 	t := cmp.Or(r.latest, tableOf(r.layout))
@@ -206,19 +195,4 @@ func (r *tableReader) reportColumns() {
 	if r.Titles != nil {
 		r.reportTitles(t, row)
 	}
-}
-
-// reportTitles fixes the number of the user's columns, and tells the command their titles.
-func (r *tableReader) reportTitles(t *table, first idlist.Row) {
-	// A later row may be wider, or be the first to show that the rows have names.
-	for _, row := range r.firstRows(t.titles, first) {
-		r.width = max(r.width, len(row.Cells()))
-		if t == r.table {
-			t.align(row)
-		}
-	}
-
-	names := append(make([]string, t.shift), idlist.PaddedCells(t.Text, t.separator)...)
-	r.width = max(r.width, len(names))
-	r.Titles(r.Cells.OfUser(names, r.width))
 }

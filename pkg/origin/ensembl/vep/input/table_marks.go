@@ -15,7 +15,7 @@ import (
 //
 //	#3a,7,100,T,C    is a row like any other
 //	#7,100,T,C       is commented out; it keeps its place in the user's table, without a result
-//	# checked twice  is a comment, because it lacks the table's number of cells
+//	# checked twice  is a comment, because it has neither the table's number of cells nor a variant in its columns
 
 // isMarked reports whether a line begins with #. A spreadsheet puts quotes around a comment that has a separator.
 func isMarked(text string) bool { return textfile.IsComment(strings.TrimPrefix(text, `"`)) }
@@ -48,13 +48,44 @@ func (t *titles) holdMarkedRow(text string) bool {
 	return hasAll && len(row.Cells()) <= t.Len()+1
 }
 
+// hasMarkedRow reports whether a line that begins with # is a row of the table. Programs leave out empty last cells,
+// so a line of any width is a row if it has a variant in the table's columns.
+func (t *table) hasMarkedRow(text string) bool {
+	if t.holdMarkedRow(text) {
+		return true
+	}
+
+	// In a sentence, a word such as rs699 may stand in a column of variants by chance.
+	if t.whole >= 0 && t.separator == ' ' {
+		return false
+	}
+
+	row, _ := idlist.CutRow(text, t.separator)
+	mayHaveName := !t.isAligned && t.mayHaveName(row)
+	return row.Len() > 1 && (t.fits(row, t.shift) || (mayHaveName && t.fits(row, 1)))
+}
+
+// wouldHaveMarkedRow is like hasMarkedRow for titles that wait for their first row.
+func (r *tableReader) wouldHaveMarkedRow(text string) bool {
+	if r.titles == nil {
+		return false
+	}
+	if r.titles.holdMarkedRow(text) {
+		return true
+	}
+
+	row, _ := idlist.CutRow(text, r.titles.separator)
+	t, err := r.proposeTable(r.titles, []idlist.Row{row})
+	return t != nil && err == nil && t.hasMarkedRow(text)
+}
+
 // isFirstMarkedRow reports whether a line that begins with # is the first row of a table. It extends the line to
 // that row.
 func (r *tableReader) isFirstMarkedRow(line *ensembl.Line) bool {
 	if r.hasCertainTitles() {
 		r.cut(r.titles, line)
 	}
-	if !r.titles.holdMarkedRow(line.Text) {
+	if !r.wouldHaveMarkedRow(line.Text) {
 		return false
 	}
 

@@ -149,7 +149,7 @@ func (r *row) appendRun(b []byte, columns run) []byte {
 		switch {
 		case len(b) == from:
 		case r.file.forSpreadsheets():
-			b = r.file.Cells.Escape(b, from)
+			b = r.file.Own.Escape(b, from)
 		case string(b[from:]) == "-" && !r.file.keepsDash(columns[i].name):
 			b = b[:from]
 		default:

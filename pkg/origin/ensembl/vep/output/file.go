@@ -21,8 +21,8 @@ type File struct {
 	TSV    bool
 	table  *varfile.Table // nil unless TSV has one of VEP's layouts
 	escape varfile.Escaping
-	Cells  varfile.Cells // for TSV in its own layout
-	Fields []string      // names of the columns
+	Own    varfile.TSV // for TSV in its own layout
+	Fields []string    // names of the columns
 	runs   []run
 
 	separator     byte   // between columns
@@ -68,7 +68,7 @@ func (f *File) forSpreadsheets() bool { return f.TSV && f.table == nil }
 // CountGuarded counts the cells of finished rows that have got an apostrophe. f may be nil.
 func (f *File) CountGuarded(rows []byte) {
 	if f != nil && f.forSpreadsheets() {
-		f.Cells.CountGuarded(rows)
+		f.Own.CountGuarded(rows)
 	}
 }
 
@@ -80,7 +80,7 @@ func (f *File) Header(ctx context.Context, h *varfile.Header, warnings []string)
 		return f.table.AppendHeader(nil, a), nil
 	}
 	if f.TSV {
-		return f.Cells.AppendTSVHeader(nil, f.Fields), nil
+		return f.Own.AppendHeader(nil, f.Fields), nil
 	}
 
 	var err error
@@ -106,7 +106,7 @@ func (f *File) contigs(ctx context.Context) (list []varfile.Contig, err error) {
 type Line struct {
 	Text   string
 	Number int
-	Record varfile.Record // set if IsVCF
+	Record varfile.Record // set if the line is VCF, also if its alleles were swapped and IsVCF is false
 	IsVCF  bool
 }
 
@@ -142,7 +142,7 @@ func (f *File) AppendEmptyRow(dst []byte, in *Line, remarks varfile.Remarks) []b
 	if f.data.Lift != nil {
 		site = varfile.Record{}
 	}
-	return f.Cells.AppendRowEnd(append(f.appendRowStart(dst, in, site), f.emptyCells()...), remarks)
+	return f.Own.AppendRowEnd(append(f.appendRowStart(dst, in, site), f.emptyCells()...), in.Record, remarks)
 }
 
 // AppendAbort ends a file that is incomplete.
@@ -172,7 +172,7 @@ func (f *File) AppendComment(dst []byte, line ensembl.Line) []byte {
 func (f *File) emptyCells() string { return f.separators[1:] }
 
 func (f *File) appendRowStart(dst []byte, line *Line, r varfile.Record) []byte {
-	return f.Cells.AppendRowStart(dst, line.Number, line.Shown(), r.Site())
+	return f.Own.AppendRowStart(dst, line.Number, line.Shown(), r.Site())
 }
 
 // Shown returns the text of the column INPUT.

@@ -103,7 +103,7 @@ func (w *Writer) appendRows(ctx context.Context, b []byte, line *Line, r varfile
 	w.row.cells = cells
 
 	chosen := w.row.chosen
-	start, end := w.row.file.appendRowStart(nil, line, r), w.row.file.Cells.AppendRowEnd(nil, remarks)
+	start, end := w.row.file.appendRowStart(nil, line, r), w.row.file.Own.AppendRowEnd(nil, line.Record, remarks)
 	startOf := func(int) []byte { return start }
 	repeated := len(start)
 
@@ -150,7 +150,7 @@ func (w *Writer) ownRowStarts(ctx context.Context, line *Line, r varfile.Record,
 		if index < len(alts) {
 			site[4] = alts[index]
 		}
-		starts[v.Each[i]] = w.row.file.Cells.AppendRowStart(nil, line.Number, input, site)
+		starts[v.Each[i]] = w.row.file.Own.AppendRowStart(nil, line.Number, input, site)
 	}
 	return starts, nil
 }

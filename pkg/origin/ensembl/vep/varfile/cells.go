@@ -42,31 +42,31 @@ func quoteCell(b []byte, from int) []byte {
 	return append(b[:from], quoted...)
 }
 
-// OfUser returns width cells of the user's table, each with a tab after it. Further cells join the last.
-func (c Cells) OfUser(cells []string, width int) string {
-	cells = append(cells, make([]string, max(width-len(cells), 0))...)
-	if strings.Join(cells[width:], "") != "" {
-		cells[width-1] = strings.TrimSpace(strings.Join(cells[width-1:], " "))
-	}
-
+// OfUser returns cells of the user's table, each with a tab after it. It counts those that get an apostrophe, and
+// returns their number for [Cells.Uncount].
+func (c Cells) OfUser(cells []string) (row string, guarded int) {
 	var b []byte
-	for _, cell := range cells[:width] {
-		b = append(c.appendOfUser(b, cell), '\t')
-	}
-	return string(b)
-}
-
-func (c Cells) appendOfUser(b []byte, cell string) []byte {
-	from := len(b)
-	b = append(b, cell...)
-	if !c.guards(b[from:]) {
-		return quoteCell(b, from)
+	for _, cell := range cells {
+		from := len(b)
+		b = append(b, cell...)
+		if c.guards(b[from:]) {
+			b = slices.Insert(b, from, '\'')
+			guarded++
+		}
+		b = append(quoteCell(b, from), '\t')
 	}
 
 	if c.Guarded != nil {
-		c.Guarded.Add(1)
+		c.Guarded.Add(int64(guarded))
 	}
-	return quoteCell(slices.Insert(b, from, '\''), from)
+	return string(b), guarded
+}
+
+// Uncount takes back the guarded cells of a row that is not written.
+func (c Cells) Uncount(guarded int) {
+	if c.Guarded != nil {
+		c.Guarded.Add(-int64(guarded))
+	}
 }
 
 // CountGuarded counts the guarded cells in finished rows of results. Escape cannot count them, because an escaped cell

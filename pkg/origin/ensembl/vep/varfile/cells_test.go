@@ -15,7 +15,7 @@ func TestOnlyFormulasOfTheUserAreGuarded(t *testing.T) {
 	for prefix, texts := range map[string]string{"": kept, "'": guarded} {
 		for text := range strings.FieldsSeq(texts) {
 			cells := Cells{Guarded: new(atomic.Int64)}
-			got := cells.OfUser([]string{text}, 1)
+			got, _ := cells.OfUser([]string{text})
 			if count := int(cells.Guarded.Load()); got != prefix+text+"\t" || count != len(prefix) {
 				t.Errorf("%s becomes %q and counts %d times, want %q", text, got, count, prefix+text)
 			}
@@ -24,7 +24,7 @@ func TestOnlyFormulasOfTheUserAreGuarded(t *testing.T) {
 }
 
 func TestRawCellsKeepTheirValues(t *testing.T) {
-	got := Cells{Raw: true}.OfUser([]string{"=1+1", "SEPT2", "a\tb\nc", `"a" b`, `5" x`, " a ", ""}, 6)
+	got, _ := Cells{Raw: true}.OfUser([]string{"=1+1", "SEPT2", "a\tb\nc", `"a" b`, `5" x`, " a "})
 	want := "=1+1\tSEPT2\t\"a\tb\nc\"\t" + `"""a"" b"` + "\t5\" x\t a \t"
 	if got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -32,7 +32,7 @@ func TestRawCellsKeepTheirValues(t *testing.T) {
 }
 
 func TestGuardStandsInsideTheQuotes(t *testing.T) {
-	got := Cells{}.OfUser([]string{"\t=1", "a\n=1", `"=1"`, " =1"}, 4)
+	got, _ := Cells{}.OfUser([]string{"\t=1", "a\n=1", `"=1"`, " =1"})
 	want := "\"'\t=1\"\t\"a\n=1\"\t" + `"""=1"""` + "\t' =1\t"
 	if got != want {
 		t.Errorf("got %q, want %q", got, want)

@@ -16,6 +16,8 @@ type Header struct {
 	format  string   // the line ##fileformat
 	meta    []string // the other lines before #CHROM
 	columns []string
+
+	beginsWithCall bool
 }
 
 // ReadHeader reads the comments that precede the line first. Without the line #CHROM, first tells the number of
@@ -75,6 +77,8 @@ func (h *Header) nameColumns(first string) {
 	h.columns = slices.Clone(columnNames)
 
 	r, _ := h.Parse(first)
+	h.beginsWithCall = r.isCall()
+
 	samples := strings.Count(r.samples, "\t") - 1
 	if samples > 0 {
 		h.columns = append(h.columns, "FORMAT")
@@ -83,6 +87,9 @@ func (h *Header) nameColumns(first string) {
 		h.columns = append(h.columns, "SAMPLE"+strconv.Itoa(i+1))
 	}
 }
+
+// IsOfVCF reports whether the input is a VCF file, also one that has lost its header, as by bcftools view -H.
+func (h *Header) IsOfVCF() bool { return h.declared || h.beginsWithCall }
 
 // Contig is a sequence that a header declares.
 type Contig struct {

@@ -25,6 +25,12 @@ const (
 	fixedColumns = 8 // CHROM to INFO
 )
 
+// These columns of a record count from 0.
+const (
+	qualColumn   = 5
+	filterColumn = 6
+)
+
 // Layout is what the start of an input says about its records.
 type Layout struct {
 	declared bool // the input has the line #CHROM
@@ -174,6 +180,22 @@ func (r Record) Site() []string {
 		return make([]string, siteColumns)
 	}
 	return strings.SplitN(r.fixed, "\t", siteColumns+1)[:siteColumns]
+}
+
+// column returns one of the columns POS to INFO. Those of the zero value are empty.
+func (r Record) column(i int) string {
+	if r.fixed == "" {
+		return ""
+	}
+
+	tabs := tabsOf(r.fixed)
+	return r.fixed[tabs.at[i-1]+1 : tabs.at[i]]
+}
+
+// isCall tells the record of a variant caller from a variant that is only spelled as in VCF, such as 7 100 . T C.
+func (r Record) isCall() bool {
+	isStated := func(i int) bool { return r.column(i) != "" && r.column(i) != "." }
+	return isStated(qualColumn) || isStated(filterColumn) || r.samples != ""
 }
 
 // Site is a variant in the terms of VCF. The zero value stands for an input without a position.

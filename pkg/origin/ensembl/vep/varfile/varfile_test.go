@@ -80,9 +80,11 @@ func FuzzFile(f *testing.F) {
 			t.Errorf("the record is %q", record)
 		}
 
-		row := string(Cells{}.AppendRowEnd(Cells{}.AppendRowStart(nil, 1, line, r.Site()), Remarks{Error: line}))
-		if strings.Count(row, "\t") != strings.Count(string(Cells{}.AppendTSVHeader(nil, []string{"x"})), "\t") {
-			t.Errorf("the row is %q", row)
+		for _, tsv := range []TSV{{}, {HasFilter: true}, {OmitsSite: true}} {
+			row := string(tsv.AppendRowEnd(tsv.AppendRowStart(nil, 1, line, r.Site()), r, Remarks{Error: line}))
+			if strings.Count(row, "\t") != strings.Count(string(tsv.AppendHeader(nil, []string{"x"})), "\t") {
+				t.Errorf("the row of %+v is %q", tsv, row)
+			}
 		}
 	})
 }
@@ -166,8 +168,15 @@ func TestHeaderDropsAnEarlierAnnotation(t *testing.T) {
 	}
 }
 
+func TestOnlyTheCallHasTheTitleFILTER(t *testing.T) {
+	got := string(TSV{HasFilter: true, OmitsSite: true}.AppendHeader(nil, []string{"FILTER", "AF"}))
+	if want := "LINE\tINPUT\tCSQ_FILTER\tAF\tFILTER\tWARNING_CODES\tWARNINGS\tERROR\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestRowWithSeveralWarnings(t *testing.T) {
-	got := string(Cells{}.AppendRowEnd(nil, Remarks{Codes: []string{"a", "b"},
+	got := string(TSV{}.AppendRowEnd(nil, Record{}, Remarks{Codes: []string{"a", "b"},
 		Warnings: []string{"A, a", "B"}, Error: "E"}))
 	if want := "\ta,b\tA, a | B\tE\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
