@@ -38,6 +38,8 @@ func trafficRows() []row {
 
 		{name: "batch", title: "POST of 200 new IDs, which nginx stores whole", only: nginx,
 			scenario: scenario{calls: newBatches, want: miss}},
+		{name: "batch-disk", title: "that POST with cache.disk", only: nginx,
+			setup: setup{DiskMB: 1024}, scenario: scenario{calls: newBatches, want: miss}},
 		{name: "replay", title: "long-tailed replay, cache and origin together", only: nginx,
 			setup: setup{Repeats: true}, scenario: scenario{calls: replay}},
 	}
