@@ -168,8 +168,9 @@ func checkVersions(t *testing.T, files tree) {
 
 func checkWords(t *testing.T, files tree) {
 	for pages, most := range map[string]int{
-		`README`:   1_300,
-		guidePages: 12_000,
+		`README`:     1_300,
+		guidePages:   12_000,
+		`docs/[^/]*`: 53_000,
 	} {
 		counted := regexp.MustCompile(`^` + pages + `\.md$`)
 
