@@ -3,7 +3,7 @@ package research
 import "testing"
 
 func TestNameBeforeAVariantIsNotSent(t *testing.T) {
-	cases := [][2]string{
+	checkSent(t, [][2]string{
 		{"Smith\tNM_004333.6:c.1799T>A", "NM_004333.6:c.1799T>A"},
 		{"Smith,7-43810-C-A,tumour", "7-43810-C-A"},
 		{"Smith;BRAF;rs699", "rs699"},
@@ -16,18 +16,5 @@ func TestNameBeforeAVariantIsNotSent(t *testing.T) {
 		{"note,chr,pos,ref,alt\na,7,100,A,C\nAnn_Lee\nLee,Ann,7,100,A,C", "7 100 A C|!|!"},
 		{"Cohort_A\nchr,pos,ref,alt\n7,100,A,C", "7 100 A C"},
 		{"chr7-43,810-c-a", "chr7-43,810-c-a"},
-	}
-
-	var lines []string
-	for _, c := range cases {
-		lines = append(lines, c[0])
-	}
-	got := runTablesScript[[]string](t, `import('../testdata/sent.mjs').then(({sentOf}) =>
-		Promise.all(input.map(sentOf)))`, lines)
-
-	for i, c := range cases {
-		if got[i] != c[1] {
-			t.Errorf("%q: the page sends %q, want %q", c[0], got[i], c[1])
-		}
-	}
+	})
 }

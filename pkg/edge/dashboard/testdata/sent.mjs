@@ -1,17 +1,33 @@
-// Reads a text as the page Annotate does if the visitor accepts its proposal.
+// Reads a file as the page Annotate does if the visitor accepts its proposal.
 import {Choice} from '../assets/annotate/choice.js';
 import {readInput} from '../assets/annotate/input.js';
 import {previewOf} from '../assets/annotate/preview.js';
+import {proposeRoles} from '../assets/annotate/titles.js';
+import {StrayQuotes} from '../assets/files/rows.js';
 
-/** sentOf joins the variants that would be sent by |. A ! stands for a row that is withheld. */
-export async function sentOf(text) {
-  const blob = new Blob([text]);
-  const preview = await previewOf(blob);
-  const choice = preview.roles && new Choice(preview, preview.roles);
+/** inputOf resolves to the Input of a Blob or a sheet, or to the page's question. */
+export async function inputOf(opened) {
+  const preview = await previewOf(opened);
+  const choice = preview.table && new Choice(preview.table, proposeRoles(preview.table));
   if (choice?.lacking()) return `asks for ${choice.lacking()}`;
 
-  return readInput(blob, preview, choice).then(
-    ({variants}) => variants.map(({sent, isWithheld}) => (isWithheld ? '!' : sent.replaceAll('\t', ' '))).join('|'),
+  return readInput(opened, preview, choice).catch((error) => {
+    if (error instanceof StrayQuotes) return 'asks about quotes';
+    throw error;
+  });
+}
+
+function shown({sent, isWithheld, laterTitles}) {
+  if (isWithheld) return '!';
+  return `${laterTitles ? '?' : ''}${sent.replaceAll('\t', ' ')}`;
+}
+
+/**
+ * sentOf joins the variants that would be sent by |. A ! stands for a row that is withheld, and a ? precedes one of a
+ * further table.
+ */
+export const sentOf = (text) =>
+  inputOf(new Blob([text])).then(
+    (input) => input.variants?.map(shown).join('|') ?? input,
     (error) => error.message,
   );
-}

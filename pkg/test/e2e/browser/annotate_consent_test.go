@@ -34,7 +34,7 @@ func testAnnotateConsent(t *testing.T, c *chromium) {
 	// The chooser shows only a table's first rows, so it is no consent for the later ones.
 	p.drop("markers.csv", "variant,note\n"+strings.Repeat("7-43810-C-A,x\n", 30)+"sample_stop_gained,x\n")
 	p.click("#annotate-rows")
-	p.shows("#job-message", "(line 32)")
+	p.shows("#job-message", "(row 32)")
 	p.tabTo("#job-action")
 	p.keys(kb.Enter)
 	p.annotated("of 31 variants")

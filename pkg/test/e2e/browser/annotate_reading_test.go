@@ -51,9 +51,10 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 		"joined gzip":      {slices.Concat(gzipped(header, nil), gzipped(body, nil)), sent},
 		"bgzip":            {blocks, sent},
 
-		"table":    {[]byte("chr,pos,ref,alt,Ann\n7,100,A,C,0/1\n7,200,G,T,het\n"), "7 100 A C|7 200 G T"},
-		"IDs":      {[]byte("rsid\tAnn\nrs1\t7\t100\tAG\nrs2 AG\nrs3, rs4\n"), "rs1|rs2|rs3 rs4"},
-		"names":    {[]byte("7-100-A-C,Ann\nNM_1.2:c.5A>G\tAnn\n7:g.1,000A>C\n"), "7-100-A-C|NM_1.2:c.5A>G|7:g.1,000A>C"},
+		"table": {[]byte("chr,pos,ref,alt,Ann\n7,100,A,C,0/1\n7,200,G,T,het\n"), "7 100 A C|7 200 G T"},
+		"IDs":   {[]byte("rsid\tAnn\nrs1\t7\t100\tAG\nrs2 AG\nrs3, rs4\n"), "rs1|rs2|rs3 rs4"},
+		"names": {[]byte("7-100-A-C,Ann\nNM_1.2:c.5A>G\tAnn\n\"7:g.1,000A>C\"\n"),
+			"7-100-A-C|NM_1.2:c.5A>G|7:g.1,000A>C"},
 		"VEP":      {[]byte("7 100 100 A/C - Ann\n7:100 A>C 0/1\n"), "7 100 100 A/C -|7:100 A>C"},
 		"deletion": {[]byte("7\t1\t.\tN\t<DEL>\t.\t.\tBY=Ann;END=9\tGT\t0/1\n"), "7 1 . N <DEL> . . END=9"},
 		"repeat": {[]byte("7\t1\t.\tA\t<STR9>\t.\t.\tEND=7;REF=2;RU=CAG;BY=Ann\n"),
@@ -89,11 +90,12 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 	for name, test := range cases {
 		got := eval[string](p.page, fmt.Sprintf(`(async () => {
 			const load = (name) => import(new URL('../annotate/' + name + '.js', document.querySelector('script[src]').src));
-			const [{readInput}, {previewOf}, {Choice}] = await Promise.all(['input', 'preview', 'choice'].map(load));
+			const [{readInput}, {previewOf}, {Choice}, {proposeRoles}] =
+				await Promise.all(['input', 'preview', 'choice', 'titles'].map(load));
 			const file = new File([Uint8Array.from(atob(%q), (c) => c.charCodeAt(0))], 'file');
 
 			return previewOf(file).then((preview) => {
-				const choice = preview.roles && new Choice(preview, preview.roles);
+				const choice = preview.table && new Choice(preview.table, proposeRoles(preview.table));
 				if (choice?.lacking()) throw new Error('asks for columns');
 				return readInput(file, preview, choice);
 			}).then(

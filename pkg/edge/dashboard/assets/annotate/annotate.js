@@ -1,14 +1,18 @@
 // The page that annotates a file or a pasted list. This module prepares the job, and run.js sends it.
 import {assembliesIn, otherAssemblyIn, titleOfInput} from './assembly.js';
+import {Choice} from './choice.js';
 import {showChooser} from './chooser.js';
 import {writeCommands} from './commands.js';
 import {NotUnicode, TooLarge} from '../files/file.js';
+import {layoutControl, quoteQuestion} from '../files/layout-control.js';
+import {StrayQuotes} from '../files/rows.js';
 import {acceptDrops, focusMenu, show, showForm, showMenu, showProgress} from './frame.js';
 import {readInput} from './input.js';
 import {adviseWithoutLift, AssemblyMenu, titleNote} from './lift.js';
 import {previewOf} from './preview.js';
 import {Run} from './run.js';
 import {findService} from './service.js';
+import {proposeRoles} from './titles.js';
 import {describeSource, genomeOf, ResultsView} from './view.js';
 import {$, button, count, el} from '../shared/base.js';
 import {moveFocus, offerHiddenRows, sheetsOf, showSheets} from '../files/sheets.js';
@@ -23,6 +27,7 @@ let species;
 let job;
 let latestJob; // unlike job, it stays while the visitor chooses columns
 let destinationCheck;
+let destination; // resolves to the service for the species, or to nothing
 let annotatesItself = false; // the server is known to annotate the species without an upstream server
 
 function showCommands() {
@@ -30,10 +35,8 @@ function showCommands() {
 }
 
 function showDestination(service) {
-  const destination = $('destination');
-
-  destination.className = service.upstream ? 'warning' : 'soft';
-  destination.textContent = service.upstream
+  $('destination').className = service.upstream ? 'warning' : 'soft';
+  $('destination').textContent = service.upstream
     ? `This server passes the variants of this species to ${service.upstream}, at most ` +
       `${count(service.mostVariants, 'variant')}. The page asks before it sends them.`
     : 'This server annotates the variants itself, and passes them to no upstream server.';
@@ -51,7 +54,10 @@ async function checkDestination() {
   showCommands();
 
   try {
-    const service = await findService(species.name, signal);
+    const finding = findService(species.name, signal);
+    destination = finding.catch(() => undefined);
+
+    const service = await finding;
     showDestination(service);
 
     await menu.load(service);
@@ -70,12 +76,13 @@ class Job {
 
   // Only file is required. text is the Blob of its sheet. stated is the assembly that the visitor has chosen, and
   // proposed one that they have accepted. awaitsSheet tells that they have not yet confirmed one of several sheets.
-  // consent is their answer about the lines in no known notation: 'send', 'keep', or none yet.
+  // consent has their answers about what may not be a variant, and layout the parts of a table's that they have set.
   // readsHidden tells that they want the sheet's hidden rows too.
   constructor(settings) {
     const {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, readsHidden} = settings;
     Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, readsHidden});
-    this.consent = settings.consent;
+    this.consent = settings.consent ?? {};
+    this.layout = settings.layout;
     menu.show(this);
     this.liftFrom = menu.liftFrom;
     this.isOwnAssembly = Boolean(stated) && !this.liftFrom;
@@ -100,6 +107,7 @@ class Job {
       await step(signal);
     } catch (error) {
       if (error instanceof NotUnicode) await this.askForEncoding(error);
+      else if (error instanceof StrayQuotes && job === this) this.askAboutQuotes(error.row);
       else if (job === this) this.showFailure(signal.aborted ? null : error, () => this.attempt(step));
     }
     if (job !== this || $('chooser')) return;
@@ -111,7 +119,8 @@ class Job {
   }
 
   // offerColumns shows the chooser in place of the results, but below the errors if there is nothing else.
-  offerColumns() {
+  offerColumns(roles = this.choice.roles) {
+    const layout = layoutControl(this.preview.table, (part) => this.changeLayout(part));
     $('results').replaceChildren(this.results?.annotated === 0 ? $('warnings') : '');
     this.view = null;
     this.describe(
@@ -123,16 +132,59 @@ class Job {
 
     // The button does what it says, even if the menu is changed for another input meanwhile.
     let offered;
-    this.updateChooser = showChooser(this.preview, (this.choice ?? this.preview).roles, {
-      accept: (choice) => this.restart({choice, awaitsSheet: false, consent: '', ...offered}),
-      liftOf(choice) {
-        const mayLift = menu.proposeFor(choice);
+    this.updateChooser = showChooser(this.preview, roles, {
+      layout,
+      accept: (choice) => this.restart({choice, awaitsSheet: false, consent: {}, ...offered}),
+      liftOf(choice, variants) {
+        const mayLift = menu.proposeFor(choice, variants);
         if (mayLift) $('genome-fields').hidden = false;
 
         offered = {stated: menu.stated, proposed: menu.proposed};
         return menu.liftFrom;
       },
     });
+  }
+
+  // proposedRoles waits for the server only if the proposal depends on its rsIDs.
+  async proposedRoles() {
+    const [withIDs, withoutIDs] = [true, false].map((knowsIDs) => proposeRoles(this.preview.table, knowsIDs));
+    if (withIDs.join() === withoutIDs.join()) return withIDs;
+
+    const service = await destination;
+    return service && !service.knowsIDs ? withoutIDs : withIDs;
+  }
+
+  // readWith previews the table again with a part of its layout that the visitor has set.
+  async readWith(part) {
+    const {separator} = this.preview.table.layout;
+    this.layout = {separator, ...this.layout, ...part};
+    this.preview = {...(await previewOf(this.text, undefined, this.layout)), wasSent: this.preview.wasSent};
+  }
+
+  async changeLayout(part) {
+    await this.readWith(part);
+    const roles = await this.proposedRoles();
+    if (latestJob !== this || !$('chooser')) return;
+
+    Object.assign(this, {choice: undefined, run: null});
+    this.offerColumns(roles);
+  }
+
+  askAboutQuotes(row) {
+    const {table, roles} = this.choice;
+    const {titleRow, hasRowNames} = table.layout;
+
+    // The columns keep their roles.
+    const answer = async (part) => {
+      await this.readWith({...part, titleRow, hasRowNames});
+      if (job === this) this.restart({choice: new Choice(this.preview.table, roles)});
+    };
+
+    this.question = 'Do these quotes enclose one cell?';
+    this.describe(genomeOf(species), '. Nothing has been sent yet.');
+    show('asking', '');
+    showForm(false);
+    $('results').replaceChildren(quoteQuestion(row, table.layout, answer));
   }
 
   // offerAssembly shows a button that annotates the input with the assembly in the menu.
@@ -172,12 +224,12 @@ class Job {
     return true;
   }
 
-  chooseColumns() {
+  chooseColumns(roles) {
     reset();
     menu.show({stated: this.stated});
     show('reading', '');
     this.run = null;
-    this.offerColumns();
+    this.offerColumns(roles);
   }
 
   describe(...source) {
@@ -237,7 +289,7 @@ class Job {
     signal.throwIfAborted();
     offerHiddenRows(this.text, (readsHidden) => begin({file, sheet, stated: this.stated, awaitsSheet, readsHidden}));
 
-    this.preview ??= {...(await previewOf(this.text, signal)), isSheet: Boolean(this.sheet.name)};
+    this.preview ??= await previewOf(this.text, signal);
   }
 
   async prepare(signal) {
@@ -246,8 +298,10 @@ class Job {
     signal.throwIfAborted();
     showCommands();
 
-    if (this.preview.roles && !this.choice) {
-      this.chooseColumns();
+    if (this.preview.table && !this.choice) {
+      const roles = await this.proposedRoles();
+      signal.throwIfAborted();
+      this.chooseColumns(roles);
       return;
     }
 
@@ -260,12 +314,12 @@ class Job {
       return;
     }
 
-    // A line that is no record may be the name of a patient.
-    if (this.input.variants.some(({site}) => !site)) {
+    // A line that is no record may be the name of a patient, and a second table may be one of patients.
+    if (this.input.variants.some(({site}) => !site) || this.input.laterTitles.size > 0) {
       const {askOrWithhold} = await import('./consent.js');
       signal.throwIfAborted();
 
-      this.question = askOrWithhold(this);
+      this.question = askOrWithhold(this.input, this.consent, (consent) => this.restart({consent}));
       if (this.question) return;
     }
 
@@ -315,6 +369,9 @@ class Job {
     const link = (id, label, act) => [' ', button(label, act, {id, class: 'link'})];
     const links = this.choice ? link('change-columns', 'Change columns', () => this.chooseColumns()) : [];
     links.push(...this.run.links());
+
+    const hasAnswered = Object.keys(this.consent).length > 0;
+    if (hasAnswered) links.push(...link('change-consent', 'Change what is sent', () => this.restart({consent: {}})));
 
     const mayLift = this.liftFrom || menu.mayLift(this.input.variants);
     if (!mayLift || $('job').dataset.state === 'running') return links;

@@ -1,6 +1,7 @@
 // Tells what an input says about its assembly. table_assembly.go of pkg/origin/ensembl/vep/input has the same rules.
 import {valueOf} from './choice.js';
 import vocabulary from './column-titles.js';
+import {mostExactName} from './outgoing.js';
 
 const titleWords = Object.entries(vocabulary.assemblies).map(([name, words]) => [name, RegExp(words, 'i')]);
 const anyAssembly = RegExp(`(?:${Object.values(vocabulary.assemblies).join('|')})(?:\\.p\\d+)?`, 'gi');
@@ -42,8 +43,9 @@ export function positionTitle(choice) {
   const {at, all, table} = choice;
 
   // Of several columns of names, each row uses the most exact.
+  const nameOf = (row) => mostExactName(choice.cellsOf(row).variant).name;
   const isInUse = (column) =>
-    table.rows.some((row) => hasPosition(valueOf(row, column)) && valueOf(row, column) === choice.pick(row).name);
+    table.rows.some((row) => hasPosition(nameOf(row)) && nameOf(row) === valueOf(row, column));
 
   const columns = [at.pos, at.end, at.chr, ...all.variant.filter(isInUse)];
   return columns.map((column) => table.titles[column]).find((title) => assembliesIn(title).length > 0);

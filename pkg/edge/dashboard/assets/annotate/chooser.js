@@ -1,10 +1,14 @@
 // Lets the visitor give roles to the columns of a table, and shows what would be sent.
-import {Choice, valueOf} from './choice.js';
-import {fromRow} from './input.js';
-import {knownID} from './line.js';
-import {$, count, el, setText} from '../shared/base.js';
 import {columnCells, revealChosen, shownRows, titleOf} from '../files/first-rows.js';
+import {widthOf} from '../files/rows.js';
 import {moveFocus} from '../files/sheets.js';
+import {isMarked} from '../files/table.js';
+import {$, count, el, setText} from '../shared/base.js';
+import {Choice, valueOf} from './choice.js';
+import {knownID} from './line.js';
+import {RowReader} from './rows.js';
+
+/** @import {Reading} from './rows.js' */
 
 const mostMenus = 1000;
 
@@ -34,7 +38,7 @@ const strandNote = 'Is the strand that of the alleles? If it is that of a gene, 
 
 /** idNote returns a sentence if some variants of a table are read by their IDs, and otherwise ''. */
 export function idNote(variants) {
-  const ofIDs = variants.filter((variant) => knownID.test(variant?.sent));
+  const ofIDs = variants.filter((variant) => knownID.test(variant.sent));
   if (ofIDs.some(({alleles}) => alleles)) return 'Each ID stands only for the alleles in its row, which are not sent.';
   return ofIDs.length > 0 ? 'Each ID stands for all its known alleles. Your alleles and genotypes were not read.' : '';
 }
@@ -45,26 +49,47 @@ export function describeChoice({table, roles}) {
   return `Read from the column${names.length > 1 ? 's' : ''} ${new Intl.ListFormat('en-GB').format(names)}.`;
 }
 
-function sentCell(row, choice) {
-  if (choice.lacking()) {
-    const part = (role) => (role in choice.at ? valueOf(row, choice.at[role]) : el('strong', {class: 'warned'}, '?'));
-    return el('span', {title: 'A column is missing'}, ...choice.needed().flatMap((role) => [part(role), ' ']));
-  }
+const notSent = {
+  reference: 'This row has no ALT allele',
+  comment: 'This row is a comment',
+  remark: 'This row is a comment, or has further titles',
+};
 
-  const {sent, isWithheld, fault = 'This row has no variant'} = fromRow(row, choice) ?? {isWithheld: true};
-  const title = isWithheld ? `Nothing. ${fault}` : sent;
-  return el('span', {class: isWithheld && 'warned', title}, title);
+/** @type {(reading: Reading) => HTMLElement} */
+function sentCell({kind, variant}) {
+  const cell = (title, isWarned) => el('span', {class: isWarned && 'warned', title}, title);
+
+  if (!variant) return cell(`Nothing. ${notSent[kind]}`, true);
+  if (variant.isWithheld) return cell(`Nothing. ${variant.fault ?? 'This row has no variant'}`, true);
+  return variant.laterTitles ? cell(`Only if you agree: ${variant.sent}`, true) : cell(variant.sent);
 }
 
-// showChooser adds the chooser to the results, with some roles, and returns a function that updates it. Its button calls
-// accept with the Choice. liftOf returns the assembly from which a Choice would be lifted, or ''.
-export function showChooser(table, roles, {accept, liftOf}) {
-  $('results').append($('chooser-template').content.cloneNode(true));
+/** @type {(row: import('../files/rows.js').Row, choice: Choice) => HTMLElement} */
+function lackingCell(row, choice) {
+  const part = (role) => (role in choice.at ? valueOf(row, choice.at[role]) : el('strong', {class: 'warned'}, '?'));
+  return el('span', {title: 'A column is missing'}, ...choice.needed().flatMap((role) => [part(role), ' ']));
+}
+
+/**
+ * showChooser adds the chooser to the results, and returns a function that updates it.
+ * @param {import('./preview.js').Preview} preview
+ * @param {string[]} roles
+ * @param {object} page
+ * @param {HTMLElement} page.layout the control of the layout
+ * @param {(choice: Choice) => void} page.accept
+ * @param {(choice: Choice, variants: import('./line.js').Variant[]) => string} page.liftOf returns the assembly from
+ *   which the first variants would be lifted, or ''
+ */
+export function showChooser({table, rows: all, isWhole}, roles, {layout, accept, liftOf}) {
+  const copyOf = (id) => /** @type {HTMLTemplateElement} */ ($(id)).content.firstElementChild.cloneNode(true);
+  $('results').append(copyOf('chooser-template'));
+  $('chooser').append(layout);
+
   const [view, sent, start] = [$('chooser').firstElementChild, $('sent'), $('annotate-rows')];
-  const rows = table.rows.slice(0, shownRows);
+  const rows = all.filter((row) => !isMarked(row) || widthOf(row) > 1).slice(0, shownRows);
 
   const menus = roles.slice(0, mostMenus).map((_, column) => {
-    const menu = $('role-template').content.firstElementChild.cloneNode(true);
+    const menu = /** @type {HTMLSelectElement} */ (copyOf('role-template'));
     menu.ariaLabel = `Role of ${titleOf(table.titles, column)}`;
     menu.addEventListener('change', () => assign(column, menu.value));
     sent.before(el('label', {}, el('div', {class: 'role'}, menu), ...columnCells(table.titles, rows, column)));
@@ -72,7 +97,7 @@ export function showChooser(table, roles, {accept, liftOf}) {
   });
 
   // Arrow keys pass through other roles. Their columns get them back when the same menu moves on.
-  let before = {};
+  let before = {column: -1, roles};
   function assign(column, role) {
     if (before.column !== column) before = {column, roles};
     roles = before.roles.map((other) => (!role || goTogether(role, other) ? other : '')).with(column, role);
@@ -87,23 +112,29 @@ export function showChooser(table, roles, {accept, liftOf}) {
       menu.closest('label').className = roles[column] && 'read';
     }
 
-    const extent = table.total ? `${rows.length} of ${count(table.total, 'row')}` : count(rows.length, 'row');
-    sent.replaceChildren(sent.firstChild, el('b', {}, `First ${extent}`), ...rows.map((row) => sentCell(row, choice)));
+    // The request is built by the same reader.
+    const reader = new RowReader(choice);
+    const readings = lacking ? [] : all.map((row) => reader.read(row));
+    const variants = readings.flatMap(({variant}) => variant ?? []);
+    const cells = rows.map((row) => (lacking ? lackingCell(row, choice) : sentCell(readings[all.indexOf(row)])));
 
-    const ofIDs = !lacking && idNote(table.rows.map((row) => fromRow(row, choice)));
+    const total = isWhole && all.length - readings.filter(({kind}) => kind === 'remark').length;
+    const extent = total ? `${Math.min(rows.length, total)} of ${count(total, 'row')}` : count(rows.length, 'row');
+    sent.replaceChildren(sent.firstChild, el('b', {}, `First ${extent}`), ...cells);
+
     const ofStrand = 'strand' in choice.at && strandNote;
-    setText($('chooser-note'), choice.isUnordered ? orderNote : ofIDs || ofStrand || usualNote);
+    setText($('chooser-note'), choice.isUnordered ? orderNote : idNote(variants) || ofStrand || usualNote);
     setText($('heading'), lacking ? `Which column holds ${subjects[lacking]}?` : 'Are these the variants’ columns?');
 
-    const liftFrom = liftOf(choice);
-    const label = `Annotate ${table.total ? count(table.total, 'row') : 'all rows'}`;
+    const liftFrom = liftOf(choice, variants);
+    const label = `Annotate ${total ? count(total, 'row') : 'all rows'}`;
     start.textContent = liftFrom ? `${label}, lifted from ${liftFrom}` : label;
     start.disabled = Boolean(lacking);
     start.onclick = () => accept(choice);
     markCut();
   }
 
-  const markCut = () => (view.nextElementSibling.hidden = view.scrollWidth <= view.clientWidth);
+  const markCut = () => view.nextElementSibling.toggleAttribute('hidden', view.scrollWidth <= view.clientWidth);
   new ResizeObserver(markCut).observe(view);
   new ResizeObserver(() => revealChosen(view, sent.offsetWidth)).observe(view);
 

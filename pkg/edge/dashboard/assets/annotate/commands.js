@@ -10,7 +10,7 @@ function suitsCurl({preview, sheet, liftFrom, run, isOwnAssembly}) {
   if (!preview) return false; // it may be a table
 
   const hasAnswered = Object.keys(run?.answers ?? {}).length > 0;
-  return !preview.roles && !sheet.name && !liftFrom && !hasAnswered && !isOwnAssembly;
+  return !preview.table && !sheet.name && !liftFrom && !hasAnswered && !isOwnAssembly;
 }
 
 /** writeCommands fills in the commands for a species, and for the job if there is one. */

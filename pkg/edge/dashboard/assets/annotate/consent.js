@@ -1,38 +1,94 @@
-// Asks before the page sends a line in no known notation. A VCF file has none, so this module is loaded on demand.
+// Asks before the page sends what may not be a variant. A VCF file has none of it, so this module is loaded on demand.
+import {$, count} from '../shared/base.js';
 import {show} from './frame.js';
 import {needsConsent} from './notation.js';
-import {$} from '../shared/base.js';
 
-// askToSend asks about some lines in no known notation. Without keep, the input has no other line to annotate.
-function askToSend(lines, {send, keep}) {
-  const mostShown = 3;
-  const shown = lines.slice(0, mostShown).map(({sent, line}) => `“${sent.slice(0, 60)}” (line ${line})`);
-  if (lines.length > mostShown) shown.push(`${(lines.length - mostShown).toLocaleString('en')} more`);
+/** @import {Input} from './input.js' */
+/** @import {Variant} from './line.js' */
 
-  const [are, them] = lines.length === 1 ? ['is', 'it'] : ['are', 'them'];
-  const question =
-    `Nothing is sent yet. ${new Intl.ListFormat('en-GB').format(shown)} ${are} in no known notation. ` +
-    'The server may know a variant by such a name, but do not send the name of a person or a sample.';
-  show('asking', question, `Send ${keep ? `${them} too` : them}`, send);
+/** @typedef {{laterRows?: boolean, names?: boolean}} Consent tells what the visitor sends, as far as they have said */
 
-  Object.assign($('keep-lines'), {hidden: !keep, textContent: `Annotate without ${them}`, onclick: keep});
+const mostShown = 3;
+
+/**
+ * listed quotes the first of some texts, each with its number.
+ * @type {(texts: [number, string][], input: Input) => string}
+ */
+function listed(texts, {unit}) {
+  const shown = texts.slice(0, mostShown).map(([at, text]) => `“${text.slice(0, 60)}” (${unit.toLowerCase()} ${at})`);
+  if (texts.length > mostShown) shown.push(`${(texts.length - mostShown).toLocaleString('en')} more`);
+  return new Intl.ListFormat('en-GB').format(shown);
 }
 
-// askOrWithhold asks about the lines of a job that need consent, and returns the page's heading. It returns '' if the
-// job may go on. Then it has withheld the lines that the visitor keeps.
-export function askOrWithhold(job) {
-  const {variants} = job.input;
-  const names = variants.filter(needsConsent);
-  if (names.length === 0 || job.consent === 'send') return '';
+/**
+ * @typedef {object} Question
+ * @property {keyof Consent} name
+ * @property {string} heading
+ * @property {(variant: Variant) => unknown} concerns
+ * @property {(variants: Variant[], input: Input) => string} text
+ */
 
-  if (job.consent === 'keep') {
-    for (const name of names) Object.assign(name, {isWithheld: true, fault: 'You chose not to send this line'});
-    return '';
+/** @type {Question[]} */
+const questions = [
+  {
+    name: 'laterRows',
+    heading: 'Send the rows of a second table?',
+    concerns: ({laterTitles, isWithheld}) => laterTitles && !isWithheld,
+    text(variants, input) {
+      const numbers = [...new Set(variants.map(({laterTitles}) => laterTitles))];
+      const titles = listed(
+        numbers.map((number) => [number, input.laterTitles.get(number)]),
+        input,
+      );
+      const rows = listed(
+        variants.map(({line, sent}) => [line, sent.replaceAll('\t', ' ')]),
+        input,
+      );
+
+      return (
+        `${titles} may be the titles of another table. Of ${count(variants.length, 'row')} below, the page would send ` +
+        `${rows}. Do not send the names or data of persons.`
+      );
+    },
+  },
+  {
+    name: 'names',
+    heading: 'Send what may not be a variant?',
+    concerns: needsConsent,
+    text: (variants, input) =>
+      `${listed(
+        variants.map(({line, sent}) => [line, sent]),
+        input,
+      )} ${variants.length === 1 ? 'is' : 'are'} in no ` +
+      'known notation. The server may know a variant by such a name, but do not send the name of a person or a sample.',
+  },
+];
+
+/**
+ * askOrWithhold asks the next open question, and returns the page's heading for it. It returns '' if the input may be
+ * sent. Then it has withheld the variants that the visitor keeps.
+ * @type {(input: Input, consent: Consent, answer: (consent: Consent) => void) => string}
+ */
+export function askOrWithhold(input, consent, answer) {
+  const {variants, unit} = input;
+
+  for (const {name, heading, concerns, text} of questions) {
+    const doubtful = variants.filter(concerns);
+    if (doubtful.length === 0 || consent[name]) continue;
+
+    if (name in consent) {
+      const fault = `You chose not to send this ${unit.toLowerCase()}`;
+      for (const variant of doubtful) Object.assign(variant, {isWithheld: true, fault});
+      continue;
+    }
+
+    const hasOthers = variants.filter(({isWithheld}) => !isWithheld).length > doubtful.length;
+    const them = doubtful.length === 1 ? 'it' : 'them';
+    const [send, keep] = [true, false].map((sends) => () => answer({...consent, [name]: sends}));
+
+    show('asking', `Nothing is sent yet. ${text(doubtful, input)}`, `Send ${hasOthers ? `${them} too` : them}`, send);
+    Object.assign($('keep-lines'), {hidden: !hasOthers, textContent: `Annotate without ${them}`, onclick: keep});
+    return heading;
   }
-
-  const hasOthers = variants.filter(({isWithheld}) => !isWithheld).length > names.length;
-  const answer = (consent) => () => job.restart({consent});
-
-  askToSend(names, {send: answer('send'), keep: hasOthers ? answer('keep') : null});
-  return 'Send what may not be a variant?';
+  return '';
 }

@@ -1,12 +1,15 @@
 // Finds the variants in a file. Comments and titles of columns hold the names of samples, so they are never sent.
-import {allele, rankOf, ranks, RowFault, valueOf} from './choice.js';
-import {readFile, TooLarge} from '../files/file.js';
-import {findCells, fixedColumns, fromLine, resemblesVariant, unquote, variantOf} from './line.js';
-import {isBlank, isRemark, listLines, rowGroups} from './rows.js';
-import {alleleColumnsOf} from './titles.js';
+import {lineGroups, readFile, TooLarge} from '../files/file.js';
+import {rowGroups, trim, widthOf} from '../files/rows.js';
+import {isMarked} from '../files/table.js';
 import {headingLines} from '../shared/heading.js';
 import {isComment} from '../shared/list.js';
-import {dateCause, looksLikeDate} from '../files/spreadsheet.js';
+import {findCells, fixedColumns, fromLine, resemblesVariant, unquote, variantOf} from './line.js';
+import {areSiteTitles, RowReader} from './rows.js';
+
+/** @import {Source} from '../files/file.js' */
+/** @import {Choice} from './choice.js' */
+/** @import {Variant} from './line.js' */
 
 /** mostVariants limits an input. All results are held in memory. */
 export const mostVariants = 200_000;
@@ -16,63 +19,12 @@ const mostTitleRows = 5;
 const title =
   /^(?:chr|chrom|chromosome|contig|seqnames?|(?:rs|snp|variant)?[_ ]?id|snp|variants?|hgvs\w*)(?:$|[\s,;"])/i;
 
-/** fromRow is like fromLine for the row of a table. */
-export function fromRow(row, choice) {
-  if (choice.isCommentedOut(row)) return null;
-  if (choice.isOfOtherFormat(row)) return fromLine(row.text);
-
-  try {
-    return fromChosenCells(row, choice);
-  } catch (error) {
-    if (!(error instanceof RowFault)) throw error;
-    return {sent: row.text.replaceAll('\n', ' '), isWithheld: true, fault: `The row cannot be read: ${error.message}`};
-  }
-}
-
-function fromChosenCells(row, choice) {
-  const {isUnordered, at} = choice;
-  const text = choice.rewrite(row);
-
-  // A row that begins with # may be a comment, of which nothing but a variant is sent.
-  const isMarked = isComment(row.cell(0));
-  if (isMarked && !(choice.fits(row) && resemblesVariant(text))) return {sent: text, isWithheld: true};
-
-  // Most rows are a place with two plain alleles, which need no further check.
-  const [, place, alleles] = /^(\S+\t\d+)\t([ACGTN]+\t[ACGTN,]+)$/.exec(text) ?? [];
-  const variant = isUnordered || place ? {sent: text, isUnordered} : fromLine(text, {}, !isMarked);
-  if (!variant) return null;
-
-  const isID = 'variant' in at && rankOf(text) <= ranks.id && !/[: ]/.test(text);
-  if (isID) variant.alleles = allelesBesideID(row, choice);
-
-  const gene = valueOf(row, at.gene);
-  if (looksLikeDate(gene)) variant.hint = `“${gene}” ${dateCause}`;
-
-  // A label is shown with the result, but is not sent.
-  const id = valueOf(row, at.id).replaceAll(' ', '_');
-  if (!id) return variant;
-
-  if (place && !isUnordered) variant.site = [place, id, alleles].join('\t');
-  return {...variant, id};
-}
-
-// allelesBesideID returns a row's alleles as REF>ALT/ALT or A1/A2, or ''. Cells such as NR or 1 state none.
-function allelesBesideID(row, choice) {
-  choice.alleleColumns ??= alleleColumnsOf(choice.table.titles);
-  const allelesIn = (column) =>
-    allele(valueOf(row, column))
-      .toUpperCase()
-      .split(/[/>,;|[\] ]/)
-      .flatMap((text) => /^(?:RS\d+-)?([ACGT]+|[-*ID]|INS|DEL)$/.exec(text)?.[1] ?? []);
-
-  const ref = allelesIn(choice.alleleColumns.ref);
-  const others = choice.alleleColumns.others.flatMap(allelesIn).join('/');
-  return ref.length === 1 && others ? `${ref[0]}>${others}` : others;
-}
+/** @param {string} line */
+export const isBlank = (line) => /^[\s,;"]*$|^sep=.$/.test(line);
 
 /** commentOf returns a line without a spreadsheet's quotes and empty cells if it is a comment, and otherwise ''. */
 export function commentOf(line) {
-  if (!isRemark(line)) return '';
+  if (!isComment(line.replace(/^\s*"?/, ''))) return '';
 
   let end = line.length;
   while (' \t,;'.includes(line[end - 1])) end--;
@@ -102,86 +54,183 @@ function isHeading(line) {
   return hasOnlyWords || headingLines(cells) > 0;
 }
 
+/** An Input keeps only what is sent of each row, and its number. Saving reads the source again. */
 export class Input {
   header = {comments: [], columns: null, titles: '', titleLine: 0, lines: 0};
-  variants = []; // each has its line's number, the text that is sent, and for a record its columns CHROM to ALT
-  headings = []; // lines above the variants that are skipped, other than the usual titles of columns
+
+  /** @type {Variant[]} */
+  variants = [];
+
+  /** @type {string[]} lines above the variants that are skipped, other than the usual titles of columns */
+  headings = [];
+
+  /** @type {Map<number, string>} the text of each further row of titles, by its number */
+  laterTitles = new Map();
+
   referenceRecords = 0; // records without an alternative allele
 
-  constructor(file, choice) {
-    Object.assign(this, file, {choice});
+  /** @param {Source} source @param {Choice} [choice] */
+  constructor(source, choice) {
+    this.source = source;
+    this.choice = choice;
+    this.isSheet = Boolean(source.sheet);
+
+    // unit is the word before a variant's number.
+    this.unit = choice || this.isSheet ? 'Row' : 'Line';
   }
 
-  async readList({titleLine, isSheet}, signal) {
-    this.isSheet = isSheet;
+  /** hasFilter tells that the saved results need VCF's column FILTER. */
+  get hasFilter() {
+    return Boolean(this.header.columns) || this.variants.some(({filter}) => filter && filter !== '.');
+  }
+
+  /** @param {Variant | null} variant */
+  add(variant) {
+    if (!variant) {
+      this.referenceRecords++;
+      return;
+    }
+    if (this.variants.length === mostVariants) {
+      throw new TooLarge(`This input has more than ${mostVariants.toLocaleString('en')} variants.`);
+    }
+
+    this.variants.push(variant);
+  }
+}
+
+class TableInput extends Input {
+  width = 0; // of the widest row
+
+  /**
+   * readings yields the Reading of each row below the titles, some at a time.
+   * @param {AbortSignal} [signal]
+   */
+  async *readings(signal) {
+    const {layout, above} = this.choice.table;
+    const reader = new RowReader(this.choice);
+    const lastAbove = Math.max(layout.titleRow, above.at(-1)?.number ?? 0);
+
+    for await (const rows of rowGroups(this.source, layout, signal)) {
+      const body = rows.filter(({number}) => number > lastAbove);
+      for (const row of body) reader.checkQuotes(row);
+      yield body.map((row) => reader.read(row));
+    }
+  }
+
+  async read(signal) {
+    const {above, titles, layout} = this.choice.table;
+    const textOf = (row) => trim(row.cells.slice(0, widthOf(row)).join(layout.separator).replace(/\s+/g, ' '));
+
+    this.header.comments = above.filter(isMarked).map(textOf);
+    this.headings = above.filter((row) => !isMarked(row)).map(textOf);
+    this.width = titles.length;
+
+    for await (const readings of this.readings(signal)) {
+      for (const {row, kind, variant, areTitles} of readings) {
+        if (kind !== 'remark' && row.cells.length > this.width) this.width = Math.max(this.width, widthOf(row));
+        if (areTitles) this.laterTitles.set(row.number, textOf(row));
+        if (kind === 'variant' || kind === 'reference') this.add(variant);
+      }
+    }
+  }
+}
+
+/** A ListInput has a variant or a record of VCF on each line. */
+export class ListInput extends Input {
+  /** @type {{number: number, width: number}} further titles, and the fewest cells of a row below them */
+  #later = null;
+
+  async read(signal, titleLine) {
     let number = 0;
-    for await (const lines of listLines(this, signal)) {
+    for await (const lines of lineGroups(this.source, signal)) {
       for (const line of lines) this.readLine(line, ++number, line === titleLine);
     }
   }
 
-  async readTable({comments, headings, titles}, signal) {
-    this.width = titles.length; // of the widest row
-    this.header.comments = comments;
-    this.headings = headings;
-
-    for await (const rows of rowGroups(this, signal)) {
-      for (const row of rows) {
-        this.width = Math.max(this.width, row.width);
-        if (!this.choice.isCommentedOut(row)) this.add(fromRow(row, this.choice), row.line);
-      }
-    }
-  }
-
-  // isInHeader tells that no variant or record has been read.
-  get isInHeader() {
-    return this.variants.length + this.referenceRecords === 0;
-  }
-
+  /** @type {(line: string, number: number, isKnownTitle?: boolean) => void} */
   readLine(line, number, isKnownTitle) {
     if (isBlank(line)) return;
 
+    const {header} = this;
+    const isInHeader = this.variants.length + this.referenceRecords === 0;
     const comment = commentOf(line);
     const columns = columnsOf(line);
     const isCommentOrTitle = comment || columns || isKnownTitle || isTitle(line);
-    const isSkipped = !isCommentOrTitle && this.mayHaveHeading() && isHeading(line);
 
-    if (!isCommentOrTitle && !isSkipped) {
-      this.add(fromLine(line, this.header), number);
+    // Below a VCF header or many headings, words are a faulty variant, which must get its error.
+    const mayBeHeading = isInHeader && !header.columns && this.headings.length < mostTitleRows;
+    const isSkipped = !isCommentOrTitle && mayBeHeading && isHeading(line);
+
+    // Joined files repeat their headers. Only the first one is kept.
+    const isRepeated = columns || line === header.titles;
+    if (isRepeated) this.#later = null;
+
+    if (!isInHeader && !isRepeated && !comment && areLaterTitles(line)) {
+      this.#addTitles(line, number, isCommentOrTitle);
       return;
     }
 
-    // Joined files repeat their headers. Only the first one is kept.
-    if (!this.isInHeader) return;
+    if (!isCommentOrTitle && !isSkipped) {
+      this.#addLine(line, number);
+      return;
+    }
+    if (!isInHeader) return;
 
-    this.header.lines = number;
-    if (columns || !comment) Object.assign(this.header, {titles: line, titleLine: number});
+    header.lines = number;
+    if (columns || !comment) Object.assign(header, {titles: line, titleLine: number});
 
-    if (columns) this.header.columns = columns;
-    else if (comment) this.header.comments.push(comment);
+    if (columns) header.columns = columns;
+    else if (comment) header.comments.push(comment);
     else if (isSkipped) this.headings.push(unquote(line.split(/[\t,;]/, 1)[0].trim()) || line.trim());
   }
 
-  // Below a VCF header or many headings, words are a faulty variant, which must get its error.
-  mayHaveHeading() {
-    if (!this.isInHeader || this.header.columns) return false;
-    return this.headings.length < mostTitleRows;
+  #addLine(line, number) {
+    const variant = fromLine(line, this.header);
+    if (variant) variant.line = number;
+    if (variant && this.#later && looseCells(line).length >= this.#later.width)
+      variant.laterTitles = this.#later.number;
+    this.add(variant);
   }
 
-  add(variant, line) {
-    if (variant && this.variants.length === mostVariants) {
-      throw new TooLarge(`This input has more than ${mostVariants.toLocaleString('en')} variants.`);
-    }
+  #addTitles(line, number, areUsual) {
+    const text = line.replace(/\s+/g, ' ').trim();
+    this.laterTitles.set(number, text);
 
-    if (variant) this.variants.push({line, ...variant});
-    else this.referenceRecords++;
+    // Words between spaces may be a sentence, unless the lines below have as many.
+    this.#later = {number, width: /[\t,;]/.test(line) ? fewestCells : looseCells(line).length};
+    if (!areUsual) this.add({line: number, sent: text, isWithheld: true});
   }
 }
 
-/** readInput reads a Blob, given its preview and a table's choice. Its errors are sentences for the user. */
-export async function readInput(blob, preview, choice, signal) {
-  const input = new Input(await readFile(blob), choice);
-  await (choice ? input.readTable(preview, signal) : input.readList(preview, signal));
+const fewestCells = 3; // Miller 1984 A/C
+
+/** @param {string} line */
+const looseCells = (line) => line.trim().split(/[\t,;]/.test(line) ? /[\t,;]/ : / +/, 20);
+
+/**
+ * areLaterTitles reports whether a line heads a table whose rows could pass for a place and its alleles.
+ * @param {string} line
+ */
+function areLaterTitles(line) {
+  if (/^\S+\t\d{5}|^[^\s,;]+$/.test(line)) return false; // most lines need no closer look
+
+  const cells = looseCells(line).map((cell) => unquote(cell.trim()));
+  if (cells.filter(Boolean).length < fewestCells || !areSiteTitles(cells[0], cells[1], cells[3] ?? cells[2]))
+    return false;
+  return !resemblesVariant(variantOf(line));
+}
+
+/**
+ * readInput reads a Blob or a sheet, given its preview and a table's choice. Its errors are sentences for the user.
+ * @param {object} opened
+ * @param {import('./preview.js').Preview} preview
+ * @param {Choice} [choice]
+ * @param {AbortSignal} [signal]
+ */
+export async function readInput(opened, preview, choice, signal) {
+  const source = await readFile(opened);
+  const input = choice ? new TableInput(source, choice) : new ListInput(source);
+  await input.read(signal, preview.titleLine);
 
   if (input.variants.length === 0) {
     throw new Error('This input has no variants. It is empty, or has only a header or records without an ALT allele.');
@@ -189,8 +238,7 @@ export async function readInput(blob, preview, choice, signal) {
 
   if (input.variants.every(({isWithheld}) => isWithheld)) {
     const [{line, fault}] = input.variants;
-    if (fault) throw new Error(`Line ${line}: ${fault}.`);
-    if (choice) throw new Error('The chosen columns hold no variant.');
+    if (fault) throw new Error(`${input.unit} ${line}: ${fault}.`);
 
     throw new Error(
       `This input is neither VCF nor a list of variants: line ${line} is no variant. ` +

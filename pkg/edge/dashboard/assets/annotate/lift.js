@@ -1,6 +1,5 @@
 // Holds the menu of assemblies, and finds out what this network can do for variants of another assembly.
 import {assembliesIn, isLiftable, otherAssemblyIn, positionTitle} from './assembly.js';
-import {fromRow} from './input.js';
 import {request, resolve} from '../shared/api.js';
 import {$, el} from '../shared/base.js';
 
@@ -71,11 +70,10 @@ export class AssemblyMenu {
   }
 
   /** proposeFor sets the menu by the titles of a table's chosen columns, and reports whether the menu matters. */
-  proposeFor(choice) {
+  proposeFor(choice, variants) {
     if (this.stated) return true;
 
-    const variants = choice.lacking() ? [] : choice.table.rows.map((row) => fromRow(row, choice));
-    const mayLift = this.mayLift(variants.filter(Boolean));
+    const mayLift = this.mayLift(variants);
     const title = positionTitle(choice);
     const named = otherAssemblyIn(title, this.own);
 

@@ -3,7 +3,22 @@
 // Of a VCF record, only the position, the alleles and the extent of a structural variant are sent. Of another line,
 // only the cells that state a variant are sent, because the others may name a patient. If those cells are in no known
 // notation, annotate/consent.js asks the visitor.
-import {cutRow} from '../tables/rows.js';
+import {cutLine, trim} from '../files/rows.js';
+
+/**
+ * @typedef {object} Variant
+ * @property {string} sent the text that is sent, or that is shown if it is withheld
+ * @property {number} [line] the number of its line or row
+ * @property {string} [site] a record's columns CHROM to ALT
+ * @property {boolean} [isUnordered] either allele may be REF
+ * @property {boolean} [isWithheld]
+ * @property {string} [fault] why it is withheld
+ * @property {number} [laterTitles] the number of the row of further titles below which it stands
+ * @property {string} [id] a label. Like the remaining fields, it is not sent.
+ * @property {string} [filter] a record's FILTER
+ * @property {string} [alleles] those beside an ID
+ * @property {string} [hint] is added to an error
+ */
 
 export const fixedColumns = ['#CHROM', 'POS', 'ID', 'REF', 'ALT', 'QUAL', 'FILTER', 'INFO'];
 
@@ -21,12 +36,21 @@ export const knownID = /^(?:rs|COS[MNV]|C[ADGIMNPRSX]|[en]sv|[RV]CV)\d+$/i;
 const notation = /:\s*[cgmnp]\.|\d[-_: ][ACGTN]*[-_:>][ACGTN]+$|\d\/[A-Z-]+$/i;
 const genotypes = /[\s,;]["']?(?:GT:[A-Z]|GT["']?[\s,;]+["']?[\d.]+[/|]|[\d.]+[/|][\d.]).*/;
 
+/**
+ * hasFailed reports whether a variant's call has failed a filter of the program that made it.
+ * @param {Variant} variant
+ */
+export const hasFailed = ({filter = ''}) => !/^(?:PASS|\.|NA|)$/i.test(filter);
+
 export const unquote = (cell) => (cell[0] === '"' && /."$/.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell);
 
 // split returns up to limit cells. Quotes protect any separator but a tab.
 function split(line, separator, limit) {
   if (separator === '\t') return line.split('\t', limit).map((cell) => unquote(cell.trim()));
-  return cutRow(separator === ' ' ? line.replace(/\s/g, ' ') : line, separator, 0, limit ?? Infinity).cells;
+  if (separator !== ' ' && !line.includes(separator)) return [line];
+
+  const cells = cutLine(separator === ' ' ? line.replace(/\s/g, ' ') : line, separator);
+  return cells.slice(0, limit).map(trim);
 }
 
 // findCells splits a line at the first separator that gives at least four cells, of which the second fits a pattern.
@@ -79,14 +103,31 @@ export function recordCells(line, header, limit) {
   return cells;
 }
 
-function fromRecord(cells) {
+// A part of a line keeps the whole text in memory, which may have thousands of samples. So each FILTER is copied once.
+const filters = new Map();
+
+function copyOfFilter(cell) {
+  if (filters.has(cell)) return filters.get(cell);
+
+  const copy = structuredClone(cell);
+  filters.set(copy, copy);
+  return copy;
+}
+
+/**
+ * fromRecord returns what is sent of a VCF record, or null if it has no alternative allele.
+ * @type {(cells: string[]) => Variant | null}
+ */
+export function fromRecord(cells) {
+  if (noAlternative.test(cells[4])) return null;
   const site = cells.slice(0, 5).join('\t');
 
   // In a line that mixes tabs and spaces, a cell may go on with the samples.
   const hasSpace = /[^\S\t]|^(?:[^\t]*\t){5}/.test(site);
   const [sequence, start, , ref, alt] = hasSpace ? cells.map((cell) => cell.replace(/\s.*/, '')) : cells;
 
-  return {sent: [sequence, start, '.', ref, alt, '.', '.', extentOf(cells[7], alt) || '.'].join('\t'), site};
+  const sent = [sequence, start, '.', ref, alt, '.', '.', extentOf(cells[7], alt) || '.'].join('\t');
+  return {sent, site, filter: copyOfFilter(cells[6] ?? '')};
 }
 
 // extentOf returns the fields of INFO that describe a structural variant or a repeat.
@@ -188,10 +229,13 @@ function hasOtherCells(text) {
   return !later.every(isLaterWord);
 }
 
-// fromLine returns what is sent of a line or of chosen cells, or null for a record without an alternative allele.
+/**
+ * fromLine returns what is sent of a line or of a chosen cell, or null for a record without an alternative allele.
+ * @type {(line: string, header?: {columns?: string[]}, isChosen?: boolean) => Variant | null}
+ */
 export function fromLine(line, header = {}, isChosen = false) {
   const cells = recordCells(line, header, fixedColumns.length);
-  if (cells) return noAlternative.test(cells[4]) ? null : fromRecord(cells);
+  if (cells) return fromRecord(cells);
 
   const sent = variantOf(line);
   if (!resemblesVariant(sent)) return {sent, isWithheld: true};

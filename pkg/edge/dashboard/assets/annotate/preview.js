@@ -1,132 +1,159 @@
-// Tells a table from VCF and from a list by the first lines of a file, and proposes the roles of its columns.
-import {Choice, cutTyped} from './choice.js';
+// Tells a table from VCF and from a list, by the first lines of a file.
 import {firstLines} from '../files/file.js';
-import {commentOf, Input} from './input.js';
-import {isTableRow, locusAfterName, rolesByValues} from './line.js';
-import {isBlank, isRemark, rowAt, rowCutter, rowReader, withoutCommentMark} from './rows.js';
-import {findTitles, numberSign, titlesAbove} from './titles.js';
-import {findTable as findLayout} from '../tables/layout.js';
-import {cutRow} from '../tables/rows.js';
+import {hasDividedTitles, isDivided, proposeLayout} from '../files/layout.js';
+import {cutLine, rowsIn, separators, trim, widthOf} from '../files/rows.js';
+import {quoted} from '../files/spreadsheet.js';
+import {firstRows, isMarked, tableOf} from '../files/table.js';
+import {areMost} from '../files/values.js';
+import {Choice} from './choice.js';
+import {ListInput} from './input.js';
+import {isTableRow, locusAfterName, recordCells, rolesByValues} from './line.js';
+import {countParts, nameSite, proposeRoles, roleOf, variantWords} from './titles.js';
 
-const sampleRows = 100;
-const mostLinesAbove = 10;
+/** @import {Sample} from '../files/file.js' */
+/** @import {Layout, Row} from '../files/rows.js' */
+/** @import {Table} from '../files/table.js' */
+
+/**
+ * @typedef {object} Preview
+ * @property {Table} [table] unless the file is VCF or a list. Only a table has the other fields.
+ * @property {Row[]} [rows] those of the first lines, below the titles
+ * @property {boolean} [isWhole] the file has no further rows
+ * @property {string} [titleLine] the titles above a list
+ */
+
+const judgedLines = 100;
+const mostRowsAbove = 10;
 
 // vcfTitles matches titles that VCF has, followed by any samples.
 const vcfTitles = /^\W*CHROM\W+POS\W+ID\W+REF\W+ALT(?:\W+(?:QUAL|FILTER|INFO))*(?:\W+FORMAT\b.*|\W*)$/i;
 
-// hasVCFHeader is false for a table that only begins with VCF's titles. Its cells may be quoted, and the user's own.
+/**
+ * hasVCFHeader is false for a table that only begins with VCF's titles. Its cells may be quoted, and the user's own.
+ * @param {ListInput} list
+ */
 function hasVCFHeader({header: {columns, titles, comments}}) {
   if (!columns) return false;
   if (comments.some((comment) => comment.startsWith('##'))) return true;
   return vcfTitles.test(titles) && !/^[^\t]*[,;]/.test(titles);
 }
 
-// findKnownTable returns {table, rows} for the known titles above the first row. list has read the lines as a list.
-function findKnownTable(lines, list) {
-  let table, commented; // the titles in a comment may be a mere remark
+/** @param {Row} row */
+const hasVariant = (row) => !isMarked(row) && rolesByValues(row.cells.map(trim)).length > 0;
 
-  for (let at = 0, listed = 0; at < lines.length && listed <= mostLinesAbove; at++) {
-    const [text, line] = [lines[at], at + 1];
-    if (hasVCFHeader(list) && /^"?#CHROM/i.test(text)) break;
-    if (isBlank(text) || (!table && /^"?##/.test(text))) continue;
-    if (isRemark(table ? rowAt(lines, at, table).text : text, table ?? commented, table?.width)) {
-      commented = findTitles(withoutCommentMark(text), line) ?? commented;
-      continue;
-    }
-
-    const isFirst = !table && line <= list.variants[0]?.line;
-    const found = (isFirst && titlesAbove(text, line, lines[at + 1] ?? '')) || findTitles(text, line);
-
-    if (found && (!table || found.replace(table, lines.slice(line, line + sampleRows)))) {
-      table = (found.titles.open && findTitles(rowAt(lines, at, found).text, line)) || found;
-      at += table.titles.text.split('\n').length - 1;
-      continue;
-    }
-
-    if (commented && !commented.areRemark(rowAt(lines, at, commented).text)) table ??= commented;
-    if (table) return {table, rows: rowCutter(table, line)(lines).slice(0, sampleRows)};
-    commented = null;
-    listed++;
-  }
-  return {table, rows: []};
-}
-
-// withKnownTitles returns the table that findKnownTable has found, unless that is VCF or a list below a heading.
-function withKnownTitles({table, rows}, list) {
-  const roles = table.propose(rows) ?? rolesByValues(rows[0].cells);
-  const {separator, titles: header, shift} = table;
-
-  // A record keeps its QUAL, FILTER and samples.
-  const hasQual = /^QUAL(?:$|,FILTER$)/i.test(header.cells.slice(5, 7).join()) && !('end' in table.at);
-  const hasOthers = table.roles.get('info')?.[0] === 7 || (hasQual && !rows[0].cells.slice(3, 5).includes('TRUE'));
-  const isVCF = hasVCFHeader(list) && hasOthers;
-
-  const hasOneTitle = header.width === 1 || (separator === ' ' && roles[0] === 'variant');
-  const isList = hasOneTitle && 2 * rows.filter((row) => isTableRow(row.text)).length <= rows.length;
-  return (isVCF || isList) && shift === 0 ? null : {separator, header, shift, rows, roles};
-}
-
-// withOtherTitles returns a table with unknown titles or with none, or null.
-function withOtherTitles(lines, list) {
-  const texts = list.variants.slice(0, sampleRows).map(({line}) => lines[line - 1]);
-  const layout = texts.length > 0 && !list.header.columns && findLayout(lines.join('\n'), 2);
-  if (!layout) return null;
-
-  const {separator, body} = layout;
-  const hasTitles = layout.titles && rolesByValues(layout.header.cells).length === 0;
-  const isProse = separator === ' ' && !/\d/.test(texts[0]);
-  const hasRows = 2 * texts.filter(isTableRow).length > texts.length || locusAfterName.test(texts[0]);
-  if (isProse || !(hasRows || (hasTitles && separator !== ' '))) return null;
-
-  const first = hasTitles ? body[0] : cutTyped(texts[0], separator, list.variants[0].line);
-  const heading = hasTitles ? layout.header : body.findLast((row) => row.line < first.line && row.width > 1);
-  const rows = [first, ...body.filter((row) => row.line > first.line)];
-
-  // The layout has skipped titles that begin with # as a comment.
-  const above = cutTyped(lines[first.line - 2] ?? '', separator, first.line - 1);
-  const fitsRow = above.cells.length === first.cells.length;
-  const numbered = fitsRow && numberSign.test(above.text) ? above : undefined;
-
-  const header = heading ? cutTyped(heading.text, separator, heading.line) : numbered;
-  const shift = hasTitles ? layout.titles.length - heading.width : 0;
-  const roles = rows.map(({cells}) => rolesByValues(cells.slice(shift))).find(({length}) => length > 0) ?? [];
-  return {separator, header, shift, rows, roles: shift ? ['', ...roles] : roles};
+/** @param {Table} table */
+function holdsVariants(table) {
+  const choice = new Choice(table, proposeRoles(table));
+  return !choice.lacking() && table.rows.some((row) => choice.variantOf(row)?.isWithheld !== true);
 }
 
 /**
- * previewOf reads the start of a Blob. titleLine is the text of its titles. Only a table has the other fields:
- *
- *   separator, titles   shift is 1 if the first title is an empty one that was added for row names
- *   header, above       the Row of the titles, if there is one, and those above it that are no comments
- *   rows, total         the first rows, and the number of all if that is known
- *   roles               the proposed role of each column, or ''
- *   comments, headings  the lines above the rows
+ * isTable reports whether the visitor must choose columns. lines are those that a list would take for variants.
+ * @type {(table: Table, lines: string[]) => boolean}
  */
-export async function previewOf(blob, signal) {
-  const {lines, isWhole} = await firstLines(blob, signal);
-  const list = new Input();
-  lines.forEach((line, i) => list.readLine(line, i + 1));
+function isTable(table, lines) {
+  const {layout, above, header, titles, rows} = table;
+  const hasSpaces = layout.separator === ' ';
 
-  const known = findKnownTable(lines, list);
-  const found = known.rows.length > 0 ? withKnownTitles(known, list) : withOtherTitles(lines, list);
-  if (!found) return {titleLine: known.table?.titles.text};
+  // A variant above the supposed titles would be lost.
+  if (rows.length === 0 || above.some(hasVariant)) return false;
+  if (layout.hasRowNames) return areMost(rows, isDivided);
 
-  const {separator, header, shift, rows} = found;
-  const titles = header ? [...Array(shift).fill(''), ...header.cells] : rows[0].cells.map(() => '');
-  const width = Math.max(titles.length, ...rows.map((row) => row.width));
-  const roles = Array.from({length: width}, (_, column) => found.roles[column] ?? '');
+  // A comment has the width of the rows by chance: # format: chr pos ref alt
+  const isComment = header && isMarked(header) && (hasSpaces ? !holdsVariants(table) : !titles.some(roleOf));
 
-  const before = lines.slice(0, rows[0].line - 1);
-  const above = before
-    .slice(0, (header ?? rows[0]).line - 1)
-    .flatMap((text, i) => (isBlank(text) || commentOf(text) ? [] : cutRow(text, separator, i + 1, Infinity)));
-  const headings = above.map(({text}) => text.replace(/^"|"?[\s,;]*$/g, ''));
-  const table = {separator, header, above, titleLine: header?.text, titles, shift, rows, roles, headings};
+  // Spaces also divide the one title of a list, and its variants: Variant ID / APP V717I
+  const mayBeOneTitle = hasSpaces && !header?.isQuoted && countParts(titles) < 2;
+  if (hasDividedTitles(table) && !isComment && !mayBeOneTitle) return true;
 
-  // Titles in a comment are saved with its mark.
-  const written = header && lines[header.line - 1];
-  if (written?.endsWith(header.text)) header.untrimmed[0] = written.slice(0, -header.text.length) + header.untrimmed[0];
+  const isProse = hasSpaces && !/\d/.test(lines[0]);
+  return !isProse && (areMost(lines, isTableRow) || locusAfterName.test(lines[0]));
+}
 
-  const total = isWhole && rowReader(new Choice(table, roles))(lines).length;
-  return {...table, total, comments: before.map(commentOf).filter(Boolean)};
+/**
+ * siteTitlesIn finds titles that name most parts of a variant. They need no further proof, whatever stands above them.
+ * @type {(sample: Sample) => Partial<Layout>}
+ */
+function siteTitlesIn(sample) {
+  for (const separator of sample.sheet?.width > 1 ? '\t' : separators) {
+    const rows = firstRows(sample, {separator}).filter((row) => !isMarked(row));
+    const top = rows.slice(0, -1).slice(0, mostRowsAbove + 1);
+    const header = top.find((row) => hasVariant(row) || nameSite(row.cells.map(trim)));
+    if (!header || hasVariant(header)) continue;
+
+    // Typed titles may stand above pasted rows, which have another separator.
+    const [line] = rows[rows.indexOf(header) + 1].cells;
+    const other = [...separators].find((mark) => cutLine(line, mark).length === header.cells.length);
+    const isMixed = other && !rows.slice(rows.indexOf(header) + 1).some(isDivided) && !sample.sheet;
+    if (isMixed) sample.lines[header.number - 1] = header.cells.map((cell) => quoted(cell, other)).join(other);
+
+    return {separator: isMixed ? other : separator, titleRow: header.number};
+  }
+  return {};
+}
+
+/**
+ * proposeTable corrects the layout that fits any table by what the page knows of variants.
+ * @type {(sample: Sample, list: ListInput, chosen?: Partial<Layout>) => Table}
+ */
+function proposeTable(sample, list, chosen = {}) {
+  const lines = list.variants.slice(0, judgedLines).map(({line}) => sample.lines[line - 1]);
+  const vocabulary = {...variantWords, accepts: (table) => isTable(table, lines)};
+  const tableBy = (parts) => tableOf(sample, proposeLayout(sample, vocabulary, {...parts, ...chosen}));
+
+  const known = siteTitlesIn(sample);
+  let table = tableBy((chosen.separator ?? known.separator) === known.separator ? known : {});
+  const {separator, titleRow, hasRowNames, width} = table.layout;
+  if (!separator || table.rows.length === 0) return table;
+
+  // One cell above wide rows is a caption, and no title of R's vector.
+  const isCaption = table.header && !hasDividedTitles(table) && (width > 2 || table.width > 2);
+  if (isCaption && !holdsVariants(table)) table = tableBy({separator, titleRow: 0});
+
+  // The variants show under which titles they stand.
+  if (table.header && !holdsVariants(table)) {
+    const moved = tableBy({separator, titleRow, hasRowNames: !hasRowNames});
+    const isLonger = (row) => widthOf(row) > widthOf(table.header);
+    if ((hasRowNames || table.rows.some(isLonger)) && holdsVariants(moved)) return moved;
+  }
+  if (table.header || 'titleRow' in chosen) return table;
+
+  // Words above the first variant are titles in any language, or else captions.
+  const headings = table.rows.filter(({number}) => number <= list.header.lines);
+  if (headings.length > 0 && widthOf(headings.at(-1)) > 1)
+    return tableBy({separator, titleRow: headings.at(-1).number});
+  return {...table, above: [...table.above, ...headings], rows: table.rows.slice(headings.length)};
+}
+
+/**
+ * isVCF reports whether the records of a file are read whole, so that they keep their QUAL, FILTER and samples.
+ * @type {(list: ListInput, sample: Sample) => boolean}
+ */
+function isVCF(list, sample) {
+  if (!hasVCFHeader(list)) return false;
+  if (/^\W*#/.test(list.header.titles)) return true;
+
+  // R drops the #. It may also add the names of rows, and write TRUE for T.
+  const cells = recordCells(sample.lines[list.header.lines] ?? '', {});
+  const isShifted = cells?.length > list.header.titles.split(/\s+/).length;
+  return /\WQUAL\b/i.test(list.header.titles) && Boolean(cells) && !isShifted;
+}
+
+/**
+ * previewOf reads the start of a Blob or a sheet. chosen has the parts of the layout that the visitor has set.
+ * @type {(opened: object, signal?: AbortSignal, chosen?: Partial<Layout>) => Promise<Preview>}
+ */
+export async function previewOf(opened, signal, chosen) {
+  const sample = await firstLines(opened, signal);
+  const list = new ListInput({});
+  sample.lines.forEach((line, i) => list.readLine(line, i + 1));
+  if (isVCF(list, sample)) return {};
+
+  const table = proposeTable(sample, list, chosen);
+  const {layout, header, above} = table;
+  const isList = !layout.separator || table.rows.length === 0;
+  if (isList && !chosen) return {titleLine: header && sample.lines[layout.titleRow - 1]};
+
+  const lastAbove = (header ?? above.at(-1))?.number ?? 0;
+  return {table, rows: rowsIn(sample, layout).filter(({number}) => number > lastAbove), isWhole: sample.isWhole};
 }

@@ -5,6 +5,7 @@
 import {isOfOtherAssembly} from './verdict.js';
 import {plainly} from '../shared/causes.js';
 import {impactRank, orderOf, ordinary, preferenceOf, rankOf, terms} from '../shared/consequence-terms.js';
+import {hasFailed} from './line.js';
 
 /** errorCode stands for the lines that were not annotated, beside the codes of warnings. */
 export const errorCode = 'error';
@@ -39,6 +40,7 @@ export class Results {
   failed = 0; // those with nothing but errors
   swapped = 0; // those that have failed because their alleles look swapped
   ofOtherAssembly = 0; // those that have failed as variants of another assembly
+  failedCalls = 0; // those whose FILTER names a fault
   list = []; // results in input order: {variant, site, sequence, start, codes, warnings, error, firstRow, endRow}
   entries = []; // one for all results of a variant: {firstRow, endRow, mainRow, worstRow, outcome, problems}
   serious = 0; // entries with a high or moderate impact
@@ -82,6 +84,7 @@ export class Results {
       const results = answer.filter(saysSomething);
       const variant = this.input.variants[this.done++];
 
+      if (results.length > 0 && hasFailed(variant)) this.failedCalls++;
       if (results.length === 0) this.skipped++;
       else this.#addEntry(variant, results);
 
@@ -236,41 +239,10 @@ export class Results {
     };
   }
 
-  /** search returns a test for the rows that any word names. A gene needs its whole name: TP53 is not TP53BP1. */
-  search(text) {
-    const words = new Set(text.toLowerCase().match(/[^\s,;]+/g));
-    const all = [...this.#features.values()];
-    const names = new Set(all.flatMap((feature) => feature.names));
-
-    const parts = [...words].filter((word) => !names.has(word)).map(patternOf);
-    const pattern = parts.length > 0 ? RegExp(parts.join('|'), 'i') : null;
-    const unversioned = new Set([...words].map((word) => (names.has(word) ? word : word.replace(/\.\d+$/, ''))));
-
-    const knownAs = this.column('Existing_variation');
-    const describe = ({site, variant, firstRow, endRow}) =>
-      `${site.replace('\t', ':')} ${variant.sent} ${knownAs(firstRow)} ${knownAs(endRow - 1)}`;
-
-    const isNamed = all.map((feature) => feature.names.some((name) => unversioned.has(name)));
-    const found = new Uint8Array(this.rows.length);
-    for (const result of pattern ? this.list.filter((result) => pattern.test(describe(result))) : []) {
-      found.fill(1, result.firstRow, result.endRow);
-      if (result.error || !result.site.includes(',')) continue;
-
-      const [, , , ref, alts] = result.site.split('\t');
-      for (let row = result.firstRow; row < result.endRow; row++) {
-        const own = altOf(ref, alts.split(','), this.column('Allele')(row));
-        found[row] = pattern.test(describe(result).replaceAll(alts, own));
-      }
-    }
-    return (row) => found[row] === 1 || isNamed[this.featureOf[row].index];
+  /** features lists each transcript or other feature that some row has. */
+  get features() {
+    return [...this.#features.values()];
   }
-}
-
-// patternOf finds a word as it stands, and a name of the table, such as 7-43810-C-A, in a site.
-function patternOf(word) {
-  const literal = word.replace(/\W/g, '\\$&');
-  const [, sequence, start, ref = '', alt] = /^(\w+)-(\d+)(?:-(\w+)(?:-(\w+))?)?-?$/.exec(word) ?? [];
-  return start ? `${literal}|^${sequence}:${start}\t[^\t]*\t${ref}${alt ? `\t(?:\\S+,)?${alt}\\b` : ''}` : literal;
 }
 
 const hasAllelesSwapped = (record, site) => record?.split('\t')[3].toUpperCase() === site.split('\t')[4];

@@ -1,15 +1,14 @@
 // Writes results as a table and as VCF, in the forms of origin annotate. The VCF is the input with the INFO field CSQ,
 // so it has the columns that were never sent.
 import {isOfOtherAssembly} from './verdict.js';
-import {pacer} from '../files/file.js';
-import {commentOf} from './input.js';
+import {lineGroups, pacer} from '../files/file.js';
+import {cutLine, separators, widthOf} from '../files/rows.js';
+import {addedTitles, fileOf, ownFileOf, titleRowsOf} from '../files/saved-table.js';
+import {padded} from '../files/spreadsheet.js';
+import {count} from '../shared/base.js';
+import {commentOf, isBlank} from './input.js';
 import {fixedColumns, recordCells} from './line.js';
 import {inputOf} from './results.js';
-import {isBlank, listLines, rowGroups} from './rows.js';
-import {count} from '../shared/base.js';
-import {addedTitles, fileOf, ownFileOf, titleRowsAbove} from '../files/saved-table.js';
-import {padded} from '../files/spreadsheet.js';
-import {cutRow, SEPARATORS} from '../tables/rows.js';
 
 const infoColumn = fixedColumns.length - 1;
 
@@ -23,13 +22,25 @@ const escapeInfo = escaper({',': '%2C', '%': '%25', ';': '%3B', '=': '%3D'});
 
 const part = (lines) => new Blob([lines.join('\n'), lines.length > 0 ? '\n' : '']);
 
-const siteTitles = ['LINE', 'INPUT', 'CHROM', 'POS', 'ID', 'REF', 'ALT'];
-const titlesOf = ({fields}) => [...siteTitles, ...fields, 'WARNING_CODES', 'WARNINGS', 'ERROR'];
+const siteTitles = ['CHROM', 'POS', 'ID', 'REF', 'ALT'];
 
-function cellsOf({resultOf, rows}, row) {
+/** @typedef {{hasSite: boolean, hasFilter: boolean}} Form tells which columns the results have in a saved table */
+
+/** @type {(results: {fields: string[]}, form: Form) => string[]} */
+function titlesOf({fields}, {hasSite, hasFilter}) {
+  // A table of scores may have a FILTER too. Its PASS must not be taken for that of the call.
+  const own = hasFilter ? [...fields.map((name) => (name === 'FILTER' ? 'CSQ_FILTER' : name)), 'FILTER'] : fields;
+  const middle = hasSite ? [...siteTitles, ...own] : own;
+  return ['LINE', 'INPUT', ...middle, 'WARNING_CODES', 'WARNINGS', 'ERROR'];
+}
+
+function cellsOf({resultOf, rows}, row, {hasSite, hasFilter}) {
   const result = resultOf[row];
   const {variant, site, codes, warnings, error} = result;
-  return [String(variant.line), inputOf(result), ...`${site}\t${rows[row]}`.split('\t'), codes, warnings, error];
+
+  const middle = (hasSite ? `${site}\t${rows[row]}` : rows[row]).split('\t');
+  if (hasFilter) middle.push(variant.filter ?? '');
+  return [String(variant.line), inputOf(result), ...middle, codes, warnings, error];
 }
 
 /** tableFile returns the shown rows of some entries. If results are missing, its last row says so. */
@@ -38,61 +49,86 @@ export function tableFile(selection, entries, options) {
   const {results} = selection;
   const {done, isComplete, input} = results;
   const total = count(input.variants.length, 'variant');
+  const form = {hasSite: true, hasFilter: input.hasFilter};
 
   function* rows() {
-    yield titlesOf(results);
-    for (const entry of entries) for (const row of selection.rowsOf(entry).shown) yield cellsOf(results, row);
+    yield titlesOf(results, form);
+    for (const entry of entries) for (const row of selection.rowsOf(entry).shown) yield cellsOf(results, row, form);
     if (!isComplete) yield ['ERROR', '', `This file is incomplete: it covers ${done.toLocaleString('en')} of ${total}`];
   }
   return fileOf(rows(), options);
 }
 
-// ownTable returns the titles, the width and the groups of rows of a table, or of the lines that were read as a list.
-async function ownTable(input) {
-  if (input.choice) return {...input.choice.table, width: input.width, groups: rowGroups(input)};
+// ownLines is like a table's readings for the lines that were read as VCF or as a list.
+async function ownLines({source, header, isSheet}) {
+  const {titles, titleLine, lines: headerLines} = header;
+  const separator = isSheet ? '\t' : ([...separators].find((mark) => titles.includes(mark)) ?? '');
+  const own = titles ? cutLine(titles, separator) : [];
 
-  const {titles, titleLine, lines: headerLines} = input.header;
-  const separator = input.isSheet ? '\t' : [...SEPARATORS].find((mark) => titles.includes(mark));
-  const cut = (text, line) => cutRow(text, separator, line, Infinity);
-  const header = titles && cut(titles, titleLine);
-
-  const isComment = ({text, cells}) => commentOf(text) && (text === titles || cells.length !== header.cells?.length);
-  async function* groups() {
-    let number = 0;
-    for await (const lines of listLines(input)) {
-      const rows = lines.map((text) => cut(text, ++number));
-      yield rows.filter((row) => row.line > headerLines && !isBlank(row.text) && !isComment(row));
-    }
+  function readingOf(line, number) {
+    const row = {number, cells: cutLine(line, separator)};
+    if (number <= headerLines || isBlank(line)) return {row, kind: 'remark'};
+    if (!commentOf(line)) return {row, kind: 'variant'};
+    return {row, kind: line !== titles && row.cells.length === own.length ? 'comment' : 'remark'};
   }
 
-  let width = header ? header.width : 0;
-  for await (const rows of groups()) for (const row of rows) width = Math.max(width, row.width);
-  return {header, above: [], shift: 0, width, groups: groups()};
+  async function* readings() {
+    let number = 0;
+    for await (const lines of lineGroups(source)) yield lines.map((line) => readingOf(line, ++number));
+  }
+
+  let width = widthOf({number: titleLine, cells: own});
+  for await (const group of readings()) {
+    for (const {row, kind} of group) if (kind !== 'remark') width = Math.max(width, widthOf(row));
+  }
+  return {titleRows: [{number: titleLine, own}], width, readings: readings()};
+}
+
+// genotypesOf returns only the genotype of each sample of a record, by which a spreadsheet can filter.
+function genotypesOf(cells, samples) {
+  const [format = '', ...calls] = cells.slice(fixedColumns.length);
+  const item = format.split(':').indexOf('GT');
+  return samples.map((_, i) => calls[i]?.split(':', item + 1)[item] ?? '');
 }
 
 /** appendedFile returns each row of the user's table with its most severe result. The results must be complete. */
 export async function appendedFile(results, options) {
-  const {input, entries, resultOf} = results;
-  const {header, above, separator, shift, width, groups} = await ownTable(input);
-  const titles = addedTitles('vep', titlesOf(results), header?.cells ?? []);
-  const titleRows = header ? [...titleRowsAbove(above, header, separator), header] : [{line: 0, untrimmed: []}];
+  const {input, entries, resultOf, liftedFrom} = results;
+  const {choice, header} = input;
+  const {titleRows, width, readings} = choice
+    ? {titleRows: titleRowsOf(choice.table), width: input.width, readings: input.readings()}
+    : await ownLines(input);
+
+  // A record has its own CHROM to ALT, unless a lift or the order of its alleles has changed them.
+  const form = {hasSite: Boolean(!header.columns || liftedFrom || header.isEitherOrder), hasFilter: false};
+  const titles = addedTitles(
+    'vep',
+    titlesOf(results, form),
+    titleRows.at(-1).own.map((title) => title.trim()),
+  );
+
+  const samples = header.columns?.slice(fixedColumns.length + 1).slice(0, await countSamples(input)) ?? [];
   const worstRows = new Map(entries.map(({worstRow}) => [resultOf[worstRow].variant.line, worstRow]));
 
-  function addedTo(row) {
-    const {line, text} = row;
-    if (worstRows.has(line)) return cellsOf(results, worstRows.get(line));
+  function resultsOf({row: {number}, kind}) {
+    if (worstRows.has(number)) return cellsOf(results, worstRows.get(number), form);
 
-    const isComment = input.choice?.isCommentedOut(row) ?? commentOf(text);
-    return [...padded([String(line)], titles.length - 1), isComment ? '' : 'This row has no alternative allele'];
+    const hasNoAllele = kind !== 'comment' && !input.laterTitles.has(number);
+    return [...padded([String(number)], titles.length - 1), hasNoAllele ? 'This row has no alternative allele' : ''];
   }
 
   async function* rows() {
-    for (const {line, untrimmed} of titleRows) yield {line, own: untrimmed, added: titles, shift};
-    for await (const group of groups) {
-      for (const row of group) yield {line: row.line, own: row.untrimmed, added: addedTo(row)};
+    for (const row of titleRows) yield {...row, added: [...samples.map((name) => `${name}_GT`), ...titles]};
+
+    for await (const group of readings) {
+      for (const reading of group.filter(({kind}) => kind !== 'remark')) {
+        const {number, cells} = reading.row;
+        const added = samples.length > 0 ? [...genotypesOf(cells, samples), ...resultsOf(reading)] : resultsOf(reading);
+        yield {number, own: cells, added};
+      }
     }
   }
-  return ownFileOf(rows(), width, options);
+  return ownFileOf(rows(), width, {...options, titleRows});
 }
 
 function csqEntry(row, fields) {
@@ -212,7 +248,7 @@ async function countSamples(input) {
 
   const countIn = input.isSheet ? genotypesIn : samplesIn;
   let before = first.line - 1;
-  for await (const lines of listLines(input)) {
+  for await (const lines of lineGroups(input.source)) {
     if (before < lines.length) return countIn(recordCells(lines[before], input.header));
     before -= lines.length;
   }
@@ -224,7 +260,7 @@ async function liftedAnnotations({input, release}, service) {
   const byVariant = new Map();
 
   for (let at = 0; at < input.variants.length; at += service.batchSize) {
-    const batch = input.variants.slice(at, at + service.batchSize);
+    const batch = input.variants.slice(at, at + service.batchSize).filter(({isWithheld}) => !isWithheld);
     const response = await service.annotateRecords(batch, input.header);
     if (response.release !== release) throw new Error("The server's data has changed. Start again with New input.");
 
@@ -245,21 +281,24 @@ export async function vcfFile(results, service) {
 
   // Only the page has the verdict on the whole list.
   const infoOf = (result) =>
-    lifted && !isOfOtherAssembly(result) ? lifted.get(result.variant) : annotation(results, result);
+    lifted && !result.variant.isWithheld && !isOfOtherAssembly(result)
+      ? lifted.get(result.variant)
+      : annotation(results, result);
+  const generated = (result) => annotatedRecord(generatedCells(result, samples), infoOf(result));
   let next = 0;
 
   function records(line, number) {
     if (number <= input.header.lines) return [];
 
-    const comment = !input.choice && commentOf(line);
+    const comment = commentOf(line);
     if (comment) return input.header.columns ? [comment] : [];
 
     const own = [];
     while (list[next]?.variant.line === number) own.push(list[next++]);
 
-    const cells = !input.choice && recordCells(line, input.header);
+    const cells = !input.laterTitles.has(number) && recordCells(line, input.header);
     if (cells) return [annotatedRecord(cells.slice(0, vcfWidth(input, samples)), own.length > 0 ? infoOf(own[0]) : [])];
-    return own.map((result) => annotatedRecord(generatedCells(result, samples), infoOf(result)));
+    return own.map(generated);
   }
 
   const parts = [part(headerLines(results, samples))];
@@ -267,9 +306,12 @@ export async function vcfFile(results, service) {
   const linesPerPart = 200;
   let number = 0;
 
-  for await (const lines of listLines(input)) {
-    for (let at = 0; at < lines.length; at += linesPerPart) {
-      parts.push(part(lines.slice(at, at + linesPerPart).flatMap((line) => records(line, ++number))));
+  // Nothing but its variants is kept of a table.
+  const write = input.choice ? generated : (line) => records(line, ++number);
+
+  for await (const group of input.choice ? [list] : lineGroups(input.source)) {
+    for (let at = 0; at < group.length; at += linesPerPart) {
+      parts.push(part(group.slice(at, at + linesPerPart).flatMap(write)));
       await pace();
     }
   }

@@ -1,6 +1,7 @@
 // Selects the variants that pass the filters, and the rows that the table and its file have of each.
 import {impacts} from '../shared/consequence-terms.js';
 import {groupBy} from '../shared/values.js';
+import {search} from './search.js';
 
 const increase = (counts, key, amount) => counts.set(key, (counts.get(key) ?? 0) + amount);
 
@@ -13,7 +14,7 @@ export class Selection {
 
   /** transcripts is one, all, main or worst. It chooses among the rows of a variant, and never removes a variant. */
   constructor(results, {chosenTerms, chosenImpacts, text, problem, transcripts}) {
-    const isNamed = text ? results.search(text) : null;
+    const isNamed = text ? search(results, text) : null;
     const isChosen = (term) => chosenTerms.has(term);
     const hasTerm = (terms) => chosenTerms.size === 0 || terms.some(isChosen);
     const hasImpact = ({level}) => chosenImpacts.size === 0 || chosenImpacts.has(impacts[level]);

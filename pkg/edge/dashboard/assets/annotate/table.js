@@ -1,5 +1,6 @@
 // Shows the rows of an annotated file in the table of consequences.js.
 import {standalone} from './colons.js';
+import {hasFailed} from './line.js';
 import {altOf, errorForPage, inputOf, rolesIn} from './results.js';
 import {pageLink} from '../shared/api.js';
 import {count, el} from '../shared/base.js';
@@ -51,7 +52,7 @@ const frequencyColumn = {
 };
 
 // variantCell names a variant, with its IDs and warnings. A further line of the same allele does not repeat them.
-function variantCell({result, cells, name, isRepeat, mark}, {species, liftedFrom}) {
+function variantCell({result, cells, name, isRepeat, mark}, {species, liftedFrom, input}) {
   const {variant, site, error, codes, warnings} = result;
   const note = mark && el('b', {class: 'branch'}, mark);
   if (isRepeat) return [note || el('span', {class: 'hide'}, name)];
@@ -63,10 +64,12 @@ function variantCell({result, cells, name, isRepeat, mark}, {species, liftedFrom
   const ids = new Set([...label.split(';'), ...cells.Existing_variation.split(',')]);
   const known = [...ids].filter((id) => !['', '.', name].includes(id));
   const href = !error && ownVariantLink(species, liftedFrom ? name : standalone(variant, site));
+  const title = [`${input.unit} ${variant.line}`, inputOf(result)].filter(Boolean).join(': ');
 
   return [
     note,
-    el(href ? 'a' : 'span', {href, title: `Line ${variant.line}: ${inputOf(result)}`}, shorten(name)),
+    el(href ? 'a' : 'span', {href, title}, shorten(name || title)),
+    hasFailed(variant) && el('span', {class: 'type warned'}, `FILTER: ${variant.filter}`),
     liftedFrom && !error && el('span', {class: 'type'}, 'Input: ', shorten(inputOf(result))),
     known.length > 0 && breakable(known.join(', '), {class: 'type'}),
     codes && !error && el('span', {class: 'type warned', title: warnings}, `Warning: ${inWords(codes)}`),

@@ -1,438 +1,271 @@
-// Proposes the roles of a table's columns by their titles. The files table_*.go of pkg/origin/ensembl/vep/input have
-// the same rules under the same names, with their reasons.
+// Proposes the roles of a table's columns, by their titles and first rows. The visitor confirms them.
+// origin annotate knows the same titles.
+import {cellOf, widthOf} from '../files/rows.js';
+import {countsUp, isNumberTitle} from '../files/values.js';
 import {withoutAssemblies} from './assembly.js';
-import {allele, Choice, cutTyped, isBases, isNumber, rankOf, ranks, standsAlone} from './choice.js';
-import {valueOf, wholeNumber, wholeVariant} from './choice.js';
+import {valueOf} from './choice.js';
 import vocabulary from './column-titles.js';
-import {fitBetterInPlace} from '../tables/header.js';
-import {cutRow, SEPARATORS} from '../tables/rows.js';
+import {rolesByValues} from './line.js';
+import {allele, isNumber, mostExactName, rankOf, ranks, standsAlone, wholeNumber, wholeVariant} from './outgoing.js';
+
+/** @import {Row} from '../files/rows.js' */
+/** @import {Table} from '../files/table.js' */
+
+/** @typedef {Record<string, number[]>} Columns the columns whose titles name each role */
 
 const longestTitle = 50;
 const parts = ['chr', 'pos', 'ref', 'alt'];
 const transcriptCell = /^(?:ENS[A-Z]*T|[NX][MR]_)\d+(?:\.\d+)?$/;
 
-/** numberSign matches a # that fills the first cell, as the title above the numbers of the rows. */
-export const numberSign = /^#[\t,;]/;
-
 // unordered is the role of an allele that may be REF or ALT.
 const unordered = 'A1';
 
+/** @type {(roles: Record<string, string[]>) => Map<string, string>} */
 const rolesByTitle = (roles) =>
   new Map(Object.entries(roles).flatMap(([role, titles]) => titles.map((title) => [title, role])));
 
 const roleOfTitle = rolesByTitle(vocabulary.roles);
 const roleOfFallback = rolesByTitle(vocabulary.fallbacks);
 const titleNoise = RegExp(vocabulary.noise, 'gu');
-const defaultTitles = RegExp(vocabulary.default);
 const standardTitles = RegExp(vocabulary.standard, 'i');
 const geneTitle = RegExp(vocabulary.gene, 'i');
 const transcriptTitle = RegExp(vocabulary.transcript, 'i');
 
-const withoutNoise = (title) => title.toLowerCase().replace(titleNoise, '');
+/** @type {(title: string) => string} */
+const wordOf = (title) => (title.length > longestTitle ? '' : title.toLowerCase().replace(titleNoise, ''));
 
-function roleOf(title) {
-  if (title.length > longestTitle) return undefined;
-  return roleOfTitle.get(withoutNoise(title));
+/** @type {(title: string) => string | undefined} */
+const plainRoleOf = (title) => roleOfTitle.get(wordOf(title));
+
+/**
+ * roleOf returns the role that a title names, if any. It also knows titles such as POS_b37 and "cDNA change".
+ * @type {(title: string) => string | undefined}
+ */
+export function roleOf(title) {
+  const word = wordOf(withoutAssemblies(title));
+  return roleOfTitle.get(word) ?? roleOfFallback.get(word);
 }
 
-/** alleleColumnsOf returns the columns whose titles promise alleles: {ref, others}. ref may be -1. */
+const holdsPosition = (cell) => isNumber(wholeNumber(cell.replace(/^.*:|-.*/g, '')));
+const holdsBases = (cell) => /^[ACGTN-]+$/i.test(allele(cell.split(/[/>,]/)[0]));
+const holders = {pos: holdsPosition, end: holdsPosition, ref: holdsBases, alt: holdsBases, variant: rankOf};
+for (const role of ['alleles', unordered]) holders[role] = holdsBases;
+
+/** @type {import('../files/layout.js').Vocabulary} */
+export const variantWords = {
+  isTitle: (cell) => Boolean(roleOf(cell)) || (cell.length <= longestTitle && geneTitle.test(cell)),
+  isValue: (cell) => wholeVariant.test(cell),
+  contradicts(title, values) {
+    const role = roleOf(title);
+    if (role) return role in holders && !values.some(holders[role]);
+
+    // R numbers its rows: Marker / 1 / 2
+    return countsUp(values) && title !== '#' && !isNumberTitle(title);
+  },
+};
+
+/**
+ * alleleColumnsOf returns the columns whose titles promise alleles. ref may be -1.
+ * @param {string[]} titles
+ */
 export function alleleColumnsOf(titles) {
-  const roles = titles.map(roleOf);
+  const roles = titles.map(plainRoleOf);
   const others = roles.flatMap((role, column) => (['alt', 'alt2', 'alleles', unordered].includes(role) ? column : []));
   return {ref: roles.lastIndexOf('ref'), others};
 }
 
-/** fallbackRoleOf returns the role that a title names, if any. It also knows titles such as POS_b37. */
-export function fallbackRoleOf(title) {
-  if (title.length > longestTitle) return undefined;
+/**
+ * A plain title, such as pos, takes its role before one such as pos_mm10 can.
+ * @type {(titles: string[]) => Columns}
+ */
+function columnsOf(titles) {
+  const by = (findRole) => Object.groupBy(titles.keys(), (column) => findRole(titles[column]) ?? '');
+  const plain = by(plainRoleOf);
 
-  const word = withoutNoise(withoutAssemblies(title));
-  return roleOfTitle.get(word) ?? roleOfFallback.get(word);
+  const columns = plain.variant ? plain : {...by(roleOf), ...plain};
+  delete columns[''];
+  return columns;
 }
 
-const isWhole = (cell) => wholeVariant.test(cell);
-const isReferenceTitle = (title) => geneTitle.test(title) || transcriptTitle.test(title);
-const holdsPosition = (cell) => isNumber(wholeNumber(cell.replace(/^.*:|-.*/g, '')));
-const isPlaceOrChange = (cell) => holdsPosition(cell) || rankOf(cell) > ranks.bareProtein;
-const holdsBases = (cell) => isBases(allele(cell.split(/[/>]/)[0]));
-
-/** findTitles returns the table whose titles a line has, or null. */
-export function findTitles(text, line) {
-  let best = null;
-  for (const separator of SEPARATORS) {
-    const table = new Table(text, separator, line);
-    if (!table.areTitles() && !defaultTitles.test(text)) continue;
-    if (!best || table.areBetterThan(best)) best = table;
-  }
-  return best;
+/**
+ * countParts counts the parts of a site that some titles name.
+ * @param {string[]} titles
+ */
+export function countParts(titles) {
+  const columns = columnsOf(titles);
+  return [...parts, unordered].filter((role) => columns[role]).length;
 }
 
-/** titlesAbove returns null unless the row below proves that some words are titles, as R writes them. */
-export function titlesAbove(text, line, below) {
-  // Several titles show their separator themselves.
-  const known = findTitles(text);
-  if (known && !known.mayBeSingle()) return null;
-  if (new Table(text, ' ').haveValues()) return null;
-
-  for (const separator of SEPARATORS) {
-    const table = new Table(text, separator, line);
-    const {cells} = cutRow(below, separator);
-
-    const isSite = cells.length > 4 && isNumber(cells[1]);
-    if (isSite) continue;
-    if (table.areAboveNumberedRow(cells) || table.areAboveTheirVariant(cells)) return table;
-  }
-  return null;
+/**
+ * nameSite reports whether some cells are titles beyond doubt, because they name most of a place and its alleles.
+ * @param {string[]} cells
+ */
+export function nameSite(cells) {
+  const {pos, locus, alleles, alt} = columnsOf(cells);
+  return countParts(cells) > 2 || Boolean((pos ?? locus) && (alleles ?? alt));
 }
 
-class Table {
-  roles = new Map(); // the columns of each
-  at = {}; // the proposed column of each role; `whole` holds whole variants
-  shift = 0; // 1 if each row begins with a name that has no title
-  isAligned = false; // a row has proved shift
-  lacksRowNames = false; // a further cell is a remark
+/**
+ * proposeRoles returns the role of each column, or ''. A role in doubt gets no column, so the visitor must choose.
+ * knowsIDs tells that the server can look up an rsID.
+ * @type {(table: Table, knowsIDs?: boolean) => string[]}
+ */
+export function proposeRoles(table, knowsIDs = true) {
+  const roles = table.rows.length > 0 ? someRoles(table, knowsIDs) : [];
+  return table.titles.map((_, column) => roles[column] ?? '');
+}
 
-  // Whole variants are proposed from these columns.
-  references = []; // by column: 'gene' or 'transcript'
-  variants = [];
-  spares = []; // their titles promise no variant
-  isSorted = false; // sortColumns has filled them
+/** @type {(table: Table, knowsIDs: boolean) => string[]} */
+function someRoles(table, knowsIDs) {
+  const {titles, rows} = table;
+  const columns = columnsOf(titles);
+  const first = Math.max(titles.findIndex(Boolean), 0);
+  if (Object.keys(columns).length === 0) return byValues(table);
 
-  constructor(text, separator, line) {
-    this.separator = separator;
-    this.titles = cutRow(text, separator, line, Infinity);
-    this.width = this.titles.cells.length;
+  const at = siteColumns(columns, table);
+  const has = (role) => role in at;
+  const hasPlace = has('pos') && (has('chr') || valueOf(rows[0], at.pos).includes(':'));
+  const isOrdered = has('alleles') || (has('ref') && has('alt'));
+  const leading = geneTitle.test(titles[first]) ? ranks.none : rankOf(valueOf(rows[0], first));
 
-    this.addRoles(roleOf);
-    if (!this.has('variant')) this.addRoles(fallbackRoleOf);
-    this.siteRoles = [...parts, unordered].filter((role) => this.has(role)).length;
+  // The ID is of no use, but the positions are: SNP,CHR,BP,A1,A2
+  if (leading === ranks.id && !knowsIDs && hasPlace && (isOrdered || has('a1'))) return siteRoles(at, columns, titles);
+
+  // Positions of another assembly need a lift, which an ID does not: rsid,chr,pos_b37,ref,alt
+  const prefersID = leading === ranks.id && has('pos') && !plainRoleOf(titles[at.pos]);
+  if (hasPlace && isOrdered && !prefersID) return siteRoles(at, columns, titles);
+
+  if (standsAlone(leading)) return Object.assign([], {[first]: 'variant'});
+
+  const beginsWithName = columns.variant?.[0] === first || wholeVariant.test(valueOf(rows[0], first));
+  if (beginsWithName || countParts(titles) < 2) return nameRoles(table, columns.variant ?? [], beginsWithName && first);
+
+  // The values show what unknown titles mean, but only where no other column could be meant: chr,pos,from,to
+  return first === 0 && haveFixedOrder(columns, titles) ? byValues(table) : siteRoles(at, columns, titles);
+}
+
+/**
+ * byValues proposes the roles of a table without known titles.
+ * @type {(table: Table) => string[]}
+ */
+function byValues(table) {
+  const {rows, header, titles} = table;
+
+  // R and pandas write no title above the names of rows.
+  const shift = Number(Boolean(header) && titles[0] === '' && widthOf(header) + 1 >= widthOf(rows[0]));
+  if (titles.some((title) => geneTitle.test(title) || transcriptTitle.test(title))) {
+    const roles = nameRoles(table, [], false);
+    if (roles.includes('variant') && !standsAlone(rankOf(valueOf(rows[0], shift)))) return roles;
   }
 
-  // addRoles gives columns to the roles that have none.
-  addRoles(findRole) {
-    const taken = new Set(this.roles.keys());
+  const valuesOf = (row) => row.cells.map((_, column) => cellOf(row, column)).slice(shift);
+  const roles = rows
+    .values()
+    .map(valuesOf)
+    .map(rolesByValues)
+    .find(({length}) => length > 0);
+  return [...Array(shift), ...(roles ?? [])];
+}
 
-    this.titles.cells.forEach((title, column) => {
-      const role = findRole(title);
-      if (!role || taken.has(role)) return;
-      this.roles.set(role, [...(this.roles.get(role) ?? []), column]);
-      this.at[role] ??= column;
-    });
+/** @type {(columns: Columns, titles: string[]) => boolean} */
+function haveFixedOrder(columns, titles) {
+  const at = (role) => columns[role]?.[0];
+  if (titles[0] === '' || columns[unordered]) return false;
+
+  const namesOnlyPlace = countParts(titles) === 2 && at('chr') === 0 && at('pos') === 1;
+  if (namesOnlyPlace && /\d/.test(titles[0] + titles[1])) return true;
+
+  const ref = ['end', 'id', 'variant'].map(at).includes(2) ? 3 : 2;
+  if (ref === 2 && titles.findLastIndex(Boolean) > 3) return false;
+  return [0, 1, ref, ref + 1].every((column, i) => (at(parts[i]) ?? column) === column);
+}
+
+/**
+ * siteColumns returns the column of each role that a place and its alleles may use.
+ * @type {(columns: Columns, table: Table) => Record<string, number>}
+ */
+function siteColumns(columns, {titles, rows}) {
+  const {locus, variant, [unordered]: pair, ...others} = columns;
+  const at = Object.fromEntries(Object.entries(others).map(([role, [column]]) => [role, column]));
+  const hasRefOrAlt = 'ref' in at || 'alt' in at;
+
+  if (!('chr' in at) && locus && valueOf(rows[0], locus[0]).includes(':')) at.pos = locus[0];
+  if (hasRefOrAlt || variant?.[0] === 0) delete at.alleles;
+  if (pair?.length === 2 && !hasRefOrAlt && !('alleles' in at)) [at.a1, at.a2] = pair;
+  if (!('ref' in at && 'alt' in at)) return at;
+
+  // The alleles of MAF, ANNOVAR and VCF are on the forward strand, whatever a gene's is.
+  if (/^Tumor_Seq_Allele2$/i.test(titles[at.alt]) || haveFixedOrder(columns, titles)) delete at.strand;
+
+  if (variant?.[0] === 2 && at.ref === 3) at.id ??= 2;
+  if (at.id === at.chr + 2 && at.alt === at.chr + 4) at.info ??= at.chr + 7;
+  return at;
+}
+
+/** @type {(at: Record<string, number>, columns: Columns, titles: string[]) => string[]} */
+function siteRoles(at, columns, titles) {
+  // ANNOVAR's columns may be followed by those of the VCF file.
+  const areStandard = standardTitles.test(titles.join(' ').trimStart());
+  const isInDoubt = (role) => [...parts, 'end', 'alleles'].includes(role) && columns[role]?.length > 1;
+
+  const roles = [];
+  for (const role of ['id', 'info', 'strand', 'alt2', 'end', 'alleles', 'a1', 'a2', ...parts]) {
+    if (role in at && (areStandard || !isInDoubt(role))) roles[at[role]] = role;
   }
+  return roles;
+}
 
-  has = (role) => role in this.at;
-  haveAll = (...roles) => roles.every(this.has);
-  cut = (text, line) => cutTyped(text, this.separator, line);
-  lacksRefAndAlt = () => !this.has('ref') && !this.has('alt');
-  mayBeSingle = () => this.titles.cells.length <= (this.separator === ' ' ? 2 : 1);
+/**
+ * nameRoles proposes the columns of names, genes and transcripts. titled are those whose titles promise a name, and
+ * leading is the first column if it holds names.
+ * @type {(table: Table, titled: number[], leading: number | false) => string[]}
+ */
+function nameRoles({titles, rows, layout}, titled, leading) {
+  const names = leading === false ? titled : [...new Set([leading, ...titled])];
+  const roles = titles.map((title, column) => {
+    if (names.includes(column)) return 'variant';
+    if (transcriptTitle.test(title)) return 'transcript';
+    return geneTitle.test(title) ? 'gene' : '';
+  });
 
-  areBetterThan(other) {
-    const [firstWord] = this.titles.text.split(' ', 1);
-    if (this.separator === ' ' && firstWord.includes(other.separator)) return false;
+  // Beside a titled column, only that after a gene or a transcript may hold names too: gene,nucleotide,hgvsp
+  const mayHoldNames = (column) => titled.length === 0 || ['gene', 'transcript'].includes(roles[column - 1]);
+  const spares = [...titles.keys()].slice(Number(layout.hasRowNames)).filter((i) => !roles[i] && mayHoldNames(i));
 
-    if (this.roles.size === other.roles.size) return other.titles.cells.length === 1;
-    return this.roles.size > other.roles.size;
+  const found = namesAmong(rows, names, spares);
+  for (const row of rows) {
+    const accession = row.cells.findIndex((_, column) => transcriptCell.test(cellOf(row, column)));
+    if (accession >= Number(layout.hasRowNames)) roles[accession] = 'transcript';
   }
+  for (const column of [...names, ...found]) roles[column] = 'variant';
 
-  /** replace reports whether these titles are the true ones, and the earlier ones a caption or an upper row. */
-  replace(earlier, linesBelow) {
-    // A stray word must not replace the titles that name a variant's parts.
-    if (this.siteRoles < earlier.siteRoles) return false;
-    if (this.siteRoles > 1 || earlier.mayBeSingle()) return true;
-    if (this.separator !== earlier.separator || this.titles.width > earlier.titles.width) return true;
+  const {rival} = mostExactName([...names, ...found].map((column) => valueOf(rows[0], column)));
+  return rival ? [] : roles;
+}
 
-    // A row without a variant may have one word that is also a title: Control,none,SNP
-    const rows = linesBelow.map((text) => cutRow(text, this.separator));
-    return this.variantsIn(rows) >= Math.max(earlier.variantsIn(rows), 1);
-  }
+/**
+ * namesAmong returns the columns that some row needs for its most exact name. The visitor confirms one choice for all
+ * rows, so a spare column is left out if it would displace a name with a better title, as the sample P1A would.
+ * @type {(rows: Row[], names: number[], spares: number[]) => number[]}
+ */
+function namesAmong(rows, names, spares) {
+  const needed = new Set();
+  const displacing = new Set();
 
-  variantsIn(rows) {
-    return (this.roles.get('variant') ?? []).flatMap((column) => rows.filter((row) => rankOf(row.cell(column)))).length;
-  }
-
-  areTitles() {
-    if (this.siteRoles > 2 || this.haveAll('chr', 'pos', 'alleles')) return true;
-    if (this.roles.size === 0 || this.haveValues()) return false;
-    return !this.areSentence();
-  }
-
-  areSentence() {
-    if (this.separator !== ' ' || this.titles.quoted) return false;
-    return this.siteRoles < 2 && this.at.variant !== 0;
-  }
-
-  haveValues() {
-    const {cells} = this.titles;
-    if (cells.some(isNumber) || cells.some(isWhole)) return true;
-    if (!/\d/.test(cells.slice(0, 2).map(withoutAssemblies).join())) return false;
-    if (this.separator !== ' ' && this.at.variant === 0) return cells.some(isPlaceOrChange);
-    return true;
-  }
-
-  areAboveNumberedRow(cells) {
-    if (cells.length !== this.titles.cells.length + 1 || !isNumber(cells[0])) return false;
-    return this.has('variant') || cells.some(rankOf);
-  }
-
-  areAboveTheirVariant(cells) {
-    if (cells.length !== this.titles.cells.length || !this.at.variant) return false;
-    return cells.findIndex(isWhole) === this.at.variant;
-  }
-
-  /** areRemark reports whether the words of a comment fail to describe the first row. */
-  areRemark(below) {
-    const {titles, separator} = this;
-    const row = cutRow(below, separator);
-
-    if (row.cells.length === 1 || row.cells.length < titles.width) return true;
-    if (row.width > titles.cells.length) return !numberSign.test(titles.text);
-    if (separator !== ' ' || this.roles.size === titles.cells.length) return false;
-    if (titles.cell(0).endsWith(':')) return true;
-
-    // A sentence may have the row's width by chance.
-    const trial = new Table(titles.text, separator);
-    const hasColumns = trial.findColumns(row);
-    return !hasColumns || !trial.fits(row, 0);
-  }
-
-  haveFixedOrder() {
-    const {at, titles} = this;
-    if (titles.cell(0) === '' || this.has(unordered)) return false;
-
-    const ref = [at.end, at.id, at.variant].includes(2) ? 3 : 2;
-    if (ref === 2 && titles.width > 4) return false;
-    return [0, 1, ref, ref + 1].every((column, i) => (at[parts[i]] ?? column) === column);
-  }
-
-  /** findColumns uses the first row. It returns false if only the values can tell the columns. */
-  findColumns(first) {
-    const {at} = this;
-    const hasPlace = this.findPlace(first);
-    const isJoined = this.hasOnlyJoinedAlleles();
-    const hasAlleles = isJoined || this.haveAll('ref', 'alt');
-    if (!hasPlace || !hasAlleles) return this.chooseWhole(first);
-
-    if (!isJoined) {
-      delete at.alleles;
-      if (this.isMAF() || this.haveFixedOrder()) delete at.strand;
-    }
-    this.findVCFColumns();
-    return true;
-  }
-
-  findPlace(first) {
-    const {at} = this;
-    const hasOnlyFallback = this.has('pos') && !roleOf(this.titles.cell(at.pos));
-    if (hasOnlyFallback && rankOf(first.cell(0)) === ranks.id) return false;
-    if (this.has('chr')) return this.has('pos');
-
-    const locus = Math.max(at.pos ?? -1, at.locus ?? -1);
-    if (locus < 0) return false;
-
-    const hasColon = (first.cell(locus) + first.cell(locus + 1)).includes(':');
-    if (hasColon) at.pos = locus;
-    return hasColon;
-  }
-
-  findVCFColumns() {
-    const {at} = this;
-    if (at.variant === 2 && at.ref === 3) at.id ??= 2;
-    if (at.id === at.chr + 2 && at.alt === at.chr + 4) at.info ??= at.chr + 7;
-  }
-
-  isMAF = () => /^Tumor_Seq_Allele2$/i.test(this.titles.cell(this.at.alt));
-
-  hasOnlyJoinedAlleles() {
-    if (this.at.variant === 0) return false;
-    return this.lacksRefAndAlt() && this.has('alleles');
-  }
-
-  chooseWhole(first) {
-    const {at, titles} = this;
-    at.whole = titles.cells.findIndex((title) => title !== '');
-    if (!geneTitle.test(titles.cell(at.whole))) {
-      this.variants = [at.whole];
-      this.align(first);
-    }
-
-    const leading = rankOf(valueOf(first, at.whole + this.shift));
-    if (this.isAligned && standsAlone(leading)) return true;
-
-    const beginsWithVariant = this.isAligned || at.whole === at.variant;
-    if (!beginsWithVariant && this.mayHaveParts()) {
-      const isListed = this.haveFixedOrder() || this.beginWithPlaceOnAssembly();
-      if (isListed && !this.mayHaveName(first)) return false;
-
-      const hasRowNames = at.whole > 0 || (first.quoted && this.mayHaveName(first));
-      if (this.roles.size > 0 || hasRowNames) {
-        this.keepOnlyParts();
-        return true;
-      }
-    }
-
-    this.sortColumns();
-    return true;
-  }
-
-  beginWithPlaceOnAssembly() {
-    if (this.at.chr !== 0 || this.at.pos !== 1) return false;
-    return this.siteRoles === 2 && /\d/.test(this.titles.cell(0) + this.titles.cell(1));
-  }
-
-  mayHaveParts = () => (this.roles.size === 0 ? this.titles.width > 3 : this.siteRoles > 1);
-
-  // keepOnlyParts proposes the parts that have titles. The visitor chooses the others.
-  keepOnlyParts() {
-    const {at} = this;
-    const pair = this.roles.get(unordered);
-    if (pair?.length === 2 && this.lacksRefAndAlt()) [at.a1, at.a2] = pair;
-    if (['a1', 'ref', 'alt'].some(this.has)) delete at.alleles;
-    delete at.whole;
-  }
-
-  sortColumns() {
-    const {at, titles} = this;
-    const titled = new Set(this.roles.get('variant'));
-    this.variants = [];
-    this.isSorted = true;
-
-    titles.cells.forEach((title, column) => {
-      const isProved = this.isAligned && column === at.whole;
-
-      if (isProved || titled.has(column)) this.variants.push(column);
-      else if (transcriptTitle.test(title)) this.references[column] = 'transcript';
-      else if (geneTitle.test(title)) this.references[column] = 'gene';
-      else if (titled.size === 0 || isReferenceTitle(titles.cell(column - 1))) this.spares.push(column);
-    });
-  }
-
-  /** propose returns the role of each column, or null if only the values can tell. A role in doubt gets no column. */
-  propose(rows) {
-    this.lacksRowNames = this.ruleOutRowNames(rows);
-    const hasColumns = this.findColumns(rows[0]);
-    if (!hasColumns) return null;
-
-    for (const row of rows) this.align(row);
-    if (!this.isAligned && this.haveOneMoreCell(rows)) this.shift = 1;
-    if (this.has('whole')) return this.proposeWhole(rows);
-
-    const roles = [];
-    for (const role of ['id', 'info', 'strand', 'alt2', 'end', 'alleles', 'a1', 'a2', ...parts]) {
-      if (this.has(role) && !this.isInDoubt(role)) roles[this.at[role] + this.shift] = role;
-    }
-    return roles;
-  }
-
-  // haveOneMoreCell tells rows with names by their width, for a table in which no variant was found.
-  haveOneMoreCell(rows) {
-    const isLonger = (row) => this.mayHaveName(row) && row.cells.length === this.titles.cells.length + 1;
-    return rows.every(isLonger) && rows.some((row) => row.cells.at(-1));
-  }
-
-  isInDoubt(role) {
-    if (standardTitles.test(this.titles.cells.join(' '))) return false;
-    return [...parts, 'end', 'alleles'].includes(role) && this.roles.get(role)?.length > 1;
-  }
-
-  // proposeWhole adds the columns whose values are names or accessions. The server picks a column for each row, but the
-  // visitor confirms one choice for all. So a column is left out if it would displace a name with a better title.
-  proposeWhole(rows) {
-    const {shift} = this;
-    const roles = [...Array(shift), ...this.references];
-    const needed = new Set();
-    const displacing = new Set();
-
-    for (const row of this.isSorted ? rows : []) {
-      const {chosen, best} = this.mostExact(row, displacing);
-      if (best > ranks.none) needed.add(chosen);
-
-      const hasProtein = best >= ranks.bareCoding && valueOf(row, chosen + 1 + shift).startsWith('p.');
-      if (hasProtein) needed.add(chosen + 1);
-
-      const accession = row.cells.findIndex((cell) => transcriptCell.test(cell));
-      if (accession >= shift) roles[accession] = 'transcript';
-    }
-
-    const found = [...needed].filter((column) => !displacing.has(column));
-    for (const column of [...this.variants, ...found]) roles[column + shift] = 'variant';
-    return new Choice(this, roles).pick(rows[0]).rival ? [] : roles;
-  }
-
-  // mostExact adds to displacing the columns that it passes over, although their names are at least as exact.
-  mostExact(row, displacing) {
-    const value = (column) => valueOf(row, column + this.shift);
+  for (const row of rows) {
     let [chosen, best] = [-1, ranks.none];
 
-    for (const column of [...this.variants, ...this.spares]) {
-      const rank = rankOf(value(column));
+    for (const column of [...names, ...spares]) {
+      const rank = rankOf(valueOf(row, column));
       if (rank === ranks.none || rank < best) continue;
 
-      const isCredible = this.variants.includes(column) || best === ranks.none || rank === ranks.bareCoding;
+      const isCredible = names.includes(column) || best === ranks.none || rank === ranks.bareCoding;
       if (rank > best && isCredible) [chosen, best] = [column, rank];
-      else if (value(column) !== value(chosen)) displacing.add(column);
-    }
-    return {chosen, best};
-  }
-
-  mayHaveName(row) {
-    if (this.lacksRowNames || this.titles.cell(0) === '') return false;
-    return row.cells.length > this.titles.width;
-  }
-
-  ruleOutRowNames(rows) {
-    const [asTitled, shifted] = [0, 1].map((shift) => this.countFitting(rows, shift));
-    if (shifted > asTitled) return false;
-
-    const isFilledUp = this.titles.cells.length > this.titles.width;
-    if (asTitled > shifted && (isFilledUp || this.siteRoles > 1)) return true;
-    if (fitBetterInPlace(this.titles.cells.slice(0, this.titles.width), rows)) return true;
-    return !this.areMostlyLonger(rows);
-  }
-
-  countFitting(rows, shift) {
-    const tests = {pos: holdsPosition, variant: rankOf};
-    const roles = ['pos', 'variant', 'ref', 'alt', 'alleles', unordered].filter(this.has);
-    const fitting = (role) => rows.filter((row) => (tests[role] ?? holdsBases)(row.cell(this.at[role] + shift)));
-    return roles.flatMap(fitting).length;
-  }
-
-  areMostlyLonger(rows) {
-    const {cells, width} = this.titles;
-    const isFootnote = (row) => row.width <= 1 || row.cells.length < width;
-    const judged = rows.filter((row) => !isFootnote(row));
-    const longer = judged.filter((row) => row.cells.length > cells.length || row.width > width);
-    return 2 * longer.length > judged.length;
-  }
-
-  /** fits reports whether a row has a variant in the table's columns, if these are shifted. */
-  fits(row, shift = this.shift) {
-    if (this.has('whole')) {
-      const isName = this.isSorted ? rankOf : isWhole;
-      return [...this.variants, ...this.spares].some((column) => isName(valueOf(row, column + shift)));
+      else if (valueOf(row, column) !== valueOf(row, chosen)) displacing.add(column);
     }
 
-    const {pos, end, id, ref, alleles, a1} = this.at;
-    const cell = (column) => row.cell(column + shift);
-    if (!holdsPosition(cell(pos)) || !holdsBases(cell(ref ?? alleles ?? a1))) return false;
-
-    // One column too far right, an end or a numeric ID passes for the position. But REF then stands under it.
-    if (isBases(cell(end))) return false;
-    return shift > 0 && id === pos + 1 ? !isBases(cell(id)) : true;
+    if (best > ranks.none) needed.add(chosen);
+    if (best >= ranks.bareCoding && valueOf(row, chosen + 1).startsWith('p.')) needed.add(chosen + 1);
   }
-
-  align(row) {
-    if (this.isAligned) return;
-
-    const fitsAsTitled = this.fits(row, 0);
-    const fitsShifted = this.mayHaveName(row) && this.fits(row, 1);
-    this.isAligned = fitsAsTitled || fitsShifted;
-    if (!fitsShifted) return;
-
-    if (!fitsAsTitled || this.hasUntitledCell(row)) this.shift = 1;
-  }
-
-  hasUntitledCell(row) {
-    if (isNumber(row.cell(0)) && row.cells.length > this.titles.cells.length) return true;
-    return row.width > this.titles.width;
-  }
+  return [...needed.difference(displacing)];
 }

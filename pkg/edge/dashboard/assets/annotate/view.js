@@ -175,7 +175,7 @@ export class ResultsView {
 
   // showNotes sums up the folded notes. If no variant has a result, they are all there is to see.
   showNotes() {
-    const {entries, annotated} = this.results;
+    const {entries, annotated, failedCalls} = this.results;
     const remarks = remarksOn(this.results);
     const failed = entries.filter(({problems}) => problems.includes(errorCode)).length;
     const warned = entries.filter(({problems}) => problems.length > 0).length - failed;
@@ -183,6 +183,7 @@ export class ResultsView {
     const parts = [
       failed && el('span', {class: 'failed'}, `${count(failed, 'variant')} not annotated`),
       warned && el('span', {class: 'warned'}, `${count(warned, 'variant')} with a warning`),
+      failedCalls && el('span', {class: 'warned'}, `${count(failedCalls, 'call')} did not pass FILTER`),
       remarks.length && el('span', {class: 'soft'}, count(remarks.length, 'remark')),
     ].filter(Boolean);
 
@@ -200,12 +201,16 @@ export class ResultsView {
   }
 
   showProblems() {
+    const {unit} = this.results.input;
+
     for (const [code, {count: variants, examples}] of this.results.problems) {
       const item = this.problemItems.get(code) ?? this.addProblem(code);
 
       item.firstChild.textContent = `${problemTitles[code] ?? code}: ${count(variants, 'variant')}`;
       item.querySelector('button').setAttribute('aria-pressed', this.problem === code);
-      item.querySelector('ul').replaceChildren(...examples.map((e) => el('li', {}, `Line ${e.line}: ${e.sentence}`)));
+      item
+        .querySelector('ul')
+        .replaceChildren(...examples.map((e) => el('li', {}, `${unit} ${e.line}: ${e.sentence}`)));
     }
   }
 

@@ -1,0 +1,128 @@
+package research
+
+import (
+	"strings"
+	"testing"
+)
+
+// checkSent takes pairs of a text and what is sent of it. See sentOf for the marks ! and ?.
+func checkSent(t *testing.T, cases [][2]string) {
+	t.Helper()
+
+	var texts []string
+	for _, c := range cases {
+		texts = append(texts, c[0])
+	}
+	for i, got := range onAnnotate[string](t, "sentOf", texts) {
+		if got != cases[i][1] {
+			t.Errorf("%q: the page sends %q, want %q", texts[i], got, cases[i][1])
+		}
+	}
+}
+
+func TestCellsMustFitTheirRoles(t *testing.T) {
+	const site, pair = "Chr\tPos\tRef\tAlt\n7\t1\tA\tC\n", "Chr\tPos\tA1\tA2\n7\t1\tA\tC\n"
+	const interval = "Chr\tStart\tEnd\tAlleles\tStrand\n7\t1\t1\tA/C\t+\n"
+
+	checkSent(t, [][2]string{
+		{site + "HLA-A*01:01\t45,371,511\tc\tTRUE", "7 1 A C|HLA-A*01:01 45371511 c T"},
+		{site + "7\t2\tC\tT,<NON_REF>", "7 1 A C|7 2 . C T,<NON_REF> . . ."},
+		{site + "7\t2\tC\tC]22:46]\n7\t2\tC\tC.", "7 1 A C|7 2 . C C]22:46] . . .|7 2 . C C. . . ."},
+		{site + "7\t2\tC>T\n7-2-C-T\n7 2 C T", "7 1 A C|7 2 C T|7-2-C-T|7 2 C T"},
+		{site + "7\t2\tAnn Lee\tC\n7\t2\tC\tepilepsy\n7\t2\tC\t[Miller]\n7\t2\t.\tC\tT", "7 1 A C|!|!|!|!"},
+		{pair + "7\t2\tI\tD\n7\t2\tMiller\tA\n7\t3\tct\tc", "7 1 A C|!|!|7 3 ct c"},
+		{interval + "7\t2\t9\tdeletion\t.\n7\t2\t2\tC->T\treverse", "7 1 1 A/C +|7 2 9 deletion +|7 2 2 C->T -"},
+		{interval + "7\t2\t9\tdelirium\t+\n7\t2\tMiller\tA/C\t+", "7 1 1 A/C +|!|!"},
+		{"Gene,HGVSc\nAPP exon 17,c.4G>A\nas in the mother of Ann,c.4G>A", "APP exon 17 c.4G>A|!"},
+		{"Variant,Note\n7:g.1A>C,x\n7:g.1,000A>C", "7:g.1A>C|!"},
+	})
+}
+
+func TestRowsBelowOtherTitlesNeedConsent(t *testing.T) {
+	const site = "Chr,Pos,Ref,Alt\n7,1,A,C\n"
+
+	checkSent(t, [][2]string{
+		{site + "Surname,Born,Group,Rhesus\nMiller,1984,A,-", "7 1 A C|!|?Miller 1984 A -"},
+		{site + "Name,Born,A,C\nMiller,1984,A,-", "7 1 A C|!|?Miller 1984 A -"},
+		{site + "Name,2020,2021,2022\nMiller,1984,A,-\n" + site, "7 1 A C|!|?Miller 1984 A -|7 1 A C"},
+		{site + "Chr,Pos,Alt,Ref\n7,2,C,A", "7 1 A C|?7 2 A C"},
+		{"7 1 A C\nSurname Born Group Rhesus\nMiller 1984 A -", "7 1 A C|!|?Miller 1984 A -"},
+		{"#CHROM\tPOS\tID\tREF\tALT\n7\t1\t.\tA\tC\nName\tBorn\tWard\tGroup\tTown\nMiller\t1984\t3\tA\tRome",
+			"7 1 . A C . . .|!|?Miller 1984 . A Rome . . ."},
+
+		// Faulty rows, sections and sentences are no titles.
+		{site + "X,unknown,A,C\n7,2,I,D\nFamily two,,,\n\n7,NA,NA,NA\n7,3,A,C", "7 1 A C|!|!|!|!|7 3 A C"},
+		{"Sample,Variant\nAnn,rs1\nBob,negative\nP2,rs2\nP3,loss of exon 2\nP4,rs3", "rs1|!|rs2|!|rs3"},
+		{"Gene,Mutation\nBRAF,V600E\nERBB2,amplification\nKRAS,G12D", "BRAF V600E|!|KRAS G12D"},
+		{"7 1 A C\nthese are from family two\n7 2 A C", "7 1 A C|!|7 2 A C"},
+	})
+}
+
+func TestTitlesAndMarkedRows(t *testing.T) {
+	checkSent(t, [][2]string{
+		{"n,chr,pos,ref,alt,note\n#1,7,1,A,C,x\n#2,7,2,A,C\n# by Ann, in May", "7 1 A C|7 2 A C"},
+		{"Project,Lung\nDate,2021-03-04\nOperator,Ann\n\nchr,pos,alt,ref\n7,1,C,A", "7 1 A C"},
+		{"chr pos alt ref\n7\t1\tC\tA\n7\t2\tC\tA", "7 1 A C|7 2 A C"},
+		{"Probe;Variante\nA;rs1\nB;rs2", "rs1|rs2"},
+		{"Table S1\n7\t1\tA\tC\tEve\n7\t2\tA\tC\tBob", "7 1 A C|7 2 A C"},
+	})
+}
+
+func TestPositionsAreProposedIfTheServerHasNoIDs(t *testing.T) {
+	const propose = `async (knowsIDs) => {
+		const {previewOf} = await import('../assets/annotate/preview.js');
+		const {proposeRoles} = await import('../assets/annotate/titles.js');
+		const {table} = await previewOf(new Blob(['SNP,CHR,BP,A1,A2\nrs1,7,100,A,C']));
+		return proposeRoles(table, knowsIDs).join();
+	}`
+
+	got := onAnnotate[string](t, propose, []bool{true, false})
+	if got[0] != "variant,,,," || got[1] != ",chr,pos,a1,a2" {
+		t.Errorf("the roles with and without rsIDs are %q", got)
+	}
+}
+
+const trio = "#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\tFORMAT\tchild\tmother\n" +
+	"7\t1000\t.\tA\tC\t9\tLowQual\t.\tGT:DP\t0/1:3\t0/0:8\n" +
+	"7\t10001\trs5\tGAT\tG,T\t9\tPASS\t.\tDP\t3\t8\n" +
+	"chrX\t1000\t.\tA\tC\t9\t.\t.\tGT\t1\t.\n"
+
+// The saved tables have the columns of origin annotate.
+func TestFilterIsSavedAndNotSent(t *testing.T) {
+	const save = `async (text) => savedTables(echoed(await inputOf(new Blob([text]))))`
+	files := onAnnotate[[2]string](t, save, []string{trio})[0]
+
+	for i, parts := range [][]string{
+		{"mother child_GT mother_GT vep_LINE vep_INPUT vep_Allele", "vep_Feature vep_WARNING_CODES", "0/0:8 0/1 0/0 2 ",
+			"3 8   3 "},
+		{"Feature FILTER WARNING_CODES", "MODIFIER 7 1000 . A C . . .    LowQual "},
+	} {
+		for _, part := range parts {
+			if !strings.Contains(strings.ReplaceAll(files[i], "\t", " "), part) {
+				t.Errorf("a saved table lacks %q:\n%s", part, files[i])
+			}
+		}
+	}
+}
+
+func TestFilterReadsPlaces(t *testing.T) {
+	cases := [][2]string{
+		{"7:1000", "2"}, {"chr7:1,000", "2"}, {"7:1000:A:C", "2"}, {"7-1000-A-G", ""}, {"x:1000", "4"},
+		{"7:10002", "3"}, {"7 1000 20000", "2 3"}, {"7:1k-5k", "2"}, {"7:1,000, X:1000", "2 4"}, {"rs5", "3"},
+	}
+
+	var inputs [][2]string
+	for _, c := range cases {
+		inputs = append(inputs, [2]string{trio, c[0]})
+	}
+	const filter = `async ([file, text]) => {
+		const results = echoed(await inputOf(new Blob([file])));
+		return selected(results, text).entries.map(({firstRow}) => results.resultOf[firstRow].variant.line).join(' ');
+	}`
+
+	for i, got := range onAnnotate[string](t, filter, inputs) {
+		if got != cases[i][1] {
+			t.Errorf("%q finds the lines %q, want %q", cases[i][0], got, cases[i][1])
+		}
+	}
+}
