@@ -144,29 +144,31 @@ func (d *Store) Get(ctx context.Context, key string) (*store.Response, store.Tie
 
 // GetWithTTL implements [store.TTLStore].
 func (d *Store) GetWithTTL(ctx context.Context, key string) (*store.Response, time.Duration, store.Tier, bool) {
-	r, until := d.find(ctx, key)
-	if r != nil {
-		left := until.Sub(d.config.Now())
-		if left > 0 {
-			d.hits.Add(1)
-			return r, left, store.TierDisk, true
-		}
+	r, until, from := d.find(ctx, key)
+	left := until.Sub(d.config.Now())
+	if r == nil || left <= 0 {
+		d.misses.Add(1)
+		return nil, 0, "", false
 	}
 
-	d.misses.Add(1)
-	return nil, 0, "", false
+	if from == store.TierDisk {
+		d.hits.Add(1)
+	}
+	return r, left, from, true
 }
 
 // find returns the latest record of key, or nil. It starts again if the key was written during the read, because the
 // caller would copy the outdated record to the upper tiers.
-func (d *Store) find(ctx context.Context, key string) (*store.Response, time.Time) {
+func (d *Store) find(ctx context.Context, key string) (*store.Response, time.Time, store.Tier) {
 	name := fileNameOf(key)
 
 	for range 3 {
 		version := d.queue.version(name)
 		write, outdated := d.queue.find(name)
+
+		// A write that waits in the queue is in this process's memory. The disk may hang, and gets no credit for it.
 		if write != nil && write.response.Key == key {
-			return write.response, write.until
+			return write.response, write.until, store.TierMemory
 		}
 		if outdated || d.suspended.Load() {
 			break
@@ -174,10 +176,10 @@ func (d *Store) find(ctx context.Context, key string) (*store.Response, time.Tim
 
 		r, until := d.read(ctx, name, key)
 		if r == nil || d.queue.version(name) == version {
-			return r, until
+			return r, until, store.TierDisk
 		}
 	}
-	return nil, time.Time{}
+	return nil, time.Time{}, ""
 }
 
 // Has reports whether key has a record. It does not read the record, so a later Get may still miss.

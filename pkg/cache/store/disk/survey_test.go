@@ -92,3 +92,17 @@ func TestSurveySeesQueuedChanges(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestQueuedWriteIsNoHitOfTheDisk(t *testing.T) {
+	released := make(chan struct{})
+	d := storetest.OpenDisk(t, disk.Config{Timeout: time.Millisecond, BeforeWrite: func([]string) error {
+		<-released
+		return nil
+	}})
+	defer close(released)
+
+	storetest.PutAll(t, d, []string{"k"}, 1)
+	if _, tier, _ := d.Get(t.Context(), "k"); tier != store.TierMemory || d.Stats().Hits != 0 {
+		t.Errorf("got the tier %q and %d hits, want memory and none", tier, d.Stats().Hits)
+	}
+}

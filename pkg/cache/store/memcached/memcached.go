@@ -156,10 +156,10 @@ func (m *Store) get(
 	now := m.now()
 	at := m.place(key)
 
+	// A write that waits in the queue is in this process's memory. The server may be dead, and gets no credit for it.
 	if op := at.server.queue.find(key); op != nil {
 		if left := op.until.Sub(now); op.response != nil && left > 0 {
-			m.hits.Add(1)
-			return op.response, left, store.TierMemcached, true
+			return op.response, left, store.TierMemory, true
 		}
 		m.misses.Add(1)
 		return nil, 0, "", false

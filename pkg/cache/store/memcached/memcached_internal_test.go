@@ -48,6 +48,15 @@ func TestFullQueueStillReplacesItsWrites(t *testing.T) {
 	}
 }
 
+func TestQueuedWriteIsNoHitOfMemcached(t *testing.T) {
+	m := stalledMemcached(t, time.Now)
+	m.Put(t.Context(), &store.Response{Key: "k", Status: 200}, time.Hour)
+
+	if _, tier, _ := m.Get(t.Context(), "k"); tier != store.TierMemory || m.Stats().Hits != 0 {
+		t.Errorf("got the tier %q and %d hits, want memory and none", tier, m.Stats().Hits)
+	}
+}
+
 func TestLatencyBucketsAreCumulative(t *testing.T) {
 	var a, b latency
 	a.add(25 * time.Microsecond)

@@ -27,7 +27,7 @@ func TestTieredFills(t *testing.T) {
 }
 
 func TestSecondHitFillsMemory(t *testing.T) {
-	diskTier := storetest.OpenDisk(t, disk.Config{})
+	diskTier := storetest.OpenDisk(t, disk.Config{Synchronous: true})
 	s := tiered.New(tiered.Tiers{Memory: memory.New(memory.Config{}), Disk: diskTier})
 	diskTier.Put(t.Context(), storetest.Sample("k", 10), time.Hour)
 
