@@ -19,7 +19,7 @@ const (
 	// eraseEvery is the interval at which the node looks for new hard purges.
 	eraseEvery = time.Second
 	// eraseRest is the pause after a pass, in multiples of its duration. A pass reads the start of every record, so a
-	// site that purges all the time would else keep the disk busy.
+	// site that purges prefixes all the time would else keep the disk busy.
 	eraseRest = 9
 	// eraseRetry is the shortest pause after a pass that has failed.
 	eraseRetry = time.Minute
@@ -34,7 +34,7 @@ func (e *Edge) keepErasing(ctx context.Context) {
 
 		began := time.Now()
 		err := e.erasePurged(ctx)
-		pause = max(eraseEvery, eraseRest*time.Since(began))
+		pause = max(eraseEvery, min(eraseRest*time.Since(began), httpcache.EraseWithin))
 
 		if err != nil && ctx.Err() == nil && !errors.Is(err, disk.ErrSuspended) {
 			e.deps.Logger.Warn("purged responses remain on the disk, but are not served; trying again later", "error", err)

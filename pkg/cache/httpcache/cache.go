@@ -98,7 +98,7 @@ type Cache struct {
 	downloads     sync.Map // the *Response that is being written to a body file, by a flightKey without a route
 	revalidations sync.Map // the latest running *revalidation of each key
 
-	erased purge.Stamp // the Log.LastHard that the disk has been cleared for
+	erased erasure
 
 	stalls        stalls
 	partDownloads fileparts.Downloads

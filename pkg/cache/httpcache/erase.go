@@ -66,30 +66,48 @@ func (c *Config) isRemoved(r *store.Response) bool {
 	return req.purged(stamp, r) == purge.Hard
 }
 
+// EraseWithin is how long a purge of URLs or tags waits for a pass. It leaves a pass ten minutes to end within the hour
+// that the manual promises.
+const EraseWithin = 50 * time.Minute
+
+// erasure describes the last time at which the disk was known to hold no purged response.
+type erasure struct {
+	at          time.Time
+	hard, broad purge.Stamp // [purge.Log.LastHard] and [purge.Log.LastBroad] at that time
+}
+
 // ErasePurged removes the responses that hard purges match from the disk tier, which must exist. One pass serves all
 // purges so far. The disk records which those were, so a call without a new one does nothing, also after a restart.
-// Calls must not overlap.
+// Call it every few seconds. Calls must not overlap.
 func (c *Cache) ErasePurged(ctx context.Context) error {
-	wanted := c.Purges.LastHard()
-	if wanted == c.erased {
-		return nil
-	}
-
-	saved, err := c.Disk.LoadBlob(ctx, erasedBlob)
-	if err == nil && purge.Stamp(saved) == wanted {
+	// broad is read first. A purge between the two reads then leads to a pass too many, and not to one too few.
+	wanted := erasure{at: time.Now(), broad: c.Purges.LastBroad(), hard: c.Purges.LastHard()}
+	if wanted.hard == c.erased.hard {
 		c.erased = wanted
 		return nil
 	}
 
-	began := time.Now()
+	// A pass opens every file, because a URL or a tag may have records under many keys. A site may purge such items all
+	// day, so they share a pass. A process's first call does not wait, or frequent restarts would put it off for good.
+	hasOnlyItems := wanted.broad == c.erased.broad
+	if hasOnlyItems && wanted.at.Sub(c.erased.at) < EraseWithin {
+		return nil
+	}
+
+	saved, err := c.Disk.LoadBlob(ctx, erasedBlob)
+	if err == nil && purge.Stamp(saved) == wanted.hard {
+		c.erased = wanted
+		return nil
+	}
+
 	records, err := c.erase(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot erase the purged responses: %w", err)
 	}
-	c.Logger.Debug("erased the purged responses from the disk", "records", records, "took", time.Since(began))
+	c.Logger.Debug("erased the purged responses from the disk", "records", records, "took", time.Since(wanted.at))
 
 	c.erased = wanted
-	_ = c.Disk.SaveBlob(ctx, erasedBlob, []byte(wanted)) // without it, the next process only repeats the pass
+	_ = c.Disk.SaveBlob(ctx, erasedBlob, []byte(wanted.hard)) // without it, the next process only repeats the pass
 	return nil
 }
 

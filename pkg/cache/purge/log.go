@@ -60,6 +60,7 @@ type Log struct {
 	floor     uint64 // responses from before this step count as purged
 	floorName Stamp
 	lastHard  Stamp     // see LastHard
+	lastBroad Stamp     // see LastBroad
 	records   []applied // oldest first
 	steps     map[Stamp]uint64
 	forgotten map[string]uint64 // the highest forgotten number of each issuer
@@ -141,6 +142,13 @@ func (l *Log) LastHard() Stamp {
 	return l.lastHard
 }
 
+// LastBroad is like [Log.LastHard], but a purge of only URLs and tags does not change it.
+func (l *Log) LastBroad() Stamp {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.lastBroad
+}
+
 // issue appends a new purge and returns its ID.
 func (l *Log) issue(r record) string {
 	l.mu.Lock()
@@ -171,6 +179,9 @@ func (l *Log) appendAt(r *record, at time.Time) {
 		l.index.add(a)
 		if !r.Soft {
 			l.lastHard = a.stamp
+		}
+		if !r.Soft && (r.All || len(r.Prefixes) > 0) {
+			l.lastBroad = a.stamp
 		}
 	}
 	l.stats.Applied++
@@ -207,7 +218,7 @@ func (l *Log) setFloor(step uint64, stamp Stamp) {
 // dropAllBefore makes all earlier responses count as purged, because the log lacks purges that may match them.
 func (l *Log) dropAllBefore() {
 	l.setFloor(l.step, l.digest.stamp())
-	l.lastHard = l.floorName
+	l.lastHard, l.lastBroad = l.floorName, l.floorName
 }
 
 func (l *Log) reset(epoch uint64) {

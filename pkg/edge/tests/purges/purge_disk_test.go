@@ -103,6 +103,13 @@ func TestHardPurgeClearsTheDisk(t *testing.T) {
 			before := len(folder.records())
 
 			edgetest.MustPurge(t, e, c.purge)
+			if len(c.purge.URLs)+len(c.purge.Tags) > 0 {
+				if got := folder.shows(strings.Fields(all)...); got != all {
+					t.Errorf("%+v has started a pass, which leaves %q", c.purge, got)
+				}
+				time.Sleep(time.Hour)
+			}
+
 			if got := folder.shows(strings.Fields(all)...); got != c.left {
 				t.Errorf("%+v leaves %q, want %q", c.purge, got, c.left)
 			}
@@ -111,6 +118,35 @@ func TestHardPurgeClearsTheDisk(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Further purges of URLs neither hasten the pass nor put it off.
+func TestPurgesOfURLsShareOnePassWithinAnHour(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		origin, folder := n.Origin("origin", rig.Echo), newCacheFolder(t)
+		e := n.Edge("europe-1", func(c *rig.Config) { c.Tiers = tiered.Tiers{Disk: folder.Store} })
+		e.Get("/thing/FIRST")
+		time.Sleep(time.Minute)
+
+		edgetest.MustPurge(t, e, purge.Request{URLs: []string{"/thing/FIRST"}})
+		origin.Handle(rig.Abort)
+		if got := e.Get("/thing/FIRST"); got.Status == http.StatusOK {
+			t.Errorf("got the purged response %v", got)
+		}
+
+		for minutes := 10; minutes <= 40; minutes += 10 {
+			time.Sleep(10 * time.Minute)
+			edgetest.MustPurge(t, e, purge.Request{URLs: []string{"/thing/OTHER"}})
+			if folder.shows("FIRST") == "" {
+				t.Fatalf("a pass has run after %d minutes", minutes)
+			}
+		}
+
+		time.Sleep(19 * time.Minute)
+		if folder.shows("FIRST") != "" {
+			t.Error("the response is left after an hour")
+		}
+	})
 }
 
 // Such a record has no request body, like those of 0.10.0.
@@ -213,6 +249,8 @@ func TestHardPurgeClearsFilesAndTheirParts(t *testing.T) {
 
 		edgetest.MustPurge(t, e, purge.Request{URLs: []string{pub + "AGAIN", pub + "PARTS", pub + "WHOLE"}})
 		e.Get(pub+"AGAIN", "Range", fmt.Sprintf("bytes=%d-%d", size-2, size-1))
+
+		time.Sleep(time.Hour)
 
 		// The header and three parts of one file are left, and the new header and last part of the other.
 		left, records := folder.shows("KEPT", "AGAIN", "PARTS", "WHOLE"), len(folder.records())
