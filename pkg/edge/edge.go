@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/transport/trail"
 	"mirrornet/pkg/util/limit/budget"
 	"mirrornet/pkg/util/limit/ratelimit"
 	"mirrornet/pkg/util/wake"
@@ -179,6 +180,7 @@ func (e *Edge) buildRequestPath() {
 		members: e.deps.Members, settings: &e.settings,
 		clients: e.clients, datasets: e.datasets, topology: e.topology, admission: e.admission,
 		api: e.api, responder: e.responder, aliases: e.aliases,
+		troubles: troubleLog{logger: e.deps.Logger},
 	}
 
 	e.handler = e.routes()
@@ -215,7 +217,9 @@ func (e *Edge) inBackground(f func(context.Context)) bool {
 	e.refreshing.Go(func() {
 		ctx, cancel := context.WithTimeout(ctx, e.longestTimeout())
 		defer cancel()
-		f(ctx)
+
+		// A client's request may join this work, and then lists its tries.
+		f(trail.With(ctx, new(trail.Trail)))
 	})
 	return true
 }

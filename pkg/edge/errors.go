@@ -39,6 +39,12 @@ func (f *failure) detail() string {
 	return "failed"
 }
 
+// errorBody is the body of a failure's response.
+type errorBody struct {
+	Error string `json:"error"`
+	Tried string `json:"tried,omitempty"` // the sources, with their results
+}
+
 // fail writes err as a JSON error response.
 func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	ex := exchangeOf(r)
@@ -76,7 +82,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 		http.NewResponseController(w).SetReadDeadline(time.Now().Add(abortLinger))
 	}
 
-	body, _ := json.Marshal(map[string]string{"error": f.message})
+	body, _ := json.Marshal(errorBody{Error: f.message, Tried: ex.listTries(rs.node).String()})
 	h.Set("Content-Length", strconv.Itoa(len(body)+1))
 	w.WriteHeader(f.status)
 	if r.Method != http.MethodHead {
@@ -90,9 +96,14 @@ func lacksOrigin(f *failure, fwd string) bool {
 	return fwd == fwdMiss && f.status == http.StatusServiceUnavailable
 }
 
-// noteFailure prepares the entry of a failed request in the metrics and the access log.
+// noteFailure prepares the entry of a failed request in the metrics and the logs.
 func (ex *exchange) noteFailure(f *failure, err error) {
 	o := &ex.outcome
+
+	// The message of a 4xx may repeat a part of the request, which the ordinary log must not hold.
+	if f.status >= http.StatusInternalServerError {
+		ex.ownError = f.message
+	}
 
 	// No source has responded, so the log names the last one that was tried.
 	if o.Source == "" {

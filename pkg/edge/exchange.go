@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/gzipbody"
+	"mirrornet/pkg/transport/trail"
 	"mirrornet/pkg/util/geo"
 	"mirrornet/pkg/util/limit/spill"
 	"mirrornet/pkg/util/observe"
@@ -118,6 +119,13 @@ type account struct {
 	fetched time.Duration   // time spent waiting for the response
 	series  *observe.Series // looked up by end if nil
 	span    *tracing.Span   // nil if the request is not traced
+
+	// These say why the request was slow or has failed; see trail.go.
+	trail    trail.Trail   // fetches add to it, on any goroutine
+	queued   time.Duration // time spent waiting for the client's turn
+	waited   time.Duration // time until the response header
+	tried    trail.List    // the trail at that time
+	ownError string        // the message of a 5xx that this node has written
 }
 
 // exchangeKey is the context key of a request's exchange, which must cross the router and each [http.Handler].

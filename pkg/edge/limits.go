@@ -106,10 +106,16 @@ func (ad *admission) awaitTurn(ctx context.Context, ex *exchange) (fairqueue.Tur
 		return fairqueue.Turn{}, nil
 	}
 
+	began := ad.now()
 	turn, err := ex.dataset.gate.Enter(ctx, fairqueue.ClientOf(ex.client))
 	if errors.Is(err, fairqueue.ErrFull) {
 		ad.metrics.Limited("queue_full")
 		return turn, errQueueFull
+	}
+
+	// An error means that the client has given up waiting.
+	if turn.Waited || err != nil {
+		ex.queued += ad.now().Sub(began)
 	}
 	if turn.Waited {
 		ad.metrics.Limited("queued")

@@ -2,7 +2,6 @@ package edge
 
 import (
 	"cmp"
-	"context"
 	"io"
 	"log/slog"
 	"net/http"
@@ -50,6 +49,7 @@ type dispatcher struct {
 
 	exchanges sync.Pool        // zeroed *exchange values
 	warned    ttlmap.Map[bool] // recently logged hop errors
+	troubles  troubleLog
 }
 
 // begin creates the exchange, identifies the client and chooses the dataset. It routes GET and HEAD at once, because
@@ -88,7 +88,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 			return
 		}
 
-		ex.request = *r.WithContext(context.WithValue(ex.span.Context(r.Context()), exchangeKey{}, ex))
+		ex.request = *r.WithContext(&exchangeContext{ex.span.Context(r.Context()), ex})
 		r = &ex.request
 
 		if refusal == nil && ex.pinCheck != nil {
@@ -129,7 +129,8 @@ func (dp *dispatcher) newExchange(w http.ResponseWriter, r *http.Request) *excha
 		ex = new(exchange)
 	}
 	ex.generation, ex.start = dp.aliases.generation.Load(), dp.now()
-	ex.meter.ResponseWriter, ex.held.request = w, r
+	ex.meter = meter{ResponseWriter: w, dispatcher: dp, exchange: ex}
+	ex.held.request = r
 
 	ex.client, ex.viaProxy = dp.clients.of(r)
 	ex.hops = fetch.Hops(r.Header)
@@ -189,6 +190,9 @@ func (dp *dispatcher) end(r *http.Request, ex *exchange) {
 	if dp.access.Enabled() {
 		dp.logRequest(r, ex)
 	}
+	if ex.isTrouble(r) {
+		dp.troubles.add(ex, ex.start.Add(o.Duration))
+	}
 
 	if ex.reusable {
 		*ex = exchange{}
@@ -216,9 +220,12 @@ func (dp *dispatcher) recoverPanic(ex *exchange, r *http.Request) {
 	http.Error(&ex.meter, `{"error":"internal error"}`, http.StatusInternalServerError)
 }
 
-// meter records the status and size of a response.
+// meter records the status and size of a response, and adds the request's tries to its header.
 type meter struct {
 	http.ResponseWriter
+	dispatcher *dispatcher
+	exchange   *exchange
+
 	status int
 	bytes  int64
 }
@@ -226,6 +233,7 @@ type meter struct {
 func (m *meter) WriteHeader(status int) {
 	if m.status == 0 && status >= 200 {
 		m.status = status
+		m.dispatcher.explainWait(m.exchange, m.Header())
 	}
 	m.ResponseWriter.WriteHeader(status)
 }

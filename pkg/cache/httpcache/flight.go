@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/cache/fanout"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/protocol/rfc9111"
+	"mirrornet/pkg/transport/trail"
 	"mirrornet/pkg/util/observe/tracing"
 	"mirrornet/pkg/util/singleflight"
 )
@@ -113,7 +114,13 @@ func (c *Cache) work(flight Flight) singleflight.Work[*Response] {
 		Failed:   (*Response).isFailure,
 		Deadline: flight.Deadline,
 		Anew:     anew,
+		Waited:   adoptTrail,
 	}
+}
+
+// adoptTrail tells a collapsed request which sources it has waited for.
+func adoptTrail(own, leader context.Context, since time.Time) {
+	trail.Of(own).Adopt(trail.Of(leader), since)
 }
 
 // isFailure reports whether the source has failed. If the flight has a second run, the waiters wait for that one.

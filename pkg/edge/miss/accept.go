@@ -27,6 +27,9 @@ func (m *miss) accept(at attempt, a *fetch.Answer, evaluated *httpcache.Fetched)
 	v := decide(m.factsOf(at, a, evaluated))
 	switch v.action {
 	case keepInReserve:
+		if !httpcache.Unusable(a.Response.StatusCode) {
+			noteRefusal(a, errTooStale)
+		}
 		return true, nil
 	case confirm:
 		return false, m.confirm(at, a, evaluated.Response)
@@ -37,6 +40,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, evaluated *httpcache.Fetched)
 		if at.asksStores && a.Response.StatusCode < http.StatusInternalServerError {
 			return false, refuse(a, v.reason)
 		}
+		noteRefusal(a, v.reason)
 		return false, v.reason
 	case useStaleCopy:
 		return false, preferCopy(a, v.reason, staleDetail(v.reason))

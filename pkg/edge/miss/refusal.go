@@ -15,6 +15,20 @@ var (
 	errUnconfirmed = errors.New("miss: the source denies a stored response")
 )
 
+// refusalWords tell a client why a response was refused. A source's error needs none, because its status says it.
+var refusalWords = map[error]string{
+	errInvalid:     "invalid",
+	errPurged:      "missed a purge",
+	errTooStale:    "too stale",
+	errUnconfirmed: "denies a stored response",
+	ErrOtherData:   "other data",
+	ErrSampleActed: "sample data",
+	ErrNotHeld:     "lacks the data",
+}
+
+// noteRefusal adds the reason of a refusal to the request's trail.
+func noteRefusal(a *fetch.Answer, reason error) { a.NoteRefusal(refusalWords[reason]) }
+
 // refusal is the error for a refused response whose source the walk must know: to go on without it, or to tell the
 // client why it gets a stale copy.
 //
@@ -40,11 +54,13 @@ func (r *refusal) Unwrap() error { return r.reason }
 
 // refuse returns the refusal after which the step's other sources are asked.
 func refuse(a *fetch.Answer, reason error) *refusal {
+	noteRefusal(a, reason)
 	return &refusal{reason: reason, source: a.Source.Name, status: a.Response.StatusCode, othersMayHelp: true}
 }
 
 // preferCopy returns the refusal of a response that is worse than a stale copy.
 func preferCopy(a *fetch.Answer, reason error, detail string) *refusal {
+	noteRefusal(a, reason)
 	return &refusal{reason: reason, source: a.Source.Name, status: a.Response.StatusCode, detail: detail}
 }
 

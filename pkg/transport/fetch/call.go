@@ -87,6 +87,7 @@ func (c *call) send() (outcome, error) {
 	if c.buildErr != nil {
 		c.try.cancel(nil)
 		c.timer.end()
+		c.try.listed.Fail("http_request_error")
 		return outcome{}, c.buildErr
 	}
 
@@ -105,7 +106,11 @@ func (c *call) send() (outcome, error) {
 	c.noteProtocol(resp)
 
 	trimNames(resp.Header)
+	c.try.listed.Respond(resp.StatusCode, resp.Header["Server-Timing"])
+
 	if err := c.checkResponse(resp); err != nil {
+		c.try.listed.Note(refusalWords(err))
+		c.try.listed.Close()
 		resp.Body.Close()
 		c.try.cancel(nil)
 		return outcome{alive: c.timer.alive.Load(), sent: true}, err
@@ -174,9 +179,11 @@ func (c *call) failure(err error) (outcome, error) {
 
 	// The try was cancelled. Its cause tells whether a timeout, health checks or the caller did that.
 	if cause := context.Cause(c.ctx); cause != nil {
+		c.try.listed.Fail(c.publicError(cause))
 		return got, cause
 	}
 
+	c.try.listed.Fail(c.publicError(err))
 	got.idleClosed = c.reused.Load() && !got.sent
 	return got, err
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/transport/trail"
 )
 
 // Do tries the sources in order and returns the first response. For a repeatable request, a 5xx or 421 is returned only
@@ -95,7 +97,8 @@ type try struct {
 	hedgeDelay  time.Duration // after this time, it is slower than usual for its origin
 	cancel      context.CancelCauseFunc
 	connected   atomic.Bool
-	resultRead  bool // run has taken its result from operation.results
+	listed      *trail.Try // in the request's trail; nil without one
+	resultRead  bool       // run has taken its result from operation.results
 }
 
 // cancelSoon ends a trial, but first leaves the origin the time to show that it is responsive.
@@ -186,6 +189,7 @@ func (op *operation) startNext() (started bool) {
 	}
 
 	t.isTrial = op.trialAwaitsHedge && len(op.tries) == 0
+	t.listed = trail.Of(op.ctx).Start(trail.Source{Name: t.source.Name, IsNode: t.source.Kind.Edge()})
 	op.tries = append(op.tries, t)
 	op.running++
 

@@ -4,7 +4,8 @@
 //
 // One call of Do is an operation. It carries out one attempt of a miss, or the like for another caller.
 // do.go starts its tries at the sources, and result.go decides what each result means. hedge.go decides when a slow
-// origin is hedged, and unresponsive.go when an origin is asked last. call.go sends one try.
+// origin is hedged, and unresponsive.go when an origin is asked last. call.go sends one try, and trail.go
+// words its result for the client.
 //
 // # Terms
 //
@@ -50,6 +51,7 @@ import (
 
 	"mirrornet/pkg/protocol/clientsig"
 	"mirrornet/pkg/protocol/provenance"
+	"mirrornet/pkg/transport/trail"
 	"mirrornet/pkg/util/ttlmap"
 )
 
@@ -160,6 +162,8 @@ type Answer struct {
 	// TimedOut marks a 504 for which the source took most of [Source.Patience]. Another source would only start the
 	// slow server's work again, with less time.
 	TimedOut bool
+
+	listed *trail.Try // may be nil
 }
 
 // Error means that no source responded.

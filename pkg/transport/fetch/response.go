@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/transport/trail"
 )
 
 // This file prepares a source's response for the caller.
@@ -45,6 +47,8 @@ func trimNames(h http.Header) {
 // responseBody is the body of every [Answer]. Closing it ends the try.
 type responseBody struct {
 	io.ReadCloser
+	ctx    context.Context // of the try
+	listed *trail.Try      // may be nil
 	cancel context.CancelCauseFunc
 	timer  *time.Timer // cancels the try; stopped unless [Answer.Within] has set it
 
@@ -60,7 +64,7 @@ const noteDataEvery = 200 * time.Millisecond
 
 // wrapBody returns the body that the caller gets. timer is the call's stopped header timer.
 func (c *call) wrapBody(body io.ReadCloser, timer *time.Timer) *responseBody {
-	wrapped := &responseBody{ReadCloser: body, cancel: c.try.cancel, timer: timer}
+	wrapped := &responseBody{ReadCloser: body, ctx: c.ctx, listed: c.try.listed, cancel: c.try.cancel, timer: timer}
 	if c.try.source.Kind == Origin {
 		wrapped.noteData = func() { c.origins.noteBodyData(c.try.source.Name) }
 		wrapped.noteStall = c.noteStall
@@ -69,20 +73,26 @@ func (c *call) wrapBody(body io.ReadCloser, timer *time.Timer) *responseBody {
 }
 
 func (b *responseBody) Read(p []byte) (int, error) {
+	began := time.Now()
 	n, err := b.ReadCloser.Read(p)
+	now := time.Now()
+
+	b.listed.Read(now.Sub(began))
+	if err != nil && err != io.EOF {
+		b.listed.Note(brokenBodyWords(b.ctx))
+	}
 
 	// An origin that sends a long body is active, even if it has no time for new requests.
-	if n > 0 && b.noteData != nil {
-		if now := time.Now(); now.Sub(b.lastNoted) >= noteDataEvery {
-			b.lastNoted = now
-			b.noteData()
-		}
+	if n > 0 && b.noteData != nil && now.Sub(b.lastNoted) >= noteDataEvery {
+		b.lastNoted = now
+		b.noteData()
 	}
 	return n, err
 }
 
 func (b *responseBody) Close() error {
 	err := b.ReadCloser.Close()
+	b.listed.Close()
 	b.timer.Stop()
 	b.cancel(nil)
 	return err

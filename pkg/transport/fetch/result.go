@@ -208,7 +208,7 @@ func (op *operation) countsAsTimeout(r result) bool {
 
 // handleResponse returns the answer for the caller, or nil if another source may do better.
 func (op *operation) handleResponse(r result) *Answer {
-	answer := &Answer{Response: r.resp, Source: r.source, RequestTime: r.requestTime}
+	answer := &Answer{Response: r.resp, Source: r.source, RequestTime: r.requestTime, listed: r.listed}
 	if r.resp.StatusCode == http.StatusGatewayTimeout && r.source.Patience > 0 {
 		answer.TimedOut = r.took > r.source.Patience/2
 	}

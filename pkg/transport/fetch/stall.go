@@ -11,6 +11,8 @@ const stallLasts = 10 * time.Minute
 // NoteStall records that the body has stopped arriving. For a while, its origin is then asked last for the same target.
 // Neither hedging nor health checks would avoid that origin, because it sends its headers in time.
 func (a *Answer) NoteStall() {
+	a.listed.Note("body stalled")
+
 	if b, ok := a.Response.Body.(*responseBody); ok && b.noteStall != nil {
 		b.noteStall()
 	}

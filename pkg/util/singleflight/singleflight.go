@@ -65,6 +65,9 @@ type Work[V any] struct {
 	Run func(ctx context.Context, publish func(V) bool) (V, error)
 	// Anew keeps the caller from taking over a flight that has lost its callers.
 	Anew bool
+	// Waited, if not nil, is called before Do returns, for each run of another caller that the flight has had. It gets
+	// the contexts of both callers, and the time at which this one began to wait.
+	Waited func(own, other context.Context, since time.Time)
 
 	// The remaining fields allow a second run.
 
@@ -87,6 +90,7 @@ type Group[K comparable, V any] struct {
 
 type flight[V any] struct {
 	runs    []*run[V] // that may still answer, the older first
+	started []*run[V] // all that it has had
 	callers int       // that have ever joined; each has its number as a ticket
 	waiters int
 	retries int
@@ -134,6 +138,9 @@ func (g *Group[K, V]) Do(ctx context.Context, key K, work Work[V]) (v V, shared 
 
 	f, ticket, own := g.join(ctx, key, work)
 	defer g.leave(key, f)
+	if work.Waited != nil {
+		defer g.reportWait(ctx, f, own, work.Waited, time.Now())
+	}
 
 	var late <-chan time.Time
 	for {
@@ -160,6 +167,20 @@ func (g *Group[K, V]) Do(ctx context.Context, key K, work Work[V]) (v V, shared 
 			return v, own == nil, context.Cause(ctx)
 		case <-late:
 			return v, own == nil, ErrLate
+		}
+	}
+}
+
+// reportWait calls [Work.Waited]. own is the run that the caller has started, or nil.
+func (g *Group[K, V]) reportWait(ctx context.Context, f *flight[V], own *run[V],
+	waited func(own, other context.Context, since time.Time), since time.Time) {
+	g.mu.Lock()
+	runs := f.started
+	g.mu.Unlock()
+
+	for _, r := range runs {
+		if r != own {
+			waited(ctx, r.caller, since)
 		}
 	}
 }
@@ -207,6 +228,7 @@ func (g *Group[K, V]) join(ctx context.Context, key K, work Work[V]) (f *flight[
 	own.work, own.owner = work, ticket
 	own.progress = progress{caller: ctx, lock: &g.mu, sent: time.Now(), attended: true}
 	f.runs = append(f.runs, own)
+	f.started = append(f.started, own)
 
 	ctx, own.cancel = context.WithCancelCause(&own.progress)
 	go g.carryOut(ctx, key, f, own)

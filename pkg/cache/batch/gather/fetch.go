@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/httpcache"
+	"mirrornet/pkg/transport/trail"
 	"mirrornet/pkg/util/singleflight"
 )
 
@@ -22,6 +23,7 @@ type claimKey struct{ source, key string }
 type claim struct {
 	batch    string // its key
 	began    time.Time
+	trail    *trail.Trail  // of that batch; may be nil
 	finished chan struct{} // closed when the fetch has stored its results
 }
 
@@ -41,6 +43,7 @@ func (r *Results) fetchOnce(ctx context.Context, src Source) error {
 		return r.fetchParts(ctx, src, r.Missing())
 	}
 
+	began := time.Now()
 	others, err := r.fetchUnclaimed(ctx, src)
 	if err != nil {
 		return err
@@ -56,6 +59,10 @@ func (r *Results) fetchOnce(ctx context.Context, src Source) error {
 		case <-other.finished:
 		case <-time.After(time.Until(limit)):
 		case <-ctx.Done():
+		}
+
+		trail.Of(ctx).Adopt(other.trail, began)
+		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
 	}
@@ -66,7 +73,7 @@ func (r *Results) fetchOnce(ctx context.Context, src Source) error {
 func (r *Results) fetchUnclaimed(ctx context.Context, src Source) (others []*claim, err error) {
 	c, now := &r.claims, time.Now()
 
-	own := &claim{batch: r.Request.Key, began: now, finished: make(chan struct{})}
+	own := &claim{batch: r.Request.Key, began: now, trail: trail.Of(ctx), finished: make(chan struct{})}
 	keyOf := func(i int) claimKey { return claimKey{src.Name, r.Elements[i].Second.Key} }
 
 	var wanted []int

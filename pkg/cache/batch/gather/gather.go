@@ -42,6 +42,7 @@ import (
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/transport/trail"
 	"mirrornet/pkg/util/limit/budget"
 )
 
@@ -177,7 +178,7 @@ func (r *Results) fetchBeside(ctx context.Context, src Source) error {
 	detached, result := r.clone(), make(chan error)
 
 	started := r.Cache.Background(func(background context.Context) {
-		err := detached.fetchOnce(background, src)
+		err := detached.fetchOnce(trail.With(background, trail.Of(ctx)), src)
 
 		select {
 		case result <- err:

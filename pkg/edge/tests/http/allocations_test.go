@@ -21,7 +21,7 @@ func TestAllocationsPerRequest(t *testing.T) {
 		limit             float64
 	}{
 		{"hit", "; hit", 1, 14},
-		{"miss", "; stored", 501, 156 + 6}, // simnet allocates three times for each of the two messages
+		{"miss", "; stored", 501, 165 + 6}, // simnet allocates three times for each of the two messages
 	} {
 		requests := make([]*http.Request, c.targets)
 		for i := range requests {
