@@ -168,6 +168,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot switch to its new data."
 
+      - alert: MirrornetDataUnpublished
+        # An origin with --offer serves no load before its publication. A day leaves time to try the load.
+        expr: mirrornet_unpublished_seconds > 24 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has had unpublished changes for more than a day."
+
       - alert: MirrornetEndpointsUnavailable
         expr: max by (of) (mirrornet_region_lost_classes) > 0
         for: 5m

@@ -477,6 +477,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: mirrornet_unpublished_seconds{instance="a"}
+        values: 84600+60x90
+      - series: mirrornet_unpublished_seconds{instance="publishes"}
+        values: 84600+60x20 0+0x70
+    alert_rule_test:
+      - {alertname: MirrornetDataUnpublished, eval_time: 29m}
+      - alertname: MirrornetDataUnpublished
+        eval_time: 33m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has had unpublished changes for more than a day."}
+
+  - interval: 1m
+    input_series:
       - series: mirrornet_disk_failing{instance="a"}
         values: 1+0x90
       - series: mirrornet_disk_failing{instance="recovers"}

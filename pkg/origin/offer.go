@@ -5,11 +5,16 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"net/url"
+	"path/filepath"
 	"strings"
 	"time"
 
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
+	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/limit/budget"
 	"mirrornet/pkg/util/limit/fairqueue"
 	"mirrornet/pkg/util/limit/spill"
@@ -22,6 +27,9 @@ const (
 	offerID = "published_file"
 	// downloadBytes is the memory of a download: its buffer and its connection.
 	downloadBytes = 48 << 10
+	// publishedCacheControl makes an edge revalidate a file, and so drop a withdrawn one within seconds. With no-cache,
+	// an edge could not send its copy while the origin is down.
+	publishedCacheControl = "max-age=5, no-transform"
 )
 
 // servePublishedFile sends a file of the published folder.
@@ -57,7 +65,7 @@ func (h *Handler) sendPublishedFile(
 	w http.ResponseWriter, r *http.Request, client fairqueue.Client, path string,
 ) error {
 	s := h.use()
-	f, err := s.genome.OpenPublished(path)
+	f, err := s.genome.OpenPublished(r.Context(), path)
 	s.leave() // a long download must not keep a replaced release open
 	if err != nil {
 		return err
@@ -81,16 +89,31 @@ func (h *Handler) sendPublishedFile(
 	head := w.Header()
 	head.Set("Content-Type", "application/octet-stream")
 	head.Set("X-Content-Type-Options", "nosniff")
-	head.Set("ETag", fmt.Sprintf(`"%x-%x"`, info.ModTime().UnixNano(), info.Size()))
 
-	// Every other file has the hash of its content in its name.
-	if !strings.HasSuffix(path, ".minisig") {
-		head.Set("Cache-Control", "max-age=31536000, immutable, no-transform")
+	if strings.HasSuffix(path, manifest.SignatureSuffix) {
+		head.Set("ETag", fmt.Sprintf(`"%x-%x"`, info.ModTime().UnixNano(), info.Size()))
+	} else {
+		// The name holds the hash of the content. So any origin can confirm an edge's copy, and need not send it again.
+		// The size tells compressed copies of different programs apart.
+		head.Set("ETag", fmt.Sprintf(`"%s-%x"`, url.PathEscape(filepath.Base(path)), info.Size()))
+		head.Set("Cache-Control", publishedCacheControl)
 	}
 
 	// Last-Modified is omitted, because the signature may change twice in a second.
 	http.ServeContent(deadlineWriter{w, http.NewResponseController(w)}, r, "", time.Time{}, f)
 	return nil
+}
+
+// markUnpublished sets the header that tells an edge of unpublished changes. Other clients have no use for it.
+func (h *Handler) markUnpublished(head http.Header, r *http.Request) {
+	if h.cfg.UnpublishedSince == nil || r.UserAgent() != edgeAgent {
+		return
+	}
+
+	since := h.cfg.UnpublishedSince()
+	if !since.IsZero() {
+		head.Set(header.Unpublished, apispec.DateField(since))
+	}
 }
 
 // writeOwnError writes an error that says nothing about the served release.

@@ -49,15 +49,15 @@ func offering(t *testing.T, lengths map[string]int) *Handler {
 	return newHandler(t, func(cfg *Config) { cfg.Offer, cfg.Genome, cfg.MaxBodies = true, genome, 8<<20 })
 }
 
-func TestOnlySignaturesOfAPublicationChange(t *testing.T) {
+func TestPublishedFilesAreFreshForSeconds(t *testing.T) {
 	const file, signature = "published/0123456789abcdef.zst", "published/manifest.0123456789abcdef.json.minisig"
 	h := offering(t, map[string]int{file: 100, signature: 100, manifest.SignatureName: 100})
 
-	for path, immutable := range map[string]bool{
+	for path, isStored := range map[string]bool{
 		file: true, signature: false, manifest.SignatureName: false, "published/ffffffffffffffff.zst": false,
 	} {
 		got := request(h, http.MethodGet, offerPrefix+path, "").Header().Get("Cache-Control")
-		if strings.Contains(got, "immutable") != immutable || strings.Contains(got, "no-store") == immutable {
+		if strings.Contains(got, "max-age=5,") != isStored || strings.Contains(got, "no-store") == isStored {
 			t.Errorf("%s: Cache-Control %q", path, got)
 		}
 	}

@@ -57,6 +57,8 @@ type origin struct {
 	mirror  *apispec.UpstreamStatus // what a mirror has said beside its catalogue, or in place of it
 	// upstream is the last limit that a mirror has stated in that way. It outlasts a failed poll.
 	upstream *apispec.Upstream
+	// unpublishedSince is zero unless its folder has changes that await a publication.
+	unpublishedSince time.Time
 }
 
 // tag returns the value by which the origin names its catalogue to health probes.
@@ -171,6 +173,7 @@ func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
 
 	if err == nil {
 		o.etag = got.etag
+		o.unpublishedSince = apispec.ParseDateField(got.header.Get(header.Unpublished))
 		if got.version != o.version {
 			p.recordCatalogue(o, got.version)
 		}

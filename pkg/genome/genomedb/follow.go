@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/genome/genomedb/folder"
@@ -35,19 +36,24 @@ type FollowConfig struct {
 // signed, and unchanged species keep their connections and derived data. It reopens a single file when another file is
 // renamed over it. It follows symbolic links. It rescans a server only on Reload. If the new data is unusable, the
 // Follower logs that once, keeps the current data, and tries again.
+//
+// With [Config.Publication], it follows the publications of a folder that keeps a history, and not the loads.
 type Follower struct {
 	FollowConfig
 	logger    *slog.Logger
 	pool      *sqlitepool.Pool
 	current   *Registry
-	seen      os.FileInfo // the last file or manifest tried, even if it failed to open
-	changed   os.FileInfo // a new one that may still be growing
-	signature os.FileInfo // of a folder, at the previous check
-	retryIn   int         // checks until a failed switch is tried again; 0 if there is none
-	retryWait int         // the value with which retryIn began
-	failure   string      // the error of that switch, as it was logged
+	seen      os.FileInfo  // the last file or manifest tried, even if it failed to open
+	changed   os.FileInfo  // a new one that may still be growing
+	signature os.FileInfo  // of a folder, at the previous check
+	stamp     folder.Stamp // takes the place of signature with Config.Publication
+	retryIn   int          // checks until a failed switch is tried again; 0 if there is none
+	retryWait int          // the value with which retryIn began
+	failure   string       // the error of that switch, as it was logged
 	closing   chan struct{}
 	former    sync.WaitGroup // previous registries that are still in use
+
+	unpublishedSince atomic.Pointer[time.Time]
 }
 
 // The number of checks between the attempts at a failed switch doubles from firstRetry to lastRetry. It stays at
@@ -66,13 +72,37 @@ func OpenFollower(ctx context.Context, c FollowConfig) (*Follower, error) {
 	f.Every = cmp.Or(f.Every, 250*time.Millisecond)
 
 	f.seen = f.statWatchedFile()
+	if f.Publication {
+		f.stamp, _ = folder.ReadStamp(f.SQLite) // openAfter reports the error
+	}
+
 	current, err := openAfter(ctx, c.Config, f.pool, nil)
 	if err != nil {
 		return nil, errors.Join(err, f.pool.Close())
 	}
 
 	f.current = current
+	f.unpublishedSince.Store(new(time.Time))
+	f.noteUnpublished(current)
 	return f, nil
+}
+
+// UnpublishedSince returns the time of the first change of the folder that awaits a publication, or zero. It is safe
+// for concurrent use.
+func (f *Follower) UnpublishedSince() time.Time { return *f.unpublishedSince.Load() }
+
+// noteUnpublished records and logs what a newly opened Registry knows of unpublished changes.
+func (f *Follower) noteUnpublished(r *Registry) {
+	var since time.Time
+	if r.snapshot != nil {
+		since = r.snapshot.UnpublishedSince()
+	}
+
+	before := f.unpublishedSince.Swap(&since)
+	if !since.IsZero() && !since.Equal(*before) {
+		f.logger.Warn("the folder has unpublished changes; clients get its loads only after you run origin publish",
+			"folder", f.SQLite, "since", since.Format(time.RFC3339), "served_serial", r.Serial())
+	}
 }
 
 // Current returns the Registry in use. It must not be called after Run has started.
@@ -126,7 +156,7 @@ func sameFile(a, b os.FileInfo) bool {
 // check reopens the databases if they have changed, if a retry is due, or if forced is true.
 func (f *Follower) check(ctx context.Context, forced bool) {
 	now := f.statWatchedFile()
-	fresh := forced || f.isNewAndStable(now) || f.signatureChanged()
+	fresh := forced || f.isNewAndStable(now) || f.publicationChanged()
 	if fresh {
 		f.seen = now
 		f.changed = nil
@@ -136,7 +166,7 @@ func (f *Follower) check(ctx context.Context, forced bool) {
 		return
 	}
 
-	err := f.open(ctx)
+	err := f.open(ctx, forced)
 	if f.Looked != nil && (fresh || err == nil) {
 		f.Looked(err)
 	}
@@ -170,6 +200,23 @@ func (f *Follower) isNewAndStable(now os.FileInfo) bool {
 	unchanged := sameFile(now, f.changed)
 	f.changed = now
 	return unchanged
+}
+
+// publicationChanged reports whether a publication, a rollback or a removal since the previous check concerns the
+// served data.
+func (f *Follower) publicationChanged() bool {
+	if !f.Publication {
+		return f.signatureChanged()
+	}
+
+	// Without a free file descriptor, the next check looks again.
+	now, err := folder.ReadStamp(f.SQLite)
+	if err != nil || now == f.stamp {
+		return false
+	}
+
+	f.stamp = now
+	return true
 }
 
 // signatureChanged reports whether the current manifest has got a signature, or one of another key, since the previous
@@ -210,7 +257,7 @@ func (f *Follower) retryDue() bool {
 	return f.retryIn == 0
 }
 
-func (f *Follower) open(ctx context.Context) error {
+func (f *Follower) open(ctx context.Context, forced bool) error {
 	next, err := openAfter(ctx, f.Config, f.pool, f.current)
 	if err != nil {
 		return err
@@ -219,6 +266,12 @@ func (f *Follower) open(ctx context.Context) error {
 	// A switch doubles the connections until the last request to the old Registry ends, and a server may refuse them.
 	if f.SQLite == "" && next.sameAs(f.current) {
 		f.logger.Info("the server has no other release", "release", f.current.ReleaseName())
+		return next.Close()
+	}
+
+	// A load has changed only what is not published, so the log must not speak of a switch.
+	f.noteUnpublished(next)
+	if f.Publication && !forced && next.hasFilesOf(f.current) {
 		return next.Close()
 	}
 
@@ -253,4 +306,12 @@ func (r *Registry) sameAs(other *Registry) bool {
 	return slices.EqualFunc(r.databases, other.databases, func(a, b *Database) bool {
 		return a.Fingerprint() == b.Fingerprint()
 	})
+}
+
+// hasFilesOf reports whether both registries have read the same files of a folder, under the same signature.
+func (r *Registry) hasFilesOf(other *Registry) bool {
+	if r.snapshot == nil || other.snapshot == nil {
+		return false
+	}
+	return r.snapshot.SameManifest(other.snapshot) && r.keyID == other.keyID && slices.Equal(r.databases, other.databases)
 }

@@ -20,6 +20,8 @@ type Config struct {
 	// SQLite is the path of the folder or the single file that package load or sample wrote. It is opened read-only
 	// and must exist.
 	SQLite string
+	// Publication leaves out the loads into a folder since its publication; see [folder.OpenPublication].
+	Publication bool
 	// DSN is a MySQL or MariaDB server, user@tcp(host:3306)/ or
 	// mysql://user@host:3306/. Its databases are found by their names.
 	DSN string
@@ -140,7 +142,12 @@ func (r *Registry) openStorage(c Config, pool *sqlitepool.Pool) (err error) {
 		return fmt.Errorf("genomedb: SQLite is %q: give the path of a folder or file made by origin load", c.SQLite)
 
 	case folder.Is(c.SQLite):
-		r.snapshot, err = folder.Open(c.SQLite)
+		open := folder.Open
+		if c.Publication {
+			open = folder.OpenPublication
+		}
+
+		r.snapshot, err = open(c.SQLite)
 		if err != nil {
 			return fmt.Errorf("genomedb: %w", err)
 		}

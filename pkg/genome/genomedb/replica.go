@@ -77,9 +77,9 @@ func (r *Registry) Published() (key string, ok bool) {
 }
 
 // OpenPublished is [folder.Snapshot.OpenPublished] for the Registry's folder. Other sources publish no file.
-func (r *Registry) OpenPublished(path string) (*os.File, error) {
+func (r *Registry) OpenPublished(ctx context.Context, path string) (*os.File, error) {
 	if r.snapshot == nil {
 		return nil, fs.ErrNotExist
 	}
-	return r.snapshot.OpenPublished(path)
+	return r.snapshot.OpenPublished(ctx, path)
 }

@@ -328,10 +328,14 @@ func (c *change) cleanUp(ctx context.Context, before *manifest.Manifest) error {
 
 	kept, err := c.writer.Clean(ctx, readerWait)
 	if kept > 0 && droppedFile(before, c.next) {
-		c.note("a running origin still uses %.1f MB of replaced files; the next change of %s deletes them",
-			float64(kept)/1e6, c.dir)
+		c.noteInUse(kept)
 	}
 	return err
+}
+
+func (c *change) noteInUse(bytes int64) {
+	c.note("a running origin still uses %.1f MB of replaced files; the next change of %s deletes them",
+		float64(bytes)/1e6, c.dir)
 }
 
 // droppedFile reports whether before has a database file that after lacks.

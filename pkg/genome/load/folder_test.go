@@ -58,7 +58,7 @@ func tidyManifest(t *testing.T, dir string) *manifest.Manifest {
 	m := intactManifest(t, dir)
 
 	expected := []string{".", ".lock", ".node-lock", "databases", manifest.Name,
-		".reserve", ".reserve/space", ".reserve/inode"}
+		".reserve", ".reserve/space", ".reserve/inode0"}
 	for _, f := range m.Files() {
 		expected = append(expected, f.Path)
 	}

@@ -16,7 +16,7 @@ import (
 type RemoveConfig struct {
 	// DB is a data folder or a single file.
 	DB string
-	// Names are names of databases, or of species as in [Config].
+	// Names are names of databases, or of species as in [Config]. Or they are serials of a folder's kept releases.
 	Names []string
 	// Kinds selects kinds of database, such as variation. The default is all.
 	Kinds []string
@@ -25,12 +25,16 @@ type RemoveConfig struct {
 // RemoveReport tells what [Remove] did.
 type RemoveReport struct {
 	Databases  []string `json:"databases"`
-	Unfinished []string `json:"unfinished_loads"` // databases whose unfinished work was deleted
+	Unfinished []string `json:"unfinished_loads"`   // databases whose unfinished work was deleted
+	Releases   []int64  `json:"releases,omitempty"` // serials
 	Notes      []string `json:"notes"`
 }
 
-// Remove removes databases from a data folder or a single file in one step, and deletes their unfinished loads. If a
-// name matches nothing, it changes nothing.
+// ErrHalfRemoved is wrapped by the error of a removal that has changed a folder's history, but not its manifest.
+var ErrHalfRemoved = errors.New("the publication has lost the databases, but the folder has not; repeat the command")
+
+// Remove removes databases from a data folder or a single file in one step, and deletes their unfinished loads. A
+// folder's kept releases lose them too. If a name matches nothing, Remove changes nothing.
 func Remove(ctx context.Context, c RemoveConfig) (report RemoveReport, err error) {
 	if len(c.Names) == 0 {
 		return report, errors.New("name at least one species or database to remove")
@@ -52,16 +56,12 @@ func Remove(ctx context.Context, c RemoveConfig) (report RemoveReport, err error
 	}
 	defer func() { err = errors.Join(err, l.unlockTarget()) }()
 
-	var entries []genomedb.Entry
-	for _, d := range l.change.next.Databases {
-		entries = append(entries, entryOf(d))
+	if slices.ContainsFunc(c.Names, isSerial) {
+		report, err = l.change.removeReleases(ctx, c)
+	} else {
+		report, err = l.change.removeDatabases(ctx, c, want)
 	}
-
-	report, err = selectRemoved(c, entries, want, advice.List(c.DB))
 	if err != nil {
-		return RemoveReport{}, err
-	}
-	if err := l.change.remove(ctx, report); err != nil {
 		return RemoveReport{}, err
 	}
 
@@ -118,24 +118,68 @@ func selectRemoved(c RemoveConfig, entries []genomedb.Entry, want selection, hin
 		return found
 	}
 	report := RemoveReport{Databases: namesOf(loaded), Unfinished: namesOf(unfinished)}
-	return report, checkNoOrphans(entries, selected)
+	return report, nil
 }
 
 // checkNoOrphans refuses to remove a core database without the other databases of its species, which need it.
-func checkNoOrphans(entries []genomedb.Entry, removed map[string]bool) error {
+func checkNoOrphans(entries []genomedb.Entry, names []string) error {
+	isRemoved := func(d genomedb.Entry) bool { return slices.Contains(names, d.Name) }
+
 	lostCore := map[string]string{}
 	for _, d := range entries {
-		if d.Kind == "core" && removed[d.Name] {
+		if d.Kind == "core" && isRemoved(d) {
 			lostCore[d.Owner] = d.Name
 		}
 	}
 
 	for _, d := range entries {
-		if d.Kind != "core" && !removed[d.Name] && lostCore[d.Owner] != "" {
+		if d.Kind != "core" && !isRemoved(d) && lostCore[d.Owner] != "" {
 			return fmt.Errorf("%s needs %s: remove both, or the species %s", d.Name, lostCore[d.Owner], d.Owner)
 		}
 	}
 	return nil
+}
+
+// removeDatabases removes the selected databases from the folder and from its history.
+func (c *change) removeDatabases(ctx context.Context, cfg RemoveConfig, want selection) (RemoveReport, error) {
+	manifests := []*manifest.Manifest{c.next}
+	for _, r := range c.writer.History().Releases() {
+		manifests = append(manifests, r.Manifest)
+	}
+
+	// A species must leave the publication even if a later load has renamed its databases, or has dropped them.
+	stored, err := c.writer.Compressed()
+	if err != nil {
+		return RemoveReport{}, err
+	}
+	for _, m := range manifests {
+		stored = append(stored, m.Databases...)
+	}
+	stored = slices.Concat(c.next.Databases, stored) // the report keeps the folder's order
+
+	report, err := selectRemoved(cfg, distinctEntries(stored), want, advice.List(cfg.DB))
+	if err != nil {
+		return RemoveReport{}, err
+	}
+
+	for _, m := range manifests {
+		if err := checkNoOrphans(distinctEntries(m.Databases), report.Databases); err != nil {
+			return RemoveReport{}, err
+		}
+	}
+	return report, c.remove(ctx, report)
+}
+
+// distinctEntries describes the first database of each name.
+func distinctEntries(databases []manifest.Database) (entries []genomedb.Entry) {
+	seen := map[string]bool{}
+	for _, d := range databases {
+		if !seen[d.Name] {
+			seen[d.Name] = true
+			entries = append(entries, entryOf(d))
+		}
+	}
+	return entries
 }
 
 func (c *change) remove(ctx context.Context, selected RemoveReport) error {
@@ -148,8 +192,18 @@ func (c *change) remove(ctx context.Context, selected RemoveReport) error {
 		return nil
 	}
 
+	// The history goes first. After a kill between the steps, the next rollback could otherwise revive the databases.
+	if err := c.writer.Strike(selected.Databases); err != nil {
+		return err
+	}
+
 	c.next.Databases = slices.DeleteFunc(c.next.Databases, func(d manifest.Database) bool {
 		return slices.Contains(selected.Databases, d.Name)
 	})
-	return c.commit(ctx, func(string) {})
+
+	err := c.commit(ctx, func(string) {})
+	if err != nil && c.writer.History().Published != nil {
+		return fmt.Errorf("%w: %w", ErrHalfRemoved, err)
+	}
+	return err
 }

@@ -58,7 +58,12 @@ func selectRemovedInFile(ctx context.Context, c RemoveConfig, want selection) (R
 	for _, e := range entries {
 		names = append(names, e.Name)
 	}
-	return selectRemoved(c, entries, want, fmt.Sprintf("it has %s", firstOf(names)))
+
+	report, err := selectRemoved(c, entries, want, fmt.Sprintf("it has %s", firstOf(names)))
+	if err != nil {
+		return RemoveReport{}, err
+	}
+	return report, checkNoOrphans(entries, report.Databases)
 }
 
 // replaceWithout replaces the target by a copy that lacks some databases.

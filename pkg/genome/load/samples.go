@@ -7,12 +7,13 @@ import (
 	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/protocol/manifest"
 )
 
-// FilesInPlace returns the VCF files that a folder reads in place. One with a Sign may reveal samples. Versions up to
+// FilesInPlace returns the VCF files that a manifest reads in place. One with a Sign may reveal samples. Versions up to
 // 0.10.0 loaded such files so, and loading them again copies them without the samples.
-func FilesInPlace(ctx context.Context, w *folder.Writer) (files []advice.VariantFile, err error) {
-	for _, d := range w.Manifest().Databases {
+func FilesInPlace(ctx context.Context, w *folder.Writer, m *manifest.Manifest) (files []advice.VariantFile, err error) {
+	for _, d := range m.Databases {
 		for _, vcf := range d.VariantFiles() {
 			if vcf.Linked == nil {
 				continue

@@ -18,27 +18,32 @@ type PublicKey = minisign.PublicKey
 
 // loadKey reads a secret key. If the file does not exist, it creates a key.
 func loadKey(path string) (key minisign.PrivateKey, created bool, err error) {
-	text, err := textfile.Read(path)
+	key, err = readKey(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		key, err = createKey(path)
 		return key, err == nil, err
 	}
+	return key, false, err
+}
+
+func readKey(path string) (key minisign.PrivateKey, err error) {
+	text, err := textfile.Read(path)
 	if err != nil {
-		return key, false, err
+		return key, err
 	}
 
 	if minisign.IsEncrypted(text) {
-		return key, false, fmt.Errorf("%s has a password; remove it with: minisign -C -W -s %[1]s", path)
+		return key, fmt.Errorf("%s has a password; remove it with: minisign -C -W -s %[1]s", path)
 	}
 	if key.UnmarshalText(bytes.TrimSpace(text)) != nil {
-		return key, false, fmt.Errorf("%s is no minisign secret key; name a file that does not exist to make one", path)
+		return key, fmt.Errorf("%s is no minisign secret key; name a file that does not exist to make one", path)
 	}
 
 	// A key without a password has no checksum.
 	if !minisign.Verify(publicHalf(key), nil, minisign.Sign(key, nil)) {
-		return key, false, fmt.Errorf("the key in %s is damaged; restore it from a backup", path)
+		return key, fmt.Errorf("the key in %s is damaged; restore it from a backup", path)
 	}
-	return key, false, nil
+	return key, nil
 }
 
 func createKey(path string) (minisign.PrivateKey, error) {

@@ -31,6 +31,8 @@ type PublishConfig struct {
 	Serial int64
 	Now    func() time.Time
 
+	NoHistory bool // keeps no earlier release, and lets an origin serve each later load at once
+
 	Progress func(Progress)                   // may be nil
 	Note     func(format string, args ...any) // reports what replicas need, and what becomes public unexpectedly
 }
@@ -48,14 +50,9 @@ type PublishReport struct {
 // Publish compresses the files of a folder that have no compressed copy, and signs its manifest. Until it succeeds,
 // the previous publication stays whole.
 //
-// A cache may keep all published files for ever, except *.minisig.
+// No published file ever changes, except *.minisig.
 func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) {
-	if isInside(c.KeyFile, c.Dir) {
-		return PublishReport{}, fmt.Errorf("a web server would publish the secret key %s with %s; keep it elsewhere",
-			c.KeyFile, c.Dir)
-	}
-
-	w, err := lockPublisher(c.Dir)
+	w, err := lockPublisher(c)
 	if err != nil {
 		return PublishReport{}, err
 	}
@@ -65,15 +62,9 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 		return PublishReport{}, fmt.Errorf("%s cannot be published while %s", c.Dir, cores[0])
 	}
 
-	inPlace, err := load.FilesInPlace(ctx, w)
-	if err != nil {
+	m := w.Manifest()
+	if err := prepare(ctx, w, m, c); err != nil {
 		return PublishReport{}, err
-	}
-	if err := checkNoSamples(inPlace, c.Dir); err != nil {
-		return PublishReport{}, err
-	}
-	for _, f := range inPlace {
-		c.Note("%s is published whole, with its path and its header; check both for private names", f.Path)
 	}
 
 	key, created, err := loadKey(c.KeyFile)
@@ -84,21 +75,55 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 		c.Note("made the secret key %s; keep a backup of it", c.KeyFile)
 	}
 
-	if err := completeManifest(ctx, w); err != nil {
-		return PublishReport{}, err
+	report, err := compressAll(ctx, w, m, c.Progress)
+	if folder.IsFull(err) {
+		return PublishReport{}, fmt.Errorf("%w%s", err, load.SpareRoomAdvice(c.Dir))
 	}
-
-	report, err := compressAll(ctx, w, c.Progress)
 	if err != nil {
 		return PublishReport{}, err
 	}
 
-	if err := raiseSerial(w, c); err != nil {
-		return PublishReport{}, err
+	if previous, ok := signingKeyID(ctx, c.Dir); ok && previous != key.ID() {
+		c.Note("the previous publication had the key %s; give each replica the new public key", published.KeyID(previous))
 	}
 
-	report.Serial, report.PublicKey = w.Manifest().Serial, publicHalf(key).String()
-	return report, signManifest(ctx, w, key, c)
+	release := w.Release
+	if c.NoHistory {
+		release = w.ReleaseWithoutHistory
+	}
+
+	m.Serial = nextSerial(w, c)
+	if err := release(m, signer(key, m.Serial)); err != nil {
+		return PublishReport{}, err
+	}
+	tidy(ctx, w, c)
+
+	report.Serial, report.PublicKey = m.Serial, publicHalf(key).String()
+	return report, nil
+}
+
+// prepare checks the files that m reads in place, and adds their hashes to m.
+func prepare(ctx context.Context, w *folder.Writer, m *manifest.Manifest, c PublishConfig) error {
+	inPlace, err := load.FilesInPlace(ctx, w, m)
+	if err != nil {
+		return err
+	}
+	if err := checkNoSamples(inPlace, c.Dir); err != nil {
+		return err
+	}
+
+	for _, f := range inPlace {
+		c.Note("%s is published whole, with its path and its header; check both for private names", f.Path)
+	}
+	return completeManifest(ctx, w, m)
+}
+
+// tidy deletes what a new publication has made needless. The publication has taken effect, so nothing makes it fail.
+func tidy(ctx context.Context, w *folder.Writer, c PublishConfig) {
+	if _, err := w.Clean(ctx, readerWait); err != nil {
+		c.Note("the publication is complete, but old files are left: %v", err)
+	}
+	w.KeepReserve()
 }
 
 // checkNoSamples refuses a folder whose publication would hand out the names and genotypes of samples.
@@ -112,15 +137,14 @@ func checkNoSamples(inPlace []advice.VariantFile, dir string) error {
 		files[0].Path, files[0].Sign, advice.DropSamples(files, dir))
 }
 
-// raiseSerial gives the folder the serial of its publication.
-func raiseSerial(w *folder.Writer, c PublishConfig) error {
-	m := w.Manifest()
-	m.Serial = max(m.Serial+1, c.Now().Unix(), c.Serial)
+// nextSerial returns the serial of a new publication.
+func nextSerial(w *folder.Writer, c PublishConfig) int64 {
+	serial := max(w.Manifest().Serial+1, c.Now().Unix(), c.Serial)
 
-	if c.Serial > 0 && c.Serial < m.Serial {
-		c.Note("--serial %d has no effect, because the clock and the folder give the serial %d", c.Serial, m.Serial)
+	if c.Serial > 0 && c.Serial < serial {
+		c.Note("--serial %d has no effect, because the clock and the folder give the serial %d", c.Serial, serial)
 	}
-	return w.Commit(m)
+	return serial
 }
 
 // isInside reports whether a path lies in or below a folder.
@@ -144,9 +168,13 @@ func isInside(path, dir string) bool {
 	return false
 }
 
-func lockPublisher(dir string) (*folder.Writer, error) {
+func lockPublisher(c PublishConfig) (*folder.Writer, error) {
+	if isInside(c.KeyFile, c.Dir) {
+		return nil, fmt.Errorf("a web server would publish the secret key %s with %s; keep it elsewhere", c.KeyFile, c.Dir)
+	}
+
 	// Lock would accept any directory.
-	snapshot, err := folder.Open(dir)
+	snapshot, err := folder.Open(c.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -154,16 +182,13 @@ func lockPublisher(dir string) (*folder.Writer, error) {
 
 	if snapshot.IsReplica() {
 		return nil, fmt.Errorf("%s is a replica, and others can pull from it as it is; publish the folder that "+
-			"origin load writes", dir)
+			"origin load writes", c.Dir)
 	}
-	return folder.Lock(dir)
+	return folder.Lock(c.Dir)
 }
 
 // completeManifest adds the SHA-256 of linked files that were loaded without one.
-func completeManifest(ctx context.Context, w *folder.Writer) error {
-	m := w.Manifest()
-	changed := false
-
+func completeManifest(ctx context.Context, w *folder.Writer, m *manifest.Manifest) error {
 	for i, d := range m.Databases {
 		files := slices.Clone(d.VariantFiles())
 		for j, vcf := range files {
@@ -179,20 +204,16 @@ func completeManifest(ctx context.Context, w *folder.Writer) error {
 
 			linked.SHA256 = sum
 			files[j].Linked = &linked
-			changed = true
 		}
 		m.Databases[i].SetVariantFiles(files)
 	}
-
-	if !changed {
-		return nil
-	}
-	return w.Commit(m)
+	return nil
 }
 
-// compressAll writes the missing compressed copies.
-func compressAll(ctx context.Context, w *folder.Writer, show func(Progress)) (PublishReport, error) {
-	m := w.Manifest()
+// compressAll writes the missing compressed copies of the files of m.
+func compressAll(
+	ctx context.Context, w *folder.Writer, m *manifest.Manifest, show func(Progress),
+) (PublishReport, error) {
 	files, err := filesOf(m, nil)
 	if err != nil {
 		return PublishReport{}, err
@@ -267,19 +288,17 @@ func locate(ctx context.Context, w *folder.Writer, f file) (string, error) {
 	return w.Path(f.File), err
 }
 
-// signManifest publishes the current manifest.
-func signManifest(ctx context.Context, w *folder.Writer, key minisign.PrivateKey, c PublishConfig) error {
-	text, _, err := w.Signed()
+// signingKeyID returns the ID of the key that has signed a folder's publication.
+func signingKeyID(ctx context.Context, dir string) (id uint64, ok bool) {
+	s, err := readSignature(ctx, diskSource(dir))
 	if err != nil {
-		return err
+		return 0, false
 	}
+	return s.parsed.KeyID, true
+}
 
-	previous, err := readSignature(ctx, diskSource(c.Dir))
-	if err == nil && previous.parsed.KeyID != key.ID() {
-		c.Note("the previous publication had the key %s; give each replica the new public key",
-			published.KeyID(previous.parsed.KeyID))
-	}
-	return w.Publish(text, sign(key, text, w.Manifest().Serial, time.Now()))
+func signer(key minisign.PrivateKey, serial int64) folder.Signer {
+	return func(text []byte) []byte { return sign(key, text, serial, time.Now()) }
 }
 
 // pathIn returns the absolute path for a path relative to a folder.

@@ -85,7 +85,7 @@ func TestOnlyPublishedFilesAreOffered(t *testing.T) {
 		defer s.Close()
 
 		for _, path := range append(filesBelow(t, dir), "published/../.lock", "published", "") {
-			f, err := s.OpenPublished(path)
+			f, err := s.OpenPublished(t.Context(), path)
 			if err == nil {
 				paths = append(paths, path)
 				f.Close()
@@ -100,7 +100,7 @@ func TestOnlyPublishedFilesAreOffered(t *testing.T) {
 	}
 
 	p.load("bos_taurus_core", content(3, 100))
-	if paths, key := offered(p.dir); len(paths) != 6 || key != "" {
+	if paths, key := offered(p.dir); len(paths) != 9 || key != "" {
 		t.Errorf("after a load, the key is %q, and the files are %q", key, paths)
 	}
 }

@@ -281,8 +281,12 @@ func TestLoadedDataIsNotReplacedUnasked(t *testing.T) {
 	wantRefused(t, c, "would delete its database bos_taurus_core")
 
 	c.Replace = true
-	wantNames(t, "fetched", pull(t, c).Fetched, index)
+	wantNames(t, "fetched", pull(t, c).Fetched) // the folder's own publication has the same files
 	wantReplicaOf(t, c.Dir, p.dir)
+
+	if h := historyOf(t, c.Dir); h.Published != nil || slices.Contains(filesBelow(t, c.Dir), ".retired/history.json") {
+		t.Errorf("the replica has kept the history: %q", filesBelow(t, c.Dir))
+	}
 }
 
 func TestPublisherKeepsWhatAPullDoesNotSelect(t *testing.T) {
@@ -415,7 +419,7 @@ func TestPublicationChangesDuringAPull(t *testing.T) {
 			if strings.HasSuffix(path, trigger) && !released {
 				released = true
 				p.load("mus_musculus_core", content(3, 100))
-				p.publish()
+				p.publishWithoutHistory() // or the disk would still have the files of the first
 			}
 			return nil
 		}}}

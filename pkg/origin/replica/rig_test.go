@@ -127,6 +127,14 @@ func (p *publisher) publish() PublishReport {
 	return report
 }
 
+func (p *publisher) publishWithoutHistory() {
+	c := p.config()
+	c.NoHistory = true
+
+	_, err := Publish(p.t.Context(), c)
+	must(p.t, err)
+}
+
 // release publishes a large new database of the mouse.
 func (p *publisher) release(seed byte) manifest.File {
 	f := p.load("mus_musculus_core", content(seed, large))

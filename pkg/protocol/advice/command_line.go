@@ -32,6 +32,11 @@ func List(db string) string {
 	return recommend("list the loaded databases", command{"data", "list", "--db", db})
 }
 
+// History tells how to see the releases that the data folder db keeps.
+func History(db string) string {
+	return recommend("list the kept releases", command{"data", "history", "--db", db})
+}
+
 // Verify tells how to find the damaged files of the data folder db, which is empty if the caller does not know it.
 func Verify(db string) string {
 	verify := command{"data", "verify", "--db", db}

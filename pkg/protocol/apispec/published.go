@@ -3,6 +3,9 @@ package apispec
 import (
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
+	"time"
 )
 
 // Published describes the signed data folder that an origin serves. The origin is its publisher or a replica.
@@ -68,4 +71,19 @@ func ParsePull(field string) (Pull, bool) {
 
 	p.Failing = failing == 1
 	return p, true
+}
+
+// DateField returns a time as a date of RFC 9651, such as @1799300000.
+func DateField(t time.Time) string { return "@" + strconv.FormatInt(t.Unix(), 10) }
+
+// ParseDateField reads a result of [DateField]. It returns the zero time for an empty or invalid value.
+func ParseDateField(field string) time.Time {
+	const secondsBits = 37 // a later date has a year that JSON cannot hold
+
+	digits, isDate := strings.CutPrefix(field, "@")
+	seconds, err := strconv.ParseUint(digits, 10, secondsBits)
+	if !isDate || err != nil {
+		return time.Time{}
+	}
+	return time.Unix(int64(seconds), 0)
 }

@@ -18,9 +18,9 @@ import (
 // readerPoll is how often Clean checks whether the readers of replaced manifests have left.
 const readerPoll = 25 * time.Millisecond
 
-// Clean deletes the files that neither the current state nor an open [Snapshot] needs. It first gives readers of
-// replaced manifests the time wait to close them. It returns the bytes that must stay for such readers. A later Clean
-// deletes those.
+// Clean deletes the files that the current state, the history and all open Snapshots can do without. It first gives
+// readers of replaced manifests the time wait to close them. It returns the bytes that must stay for such readers. A
+// later Clean deletes those.
 func (w *Writer) Clean(ctx context.Context, wait time.Duration) (kept int64, err error) {
 	// A Commit that failed may have replaced the manifest all the same.
 	if err := w.readCurrent(); err != nil || w.current == nil {
@@ -41,6 +41,12 @@ func (w *Writer) Clean(ctx context.Context, wait time.Duration) (kept int64, err
 	for _, f := range w.needed(w.current).FilesAndCopies() {
 		named[f.Path] = true
 	}
+	for _, r := range w.history.Releases() {
+		for _, f := range r.FilesAndCopies() {
+			named[f.Path] = true
+		}
+	}
+
 	for _, retired := range inUse {
 		m, err := readManifestAt(retired)
 		if err != nil {
@@ -89,8 +95,13 @@ func (w *Writer) dropRetired() (inUse []string, err error) {
 		return nil, err
 	}
 
+	history := w.history.paths()
 	for _, e := range entries {
-		retired := w.join(path.Join(retiredDir, e.Name()))
+		name := path.Join(retiredDir, e.Name())
+		if slices.Contains(history, name) {
+			continue
+		}
+		retired := w.join(name)
 
 		lock, err := lockExclusively(retired, 0)
 		if errors.Is(err, errLocked) {
@@ -106,7 +117,7 @@ func (w *Writer) dropRetired() (inUse []string, err error) {
 		}
 	}
 
-	if len(inUse) == 0 {
+	if len(inUse) == 0 && len(history) == 0 {
 		return nil, os.RemoveAll(w.join(retiredDir))
 	}
 	return inUse, nil

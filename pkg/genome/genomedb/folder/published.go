@@ -13,7 +13,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
-	"sync"
+	"slices"
 
 	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/writefile"
@@ -170,32 +170,57 @@ func signerID(signature []byte) string {
 	return fmt.Sprintf("%016X", binary.LittleEndian.Uint64(decoded[2:]))
 }
 
-// OpenPublished opens a file that a replica may fetch. For any other path, the error matches [fs.ErrNotExist].
-func (s *Snapshot) OpenPublished(path string) (*os.File, error) {
-	public := path == manifest.SignatureName || publishedFile.MatchString(path) || s.publishedPlainFiles()[path]
-	if !public {
-		return nil, &fs.PathError{Op: "open", Path: path, Err: fs.ErrNotExist}
+func (r root) hasCompressed(f manifest.File) bool {
+	_, err := os.Stat(r.join(f.CompressedPath()))
+	return err == nil
+}
+
+// Compressed returns the databases of the signed manifest that have a compressed copy. Without a history, the folder
+// may have no other trace of them.
+func (w *Writer) Compressed() (databases []manifest.Database, err error) {
+	entries, err := w.list(manifest.PublishedDir)
+	if err != nil {
+		return nil, err
 	}
-	return os.Open(s.join(path))
-}
 
-// plainFiles remembers the result of publishedPlainFiles.
-type plainFiles struct {
-	once  sync.Once
-	paths map[string]bool
-}
-
-// publishedPlainFiles returns the paths of the manifest's files. It is empty unless the manifest is published.
-func (s *Snapshot) publishedPlainFiles() map[string]bool {
-	s.plain.once.Do(func() {
-		if s.KeyID() == "" {
-			return
+	for _, e := range entries {
+		p := path.Join(manifest.PublishedDir, e.Name())
+		if !manifest.IsPublishedPath(p) {
+			continue
 		}
 
-		s.plain.paths = map[string]bool{}
-		for _, f := range s.Manifest.FilesAndCopies() {
-			s.plain.paths[f.Path] = true
+		m, err := readManifestAt(w.join(p))
+		if err != nil {
+			return nil, err
 		}
-	})
-	return s.plain.paths
+		for _, d := range m.Databases {
+			if w.hasCompressed(d.File) {
+				databases = append(databases, d)
+			}
+		}
+	}
+	return databases, nil
+}
+
+// removeCompressed deletes the compressed copies of some databases and of their linked files.
+func (w *Writer) removeCompressed(isRemoved func(manifest.Database) bool) error {
+	databases, err := w.Compressed()
+	if err != nil {
+		return err
+	}
+
+	// An interrupted publication may have compressed the current databases.
+	databases = append(databases, w.Manifest().Databases...)
+	removed := manifest.Manifest{Databases: slices.DeleteFunc(databases, func(d manifest.Database) bool {
+		return !isRemoved(d)
+	})}
+
+	// A database's own copy goes last, so that the next attempt finds it if this one is killed.
+	for _, f := range slices.Backward(removed.FilesAndCopies()) {
+		err := os.Remove(w.join(f.CompressedPath()))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
 }

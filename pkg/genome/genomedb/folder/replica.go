@@ -158,6 +158,7 @@ func (w *Writer) commitReplica(text []byte, lacks []string) error {
 		return err
 	}
 	w.current, w.holdings = m, next
+	w.history = History{}
 
 	// The commit has taken effect. A leftover state only keeps files until the next one.
 	_ = w.writeReplica(next.states)

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"mirrornet/pkg/genome/genomedb/folder/nodelock"
 	"mirrornet/pkg/genome/genomedb/linkedfile"
@@ -96,8 +97,10 @@ type Snapshot struct {
 	holdings
 	Manifest *manifest.Manifest // must not be modified
 
-	lock  *os.File
-	plain plainFiles
+	lock             *os.File
+	isKept           bool // Manifest is the published release of a history
+	unpublishedSince time.Time
+	offer            offer
 }
 
 // Open reads the current manifest of a folder. The caller closes the Snapshot.

@@ -34,6 +34,7 @@ type Writer struct {
 	lock        *os.File
 	unlockNodes func()
 	current     *manifest.Manifest // nil if the folder has none
+	history     History
 }
 
 // Lock creates a folder if needed, and becomes its Writer. The caller closes the Writer.
@@ -97,9 +98,10 @@ func lockExclusively(path string, flags int) (*os.File, error) {
 	return f, nil
 }
 
-// readCurrent reads the manifest, if there is one.
+// readCurrent reads the manifest, if there is one, and the history.
 func (w *Writer) readCurrent() error {
 	w.current, w.holdings = nil, holdings{}
+	w.history = History{}
 
 	f, err := os.Open(w.join(manifest.Name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -116,6 +118,15 @@ func (w *Writer) readCurrent() error {
 	}
 
 	w.current, err = readManifest(f)
+	if err != nil || w.IsReplica() {
+		return err
+	}
+
+	stamp, err := ReadStamp(string(w.root))
+	if err != nil {
+		return err
+	}
+	w.history, err = w.readHistory(stamp)
 	return err
 }
 
@@ -211,23 +222,33 @@ func (w *Writer) initialize() error {
 // Commit makes m the current manifest, atomically and durably. It fails in a replica. It sets m.Serial to the
 // next serial, unless it is higher.
 func (w *Writer) Commit(m *manifest.Manifest) error {
+	if err := w.checkNext(m); err != nil {
+		return err
+	}
+
+	commit := func() error {
+		if err := w.noteChange(); err != nil {
+			return err
+		}
+		return w.commit(m)
+	}
+
+	// A load would use up the reserve, and give nothing back.
+	if w.addsDatabase(m) {
+		return commit()
+	}
+	return w.withReserve(commit)
+}
+
+// checkNext fails if m cannot become the current manifest.
+func (w *Writer) checkNext(m *manifest.Manifest) error {
 	if err := w.CheckOwn(); err != nil {
 		return err
 	}
 	if err := m.Check(); err != nil {
 		return fmt.Errorf("the new manifest of %s: %w", w.root, err)
 	}
-	if err := w.checkAdded(m); err != nil {
-		return err
-	}
-
-	err := w.commit(m)
-
-	// Only a removal gives back more than it takes of the reserve.
-	if IsFull(err) && !w.addsDatabase(m) {
-		err = w.commitFromReserve(m)
-	}
-	return err
+	return w.checkAdded(m)
 }
 
 func (w *Writer) commit(m *manifest.Manifest) error {

@@ -22,15 +22,15 @@ import (
 func Command() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "data",
-		Short: "List, verify and remove the databases of a data folder, or convert a single file",
+		Short: "List, verify, remove and roll back the data of a folder, or convert a single file",
 		Args:  cli.NoArgs,
 		Long: `Manage a data folder. "origin load" adds and replaces its databases.
 
 Every command is safe while an origin serves the folder, and the origin follows
-each change.`,
+each change. With --offer, it waits for "origin publish" before it serves a load.`,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(listCommand(), verifyCommand(), removeCommand(), convertCommand())
+	c.AddCommand(listCommand(), verifyCommand(), removeCommand(), historyCommand(), rollbackCommand(), convertCommand())
 	return c
 }
 
@@ -77,8 +77,8 @@ func removeCommand() *cobra.Command {
 	var kinds []string
 
 	c := &cobra.Command{
-		Use:   "remove NAME... --db DIR",
-		Short: "Remove species or databases from a data folder",
+		Use:   "remove (NAME... | SERIAL...) --db DIR",
+		Short: "Remove species, databases or kept releases from a data folder",
 		Args:  cli.Args(cobra.MinimumNArgs(1)),
 		Long: `Remove species or databases from a data folder, and delete their files.
 
@@ -86,10 +86,17 @@ NAME is a species or a database, as "origin data list" shows them. The work of
 its unfinished load is deleted too. If a name matches nothing, nothing changes.
 VCF files and downloads are never deleted.
 
+In a published folder, the databases also leave the publication and all kept
+releases, so no rollback brings them back. The origin stops serving and offering
+them at once. Replicas drop them when you run "origin publish".
+
+SERIAL is a previous or withdrawn release, as "origin data history" shows them.
+
 --db may also be a single genome file. It keeps its size.`,
 		Example: `  origin data remove mus_musculus --db data/
   origin data remove human --kinds variation,funcgen --db data/
-  origin data remove ensembl_compara_115 --db data/`,
+  origin data remove ensembl_compara_115 --db data/
+  origin data remove 1799200000 --db data/`,
 	}
 	flags.add(c)
 	c.Flags().StringSliceVar(&kinds, "kinds", nil, "remove only these kinds of database: variation, funcgen …")
@@ -101,6 +108,9 @@ VCF files and downloads are never deleted.
 		}
 
 		report, err := load.Remove(c.Context(), load.RemoveConfig{DB: flags.dir, Names: names, Kinds: kinds})
+		if errors.Is(err, load.ErrHalfRemoved) {
+			return err
+		}
 		if err != nil {
 			return fmt.Errorf("no database of %s was removed: %w", flags.dir, err)
 		}
@@ -118,6 +128,9 @@ func printRemoved(w io.Writer, output string, report load.RemoveReport) error {
 	}
 	for _, name := range report.Unfinished {
 		text += "removed the unfinished load of " + name + "\n"
+	}
+	for _, serial := range report.Releases {
+		text += fmt.Sprintf("removed the release %d\n", serial)
 	}
 
 	return display.Result(w, output, report, text)

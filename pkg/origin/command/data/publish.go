@@ -32,6 +32,9 @@ any web server, object store or disk can carry the folder to "origin pull".
 Run it again after each load, and after you have restored a backup. It compresses
 only new files. Until it has ended, replicas get the previous publication.
 
+"origin serve --offer" serves the publication, and not the later loads. The folder
+keeps the previous publication for "origin data rollback".
+
 The key file is a minisign secret key, and is made if it does not exist. The last
 line of the output is the public key that replicas need.`,
 		Example: `  origin publish --db data/ --key-file publish.key`,
@@ -40,6 +43,8 @@ line of the output is the public key that replicas need.`,
 	c.Flags().StringVar(&config.KeyFile, "key-file", "", "the secret key, outside the data folder (required)")
 	c.Flags().Int64Var(&config.Serial, "serial", 0,
 		"raise the serial to this `number`, above the replicas', if a clock is or was wrong (default: the Unix time)")
+	c.Flags().BoolVar(&config.NoHistory, "no-history", false,
+		"save disk space: keep no release for a rollback, and let the origin serve each later load at once")
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if config.KeyFile == "" {

@@ -45,7 +45,8 @@ func verifyCommand() *cobra.Command {
 		Args:  cli.NoArgs,
 		Long: `Read every file that the manifest lists, also VCF files that are read in place,
 and compare its size and SHA-256. The exit code is 1 if a file is missing or
-damaged. Nothing is changed. In a partial replica, only the pulled files count.`,
+damaged. Nothing is changed. In a partial replica, only the pulled files count.
+In a published folder, the databases of the kept releases count too.`,
 	}
 	flags.add(c)
 
@@ -56,8 +57,14 @@ damaged. Nothing is changed. In a partial replica, only the pulled files count.`
 		}
 		defer snapshot.Close()
 
+		history, err := snapshot.History()
+		if err != nil {
+			return err
+		}
+		checks := append(checksOf(snapshot), checksOfHistory(snapshot, history)...)
+
 		p := display.NewProgress(c.ErrOrStderr())
-		result, err := verifyFiles(c.Context(), checksOf(snapshot), p.Show)
+		result, err := verifyFiles(c.Context(), checks, p.Show)
 		p.End()
 		if err != nil {
 			return err
@@ -104,6 +111,35 @@ func checksOf(s *folder.Snapshot) (checks []fileCheck) {
 	if s.IsReplica() {
 		for i := range checks {
 			checks[i].remedy = "delete the file, and run origin pull again"
+		}
+	}
+	return checks
+}
+
+// checksOfHistory checks the files that only kept releases have. An origin may be serving those.
+func checksOfHistory(s *folder.Snapshot, history folder.History) (checks []fileCheck) {
+	checked := map[manifest.File]bool{}
+	for _, f := range s.Manifest.Files() {
+		checked[f] = true
+	}
+
+	for _, r := range history.Releases() {
+		remedy := fmt.Sprintf("restore the file from a backup, or remove the release %d", r.Serial)
+		if r == history.Published {
+			remedy = "restore the file from a backup, or publish the folder's loads"
+		}
+
+		for i, f := range r.Files() {
+			if checked[f] {
+				continue
+			}
+			checked[f] = true
+
+			check := fileCheck{size: f.Size, remedy: remedy, run: func(ctx context.Context) error { return s.Verify(ctx, f) }}
+			if i < len(r.Databases) { // the last file is the index
+				check.database = r.Databases[i].Name
+			}
+			checks = append(checks, check)
 		}
 	}
 	return checks

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"github.com/spf13/pflag"
 	"golang.org/x/sync/errgroup"
@@ -50,7 +51,8 @@ func (cfg *Flags) add(f *pflag.FlagSet) {
 	f.StringVar(&cfg.DB, "db", "", "data folder or genome file")
 	f.BoolVar(&cfg.sample, "sample", false, "serve a made-up genome, whose genes have real names and invented sequences")
 	cfg.follow.add(f)
-	f.BoolVar(&cfg.offer, "offer", false, "serve the published files of the --db folder below /data/, for origin pull")
+	f.BoolVar(&cfg.offer, "offer", false,
+		"serve the latest publication of the --db folder, and offer its files below /data/ for origin pull")
 	cfg.Server.Add(f)
 	cfg.Upstream.Add(f)
 	f.IntVar(&cfg.Upstream.Release, "release", 0,
@@ -170,6 +172,9 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 		func() float64 { return oneIf(s.puller != nil && s.puller.Status().Failing) })
 	s.Config.Metrics.Gauge("mirrornet_switch_failing", "1 while the origin fails to switch to its new data.", s.labels,
 		func() float64 { return oneIf(s.switches.failing()) })
+	s.Config.Metrics.Gauge("mirrornet_unpublished_seconds",
+		"How long the folder of --offer has had changes that await origin publish; 0 if it has none.", s.labels,
+		func() float64 { return s.unpublishedFor().Seconds() })
 
 	if cfg.HasLocal() || cfg.sample {
 		if err := s.OpenData(ctx, cfg); err != nil {
@@ -218,6 +223,9 @@ func (s *Source) OpenData(ctx context.Context, cfg Flags) error {
 	}
 	s.closers = append(s.closers, func() { genome.Close() })
 	config.Genome, config.Offer = genome.Current(), cfg.offer
+	if cfg.offer {
+		config.UnpublishedSince = genome.UnpublishedSince
+	}
 
 	config.VEPCache, err = cfg.VEP.Open(config.Genome, config.Logger)
 	if err != nil && cfg.onCache {
@@ -237,6 +245,19 @@ func (s *Source) OpenData(ctx context.Context, cfg Flags) error {
 	s.adopt(genome)
 	s.tasks = append(s.tasks, genome.Run)
 	return s.openFiles(ctx, cfg, genome)
+}
+
+// unpublishedFor returns the age of the first change that awaits a publication, or 0.
+func (s *Source) unpublishedFor() time.Duration {
+	if s.Config.UnpublishedSince == nil {
+		return 0
+	}
+
+	since := s.Config.UnpublishedSince()
+	if since.IsZero() {
+		return 0
+	}
+	return max(time.Since(since), 0)
 }
 
 // adopt makes the source follow the changes of a genome, once that runs.

@@ -228,5 +228,6 @@ func TestEachHostGetsItsMirror(t *testing.T) {
 	const old = `{host="old.test,older.test"} `
 	wantMetrics(t, metrics, `upstream_stored_answers{host=""} 1`, "upstream_retries_total"+old+"0",
 		"upstream_combined_total"+old+"0", "upstream_queue_full_total"+old+"0", "disk_failing"+old+"0",
-		"upstream_paused_until_seconds"+old+"0", "pull_failing"+old+"0", "switch_failing"+old+"0")
+		"upstream_paused_until_seconds"+old+"0", "pull_failing"+old+"0", "switch_failing"+old+"0",
+		"unpublished_seconds"+old+"0")
 }

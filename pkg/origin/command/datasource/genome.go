@@ -93,7 +93,7 @@ func (cfg Flags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome
 	}
 
 	c := genomedb.FollowConfig{
-		Config: genomedb.Config{SQLite: cfg.DB, DSN: cfg.Server.DSN, Release: release,
+		Config: genomedb.Config{SQLite: cfg.DB, Publication: cfg.offer, DSN: cfg.Server.DSN, Release: release,
 			Connections: cfg.Server.connections, Logger: logger}, Reload: g.reload,
 	}
 	defer func() {

@@ -31,6 +31,8 @@ func (f *diskFlags) check(stderr io.Writer, target string, disk load.Disk) error
 		advice += fmt.Sprintf("; in a data folder, --skip-transcript-variation saves about %s",
 			display.Bytes(disk.TranscriptVariation))
 	}
+	advice += load.SpareRoomAdvice(target)
+
 	return fmt.Errorf("not enough disk space for %s: about %s are needed and %s are free; %s. This is an estimate, and "+
 		"--skip-disk-check loads anyway", target, display.Bytes(disk.Needed), display.Bytes(disk.Free), advice)
 }

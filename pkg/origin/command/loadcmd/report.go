@@ -31,7 +31,15 @@ func NoteUnpublished(w io.Writer, db string) {
 	}
 	defer snapshot.Close()
 
-	if snapshot.KeyID() == "" {
+	history, err := snapshot.History()
+	switch {
+	case err != nil || snapshot.KeyID() != "":
+
+	case history.Published != nil && !history.Published.Has(snapshot.Manifest):
+		display.Notes(w, []string{db + " has unpublished loads: replicas, and an origin with --offer, serve them only " +
+			"after you run origin publish"})
+
+	default:
 		display.Notes(w, []string{"replicas get the changes of " + db + " only after you run origin publish again"})
 	}
 }

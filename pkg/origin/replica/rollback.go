@@ -1,0 +1,141 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"aead.dev/minisign"
+
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/protocol/manifest"
+	"mirrornet/pkg/protocol/published"
+)
+
+// RollbackConfig configures [Rollback].
+type RollbackConfig struct {
+	PublishConfig       // its key file must exist, and NoHistory has no effect
+	To            int64 // the serial of a kept release; 0 is the previous publication
+
+	// Done is called as soon as the rollback has taken effect. The compression follows.
+	Done func(RollbackReport)
+}
+
+// RollbackReport tells what [Rollback] did.
+type RollbackReport struct {
+	Serial    int64   `json:"serial"`    // of the new publication
+	Restored  int64   `json:"restored"`  // the serial that its data had before
+	Withdrawn []int64 `json:"withdrawn"` // the serials of the releases that it has left
+}
+
+// Rollback publishes a kept release again, under a higher serial. It signs first and compresses afterwards, because
+// replicas can fetch the plain files.
+func Rollback(ctx context.Context, c RollbackConfig) (err error) {
+	w, err := lockPublisher(c.PublishConfig)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, w.Close()) }()
+
+	before := w.History()
+	target, err := chooseRelease(before, w.Manifest(), c)
+	if err != nil {
+		return err
+	}
+
+	key, err := loadSigningKey(ctx, c.PublishConfig)
+	if err != nil {
+		return err
+	}
+
+	// Withdrawn loads have never passed the checks of a publication, and a linked file may have gone since.
+	m := target.Clone()
+	if i := slices.IndexFunc(m.Databases, func(d manifest.Database) bool { return len(d.Deferred) > 0 }); i >= 0 {
+		return fmt.Errorf("%d cannot be published, because its database %s lacks groups of tables", target.Serial,
+			m.Databases[i].Name)
+	}
+	if err := prepare(ctx, w, m, c.PublishConfig); err != nil {
+		return err
+	}
+
+	m.Serial = nextSerial(w, c.PublishConfig)
+	if err := w.RollBack(target, m, signer(key, m.Serial)); err != nil {
+		return err
+	}
+	c.Done(RollbackReport{Serial: m.Serial, Restored: target.Serial, Withdrawn: newlyWithdrawn(before, w.History())})
+
+	tidy(ctx, w, c.PublishConfig)
+	if _, err := compressAll(ctx, w, m, c.Progress); err != nil {
+		c.Note("the rollback is complete, but replicas fetch uncompressed files until you run origin publish: %v", err)
+	}
+	return nil
+}
+
+// chooseRelease returns the release to which a folder with the manifest current goes back.
+func chooseRelease(h folder.History, current *manifest.Manifest, c RollbackConfig) (*folder.Release, error) {
+	if h.Published == nil {
+		return nil, fmt.Errorf("%s keeps no history; that begins when origin publish runs without --no-history", c.Dir)
+	}
+
+	if c.To != 0 {
+		target := h.Find(c.To)
+		switch {
+		case target != nil:
+			return target, nil
+		case c.To == current.Serial:
+			return nil, fmt.Errorf("%d is the unpublished state of %s; origin publish publishes it", c.To, c.Dir)
+		}
+		return nil, fmt.Errorf("%s keeps no release with the serial %d; %s", c.Dir, c.To, advice.History(c.Dir))
+	}
+
+	hasLoads := !h.Published.Has(current)
+	switch {
+	case len(h.Previous) == 0 && hasLoads:
+		return nil, fmt.Errorf("%s keeps no previous publication; to take back its unpublished loads, name the serial %d",
+			c.Dir, h.Published.Serial)
+
+	case len(h.Previous) == 0:
+		return nil, fmt.Errorf("%s keeps no previous publication; %s", c.Dir, advice.History(c.Dir))
+
+	// An interrupted rollback has left the previous data in the folder, and the same command completes it.
+	case h.Previous[0].Has(current):
+
+	// The operator may mean only to take back the loads, and would then give all clients older data by surprise.
+	case hasLoads:
+		return nil, fmt.Errorf("%s has unpublished loads, so name a serial: %d takes back only those loads, and %d also "+
+			"returns to the previous publication", c.Dir, h.Published.Serial, h.Previous[0].Serial)
+	}
+	return h.Previous[0], nil
+}
+
+// loadSigningKey reads the key of the folder's publication. Replicas would refuse a rollback under any other.
+func loadSigningKey(ctx context.Context, c PublishConfig) (minisign.PrivateKey, error) {
+	key, err := readKey(c.KeyFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return key, fmt.Errorf("there is no file %s; give --key-file the key of origin publish", c.KeyFile)
+	}
+	if err != nil {
+		return key, err
+	}
+
+	if id, ok := signingKeyID(ctx, c.Dir); ok && id != key.ID() {
+		return key, fmt.Errorf("%s was published with the key %s, and %s holds the key %s; replicas would refuse that",
+			c.Dir, published.KeyID(id), c.KeyFile, published.KeyID(key.ID()))
+	}
+	return key, nil
+}
+
+// newlyWithdrawn returns the serials that only the later of two histories lists as withdrawn.
+func newlyWithdrawn(before, after folder.History) []int64 {
+	serials := []int64{}
+	for _, r := range after.Withdrawn {
+		wasWithdrawn := slices.ContainsFunc(before.Withdrawn, func(old *folder.Release) bool { return old.Serial == r.Serial })
+		if !wasWithdrawn {
+			serials = append(serials, r.Serial)
+		}
+	}
+	return serials
+}
