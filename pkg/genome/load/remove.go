@@ -201,9 +201,15 @@ func (c *change) remove(ctx context.Context, selected RemoveReport) error {
 		return slices.Contains(selected.Databases, d.Name)
 	})
 
+	hasHistory := c.writer.History().Published != nil
 	err := c.commit(ctx, func(string) {})
-	if err != nil && c.writer.History().Published != nil {
+	switch {
+	case !hasHistory:
+		return err
+	case err != nil:
 		return fmt.Errorf("%w: %w", ErrHalfRemoved, err)
 	}
-	return err
+
+	c.note("the removal also applies to the publication and all kept releases, so no rollback undoes it")
+	return nil
 }
