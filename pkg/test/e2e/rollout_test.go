@@ -2,73 +2,167 @@ package e2e
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 )
 
-// checkRollout stages, publishes and takes back a release with the blocks of docs/replicas.md. Europe has the leading
-// origin and a replica, and Asia only a copy that is pulled by hand.
-func (f folder) checkRollout(page string) {
-	var steps []string
-	for _, b := range blocks("docs/replicas.md", page) {
+// The ports of a rollout.
+const (
+	leadingPort, trialPort = 8000, 8001
+
+	europePort, asiaPort, africaPort = 8080, 8082, 8084
+
+	europeReplicaPort, asiaReplicaPort, africaReplicaPort = 8002, 8003, 8004
+)
+
+// A rolloutPage runs the blocks of docs/replicas.md.
+type rolloutPage struct {
+	folder
+	all     []block
+	waiting []int // the blocks that have not run yet
+}
+
+// checkRollout follows docs/replicas.md. Europe has the leading origin and a replica, and Asia only a copy that is
+// pulled by hand.
+func (f folder) checkRollout(text string) {
+	p := &rolloutPage{folder: f, all: blocks("docs/replicas.md", text)}
+	for i, b := range p.all {
 		if b.language == "sh rollout" {
-			steps = append(steps, b.text)
+			p.waiting = append(p.waiting, i)
 		}
 	}
-	if len(steps) != 4 {
-		f.Fatalf("docs/replicas.md has %d blocks for a rollout, and the test runs 4", len(steps))
-	}
-	setUp, stage, publish, takeBack := steps[0], steps[1], steps[2], steps[3]
 
 	const (
-		leading, trial, replica, europe, asia = 8000, 8001, 8002, 8080, 8082
-
 		pullToAsia = "origin pull http://127.0.0.1:8000/data/ --db copy/ --public-key publish.pub"
 		difference = "release 1 in asia; release 2 in europe"
 	)
 
-	f.putGene("oldA")
-	f.run("origin load --annotation genes.gtf --fasta genome.fa --species my_species --assembly v1 --release 1 --db data/")
-	leader := f.runUpToServer(setUp)
-	f.expectGene("oldA", leading)
+	f.loadFirstRelease()
+	p.follow("published.txt")
+	leader := p.follow("--offer")
+	f.expectGene("oldA", leadingPort)
 
-	f.run(pullToAsia)
+	p.follow("--db copy/ --public-key")
+	p.follow("--follow")
+	p.follow("--db part/")
+	p.follow("data verify")
+
 	f.serve("origin serve --listen 127.0.0.1:8003 --db copy/")
-	f.serve("origin serve --listen 127.0.0.1:8002 --db replica/ --follow http://127.0.0.1:8000/data/ " +
-		"--public-key publish.pub --follow-interval 1s")
-	f.startTwoRegions()
-	f.expectGene("oldA", replica, europe, asia)
+	f.startEurope()
+	f.joinRegion("asia", "SG", asiaPort, "http://127.0.0.1:8003")
+	f.expectGene("oldA", europeReplicaPort, europePort, asiaPort)
 
 	f.putGene("newA")
-	second := f.runUpToServer(stage)
-	f.expectGene("newA", trial)
-	f.expectGene("oldA", leading, replica, europe)
-	second.interrupt()
+	trial := p.follow("--release 2")
+	p.follow("origin data history")
+	f.expectGene("newA", trialPort)
+	f.expectGene("oldA", leadingPort, europeReplicaPort, europePort)
+	trial.interrupt()
 
-	f.run(publish)
-	f.expectGene("newA", leading, replica, europe)
+	p.follow("origin data history")
+	f.expectGene("newA", leadingPort, europeReplicaPort, europePort)
 	f.expect("edge regions", difference)
 	f.expect("edge check --live || true", difference)
 
 	f.run(pullToAsia)
-	f.expectGene("newA", asia)
+	f.expectGene("newA", asiaPort)
 	f.expect("edge regions >out && ! grep 'different data' out", "")
 
-	// A serial counts seconds, and this test is quicker than an operator.
-	f.expect(`test "$(date +%s)" -gt "$(sed -n 's/^"serial":\([0-9]*\).*/\1/p' data/manifest.json)"`, "")
-	f.run(takeBack)
-	f.expectGene("oldA", leading, replica, europe)
+	p.follow("rollback --db")
+	f.expectGene("oldA", leadingPort, europeReplicaPort, europePort)
+
+	f.loadGene("lateA", 3)
+	p.followWithSerial("origin data rollback", "published")
+	p.followWithSerial("origin data remove", "withdrawn")
+	p.follow("remove other_species")
+	f.expect("origin data list --db replica/ >out && ! grep other_species out", "")
 	f.run("origin data verify --db data/")
 
 	leader.interrupt()
 	f.expect("curl -sf http://127.0.0.1:8080/lookup/id/t1?content-type=application/json", "t1")
-	f.expectGene("oldA", europe)
+	f.expectGene("oldA", europePort)
+
+	for _, i := range p.waiting {
+		f.Errorf("this block of docs/replicas.md did not run: %s", p.all[i].text)
+	}
 }
+
+var (
+	serialInText = regexp.MustCompile(`\b\d{10}\b`)
+
+	// varyingOutput matches serials, sizes and public keys.
+	varyingOutput = regexp.MustCompile(`\b\d{10}\b|[\d.]+ [kM]?B\b *|\bRW\S+`)
+)
+
+// follow runs the first waiting block that has the given words. It returns the server that the block starts, or nil.
+func (p *rolloutPage) follow(words string) *terminal {
+	p.Helper()
+	return p.runBlockAt(p.take(words), strings.Clone)
+}
+
+// followWithSerial is like follow, but replaces the block's serial by that of a release in a state.
+func (p *rolloutPage) followWithSerial(words, state string) {
+	p.Helper()
+	serial := fmt.Sprintf(`$(origin data history --db data/ | awk '$2 == "%s" { print $1; exit }')`, state)
+	p.runBlockAt(p.take(words), func(script string) string { return serialInText.ReplaceAllLiteralString(script, serial) })
+}
+
+func (p *rolloutPage) take(words string) (index int) {
+	p.Helper()
+
+	at := slices.IndexFunc(p.waiting, func(i int) bool { return strings.Contains(p.all[i].text, words) })
+	if at < 0 {
+		p.Fatalf("docs/replicas.md has no further block with %q", words)
+	}
+
+	index = p.waiting[at]
+	p.waiting = slices.Delete(p.waiting, at, at+1)
+	return index
+}
+
+func (p *rolloutPage) runBlockAt(i int, adapt func(script string) string) *terminal {
+	p.Helper()
+	script := adapt(p.all[i].text)
+
+	if script, startsServer := strings.CutSuffix(script, " &\n"); startsServer {
+		last := strings.LastIndex(script, "\n") + 1
+		p.run(script[:last])
+		return p.serve(script[last:])
+	}
+
+	out, err := p.command(script).CombinedOutput()
+	if err == nil {
+		steady := func(text string) string { return varyingOutput.ReplaceAllString(text, "N") }
+		err = hasLines(steady(string(out)), steady(expectedOutput(p.all, i)))
+	}
+	if err != nil {
+		p.Fatalf("%s: %v\n%s", script, err, out)
+	}
+	return nil
+}
+
+// genomeLength is that of the genome of putGene. Its gene covers the first 30 bases.
+const genomeLength = 3030
 
 // putGene writes a genome with one gene.
 func (f folder) putGene(name string) {
-	f.run(`printf '>chr1\nATGGCTAAACGTGAGACTGTTGGTTGGTAA\n' >genome.fa
+	f.run(`printf '>chr1\nATGGCTAAACGTGAGACTGTTGGTTGGTAA%03000d\n' 0 | tr 0 A >genome.fa
 		printf 'chr1\tx\t%s\t1\t30\t.\t+\t0\tgene_id "g1"; transcript_id "t1"; gene_name "'$1'";\n' exon CDS >genes.gtf`,
 		name)
+}
+
+const loadGenome = "origin load --annotation genes.gtf --fasta genome.fa --assembly v1 --db data/ "
+
+func (f folder) loadGene(name string, release int) {
+	f.putGene(name)
+	f.run(fmt.Sprint(loadGenome, "--species my_species --release ", release))
+}
+
+func (f folder) loadFirstRelease() {
+	f.putGene("otherA")
+	f.run(`sed -i 's/"g1"/"g9"/; s/"t1"/"t9"/' genes.gtf; ` + loadGenome + "--species other_species --release 1")
+	f.loadGene("oldA", 1)
 }
 
 func (f folder) expectGene(name string, ports ...int) {
@@ -78,24 +172,20 @@ func (f folder) expectGene(name string, ports ...int) {
 	}
 }
 
-// runUpToServer runs a block whose last line starts a server.
-func (f folder) runUpToServer(block string) *terminal {
-	block = strings.TrimSuffix(block, " &\n")
-	last := strings.LastIndex(block, "\n")
-
-	f.run(block[:last])
-	return f.serve(block[last+1:])
-}
-
-func (f folder) startTwoRegions() {
+// startEurope starts the first node, which has the leading origin and a replica.
+func (f folder) startEurope() {
 	f.run(`edge init --dir . --origins http://127.0.0.1:8000,http://127.0.0.1:8002 --node europe-1 --region europe \
 		--country GB --url http://europe.localhost:8080 --gossip-listen 127.0.0.1:7946 --cache-memcached none`)
 	f.serve("edge serve")
 	f.expect("curl -sf http://127.0.0.1:9080/readyz", "ok")
+}
 
-	f.run(`edge invite --region asia | grep -o 'mnjoin[^ ]*' >token
-		edge join --token-file token --dir asia --node asia-1 --url http://asia.localhost:8082 --country SG \
-			--origins http://127.0.0.1:8003 --listen-http :8082 --admin-listen 127.0.0.1:9082 \
-			--gossip-listen 127.0.0.1:7948 --cache-memcached none`)
-	f.serve("edge serve --config asia/edge.yaml")
+// joinRegion starts a further region. Its other ports follow from that of its clients.
+func (f folder) joinRegion(name, country string, port int, origins string) {
+	offset := port - europePort
+	f.run(fmt.Sprintf(`edge invite --region %[1]s | grep -o 'mnjoin[^ ]*' >token
+		edge join --token-file token --dir %[1]s --node %[1]s-1 --url http://%[1]s.localhost:%[2]d --country %[3]s \
+			--origins %[4]s --listen-http :%[2]d --admin-listen 127.0.0.1:%[5]d \
+			--gossip-listen 127.0.0.1:%[6]d --cache-memcached none`, name, port, country, origins, 9080+offset, 7946+offset))
+	f.serve("edge serve --config " + name + "/edge.yaml")
 }
