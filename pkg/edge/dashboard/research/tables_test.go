@@ -1,7 +1,10 @@
 package research
 
 import (
+	"bytes"
+	"encoding/csv"
 	"encoding/json"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -22,13 +25,17 @@ func runTablesScript[T any](t *testing.T, expression string, input []string) (re
 		t.Fatal(err)
 	}
 
-	script := `import {likelyIDs, readIDs, rowsOf, sumUp} from '../assets/tables/ids.js';
-		import {appendedFile} from '../assets/tables/save.js';
-		import {Guard} from '../assets/files/spreadsheet.js';
+	script := `import {json} from 'node:stream/consumers';
+		import {readIDs, savedText} from '../testdata/ids.mjs';
+		import {readFile} from '../assets/files/file.js';
+		import {rowGroups} from '../assets/files/rows.js';
+		import {rowsOf, sumUp} from '../assets/tables/response.js';
 		import {headingLines} from '../assets/shared/heading.js';
-		const input = JSON.parse(process.argv[1]);
+		const input = await json(process.stdin);
 		console.log(JSON.stringify(await (` + expression + `)));`
-	out, err := nodetest.Command(t, "..", "--input-type=module", "-e", script, string(encoded)).CombinedOutput()
+	node := nodetest.Command(t, "..", "--input-type=module", "-e", script)
+	node.Stdin = bytes.NewReader(encoded)
+	out, err := node.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -39,7 +46,19 @@ func runTablesScript[T any](t *testing.T, expression string, input []string) (re
 	return result
 }
 
-// The page reads a text as edges and origins do.
+// savedRows parses a table that the page has saved as TSV.
+func savedRows(t *testing.T, text string) [][]string {
+	t.Helper()
+	reader := csv.NewReader(strings.NewReader(text))
+	reader.Comma = '\t'
+	rows, err := reader.ReadAll()
+	if err != nil {
+		t.Fatalf("%q: %v", text, err)
+	}
+	return rows
+}
+
+// The page takes the same IDs from a text as the server does, or asks.
 func TestPastedIDs(t *testing.T) {
 	file, err := os.ReadFile("../../../protocol/idlist/testdata/cases.json")
 	if err != nil {
@@ -53,50 +72,86 @@ func TestPastedIDs(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	type reading struct {
-		IDs           []string
-		Note, Problem string
+	// The server cannot ask, and so has rules of its own for these.
+	onlyThePageAsks := []string{
+		"quotation across comments", "quotation across comments, as wide as the table", "wrapped list with quotes",
 	}
-	readings := runTablesScript[[]reading](t, `JSON.parse(input[0]).map(({text, column}) => {
-		const r = readIDs(text, column);
-		const note = {column: r.column, title: r.title, 'empty-cells': r.empty,
-			'skipped-lines': r.captions + r.comments, 'comment-lines': r.comments};
-		const members = Object.entries(note).filter(([, v]) => v).map(([name, v]) => name + '=' + JSON.stringify(v));
-		return {ids: [...r.headings, ...r.ids], note: members.join(', '), problem: r.problem};
+
+	type reading struct {
+		IDs, Headings []string
+		Column        int
+		Asks          bool
+	}
+	readings := runTablesScript[[]reading](t, `JSON.parse(input[0]).map(({text, column: wanted}) => {
+		const {ids, column, problem, doubt, table} = readIDs(text, wanted);
+		const headings = column ? [...table.above.map(({cells}) => cells[0]), table.titles[column - 1]] : [];
+		return {ids, column, headings, asks: Boolean(problem || doubt)};
 	})`, []string{string(file)})
 
 	for i, c := range cases {
 		got := readings[i]
-
-		isRight := got.Problem == "" && slices.Equal(got.IDs, c.IDs) && got.Note == c.Note
-		if c.Refused != "" {
-			isRight = strings.Contains(got.Problem, c.Refused)
+		if wantsQuestion := c.Refused != "" || slices.Contains(onlyThePageAsks, c.Name); got.Asks || wantsQuestion {
+			if got.Asks != wantsQuestion || len(got.IDs) > 0 {
+				t.Errorf("%s: got %+v; want a question: %t", c.Name, got, wantsQuestion)
+			}
+			continue
 		}
-		if !isRight {
-			t.Errorf("%s: got %q, want %q", c.Name, got, reading{c.IDs, c.Note, c.Refused})
+
+		// The server keeps the usual captions and titles, to mark them in its response.
+		want := c.IDs
+		for len(want) > 0 && slices.Contains(got.Headings, want[0]) {
+			want = want[1:]
+		}
+
+		var column int
+		fmt.Sscanf(c.Note, "column=%d", &column) // a list has none
+		if !slices.Equal(got.IDs, want) || got.Column != column {
+			t.Errorf("%s: got %+v, want %q of column %d", c.Name, got, want, column)
 		}
 	}
 }
 
-// The page splits items itself to count them, and for an origin that does not.
-func TestLikelyIDs(t *testing.T) {
-	tests := []struct{ item, want string }{
-		{"BRAF, TP53;673\tHGNC:5,673", "BRAF TP53 673 HGNC:5 673"},
-		{"'BRAF', 'TP53',", "BRAF TP53"},
-		{"“HLA\u2011A” ENSG00000157764.14", "HLA-A ENSG00000157764.14"},
-		{"'SEPT2 IMP2' ARG5,6 tA(UGC)A", "SEPT2 IMP2' ARG5,6 tA(UGC)A"},
-		{"CYCB1;2,FLC", "CYCB1;2 FLC"},
-	}
-	var items []string
-	for _, test := range tests {
-		items = append(items, test.item)
-	}
-
-	got := runTablesScript[[][]string](t, `input.map(likelyIDs)`, items)
-	for i, test := range tests {
-		if !slices.Equal(got[i], strings.Fields(test.want)) {
-			t.Errorf("%q gives %q, want %q", test.item, got[i], test.want)
+// What the page counts as the first ID is the first row of the saved table.
+func TestFirstRow(t *testing.T) {
+	for text, want := range map[string]string{
+		"NOPE1\tn.d.\nACT1\t0.5\nHO\t0.2\n":            "NOPE1",
+		"ACT1,failed\nCDC28,0.5\nHO,0.2\n":             "ACT1",
+		"Actb,Undetermined\nGapdh,21.5\nBraf,30.2\n":   "Actb",
+		"Gen;Wert;Notiz\nCDC28;-1,5;x\nACT1;0,007;y\n": "CDC28",
+		"Gen;Wert\nActb;-1,5\nGapdh;0,007\n":           "Actb",
+		"#gene\tlfc\nACT1\t1.5\n":                      "ACT1",
+		"# gene lfc\nACT1 1.5\nHO 2.5\n":               "ACT1",
+	} {
+		got := runTablesScript[[]string](t,
+			`Promise.all([readIDs(input[0]).ids[0], savedText(readIDs(input[0]))])`, []string{text})
+		if saved := savedRows(t, got[1]); got[0] != want || saved[1][0] != want {
+			t.Errorf("%q: the first ID is %q and the file is %q, want %q in both", text, got[0], saved, want)
 		}
+	}
+}
+
+// A cell gets the rows that the server has numbered for it, however the server has split the cell.
+func TestCellsWithSeveralIDs(t *testing.T) {
+	const table = "Gene names\tlfc\nACT1;NOPE1\t1.5\nARG5,6;ACT1\t2.5\n\t0.5\nCDC28;YBR160W\t0.3\nNO1;NO2\t0.1\n"
+	const response = `[[1, "ACT1", "symbol", "YFL039C"], [1, "NOPE1", "not_found", null],
+		[2, "ARG5,6", "symbol", "YER069W"], [2, "ACT1", "symbol", "YFL039C"],
+		[3, "CDC28", "symbol", "YBR160W"], [3, "YBR160W", "stable_id", "YBR160W"],
+		[4, "NO1", "not_found", null], [4, "NO2", "not_found", null]]`
+
+	saved := runTablesScript[string](t, `savedText(readIDs(input[0]),
+		JSON.parse(input[1]).map(([item, input, match, gene_id]) => ({input, match, item, gene_id})))`,
+		[]string{table, response})
+
+	want := [][]string{
+		{"Gene names", "lfc", "ensembl_input", "ensembl_match", "ensembl_gene_id"},
+		{"ACT1;NOPE1", "1.5", "ACT1", "partly_found", "YFL039C"},
+		{"ARG5,6;ACT1", "2.5", "ARG5,6|ACT1", "several", "YER069W|YFL039C"},
+		{"", "0.5", "", "", ""},
+		{"CDC28;YBR160W", "0.3", "CDC28", "symbol", "YBR160W"},
+		{"NO1;NO2", "0.1", "", "not_found", ""},
+	}
+	if diff := cmp.Diff(want, savedRows(t, saved)); diff != "" {
+		t.Error(diff)
 	}
 }
 
@@ -170,12 +225,11 @@ func TestSavedCellsStayBelowTheirTitles(t *testing.T) {
 
 	type reading struct {
 		Proposed string // the title of the proposed column
-		Saved    [][]string
+		Saved    string
 	}
 	readings := runTablesScript[[]reading](t, `Promise.all(input.map(async (text) => {
-		const file = await appendedFile(readIDs(text, '2'), [{input: 'x'}], {format: 'tsv', guard: new Guard(true)});
-		const saved = (await file.text()).split('\n').map((line) => line.split('\t'));
-		return {proposed: readIDs(text).title, saved};
+		const reading = readIDs(text);
+		return {proposed: reading.table.titles[reading.column - 1], saved: await savedText(reading)};
 	}))`, texts)
 
 	for i, table := range tables {
@@ -183,7 +237,7 @@ func TestSavedCellsStayBelowTheirTitles(t *testing.T) {
 		if want := table.Titles[table.Gene]; got.Proposed != want {
 			t.Errorf("%q: the page proposes the column %q, want %q", table.Text, got.Proposed, want)
 		}
-		if err := table.CheckSaved(got.Saved); err != nil {
+		if err := table.CheckSaved(savedRows(t, got.Saved)); err != nil {
 			t.Error(err)
 		}
 	}

@@ -20,6 +20,11 @@ func TestOwnFiles(t *testing.T) {
 	t.Run("remarks beside variants", func(t *testing.T) { testRemarksBesideVariants(annotate(t)) })
 	t.Run("sheets without a choice", func(t *testing.T) { testSheetsWithoutChoice(annotate(t)) })
 	t.Run("confirmation", func(t *testing.T) { testConfirmation(openTables(t, c)) })
+	t.Run("stray quotes", func(t *testing.T) { testStrayQuotesInIDs(openTables(t, c)) })
+	t.Run("second table", func(t *testing.T) { testSecondTableOfIDs(openTables(t, c)) })
+	t.Run("layout", func(t *testing.T) { testLayoutOfIDs(openTables(t, c)) })
+	t.Run("several IDs", func(t *testing.T) { testSeveralIDsInCells(openTables(t, c)) })
+	t.Run("places", func(t *testing.T) { testPlacesInFilter(openTables(t, c)) })
 	t.Run("other case", func(t *testing.T) { testOtherCase(openTables(t, c)) })
 	t.Run("dates", func(t *testing.T) { testGenesAsDates(annotate(t), openTables(t, c)) })
 	t.Run("annotate workbooks", func(t *testing.T) { testAnnotateWorkbooks(annotate(t)) })
@@ -123,7 +128,7 @@ func testConfirmation(p annotatePage) {
 		p.checkNothingWasSent()
 	}
 
-	p.upload("choice.csv", []byte("Patient,Gene\nSECRET,BRAF\nSECRETS,BRCA2\n"))
+	p.upload("choice.csv", []byte("ID,Gene\n48213,BRAF\n51877,BRCA2\n"))
 	p.shows("#answer", "Which column")
 	p.until("the page shows no error", `![...document.querySelectorAll('.problem')].some((e) => e.checkVisibility())`)
 	p.review("tables-question")
@@ -132,7 +137,9 @@ func testConfirmation(p annotatePage) {
 	p.checkNothingWasSent()
 	p.keys(kb.Tab + kb.Enter)
 	p.shows("#answer", "Found 2 of 2")
-	p.checkNoMarkerWasSent()
+	if sent := p.bodies(); strings.Contains(sent, "48213") {
+		p.Errorf("the page sent %q, want only genes", sent)
+	}
 
 	for _, list := range []string{
 		"Gene\nBRAF\nBRCA2\n", "BRAF, BRCA2", "BRAF BRCA2", "BRAF,\nBRCA2,\n", "['BRAF',\n'BRCA2']",

@@ -20,7 +20,10 @@ const chunkBytes = 1 << 16;
 export class TooLarge extends Error {}
 
 /** NotUnicode means that the visitor must name the encoding of a file. Its sample has the bytes that failed. */
-export class NotUnicode extends Error {}
+export class NotUnicode extends Error {
+  /** @type {Uint8Array} */
+  sample;
+}
 
 /** stemOf returns a file's name without its extensions. An output's name adds more than that, so the two differ. */
 export const stemOf = (fileName) => fileName.replace(/(?:\.(?:vcf|txt|tsv|csv|xls[xm]))?(?:\.b?gz)?$/i, '');

@@ -69,7 +69,7 @@ function isBetter(table, other) {
 /** @type {(sample: Sample, vocabulary: Vocabulary, chosen: Layout) => Table} */
 function proposeTable(sample, vocabulary, chosen) {
   const all = firstRows(sample, chosen);
-  const layout = {...chosen, width: usualWidth(all)};
+  const layout = {...chosen, width: usualWidth(all, chosen.separator) || (all.at(-1)?.cells.length ?? 1)};
   const rows = all.filter((row) => !isRemark(row, layout));
   const judge = new Judge(vocabulary, layout.separator);
 
@@ -81,14 +81,19 @@ function proposeTable(sample, vocabulary, chosen) {
 
   // Notes beside most rows do not widen the table.
   const titled = header ? judge.cellsOf(header).length + Number(layout.hasRowNames) : 0;
-  layout.width = Math.min(usualWidth(below) || layout.width, titled > 1 ? titled : Infinity);
+  if (titled > 1) layout.width = titled;
+  layout.leastWidth = Math.min(usualWidth(below, layout.separator) || Infinity, layout.width);
   return tableOf(sample, layout, all);
 }
 
-// usualWidth returns the number of cells that most rows have. Of two such numbers, the greater wins.
-function usualWidth(rows) {
-  const plain = rows.filter((row) => !isMarked(row));
-  const groups = Map.groupBy(plain.length > 0 ? plain : rows, ({cells}) => cells.length);
+// mayBeJoined reports whether a row's width depends on quotes, which may be stray ones.
+const mayBeJoined = ({cells, isQuoted}, separator) =>
+  isQuoted && cells.some((cell) => cell.includes('\n') || cell.includes(separator));
+
+// usualWidth returns the number of cells that most plain rows have, or 0. The greater wins a tie.
+function usualWidth(rows, separator) {
+  const plain = rows.filter((row) => isDivided(row) && !isMarked(row) && !mayBeJoined(row, separator));
+  const groups = Map.groupBy(plain, ({cells}) => cells.length);
   const [[width] = [0]] = [...groups].sort(([a, ofA], [b, ofB]) => ofB.length - ofA.length || b - a);
   return width;
 }
@@ -124,10 +129,14 @@ class Judge {
     }
     if (header || rows.length === 0) return header;
 
-    // Between spaces, the mark of a comment is one cell too many: # chr pos / 7 100
+    // A comment may have the titles: # chr pos / 7 100
     const comment = all[all.indexOf(rows[0]) - 1];
-    const fits = comment && isDivided(rows[0]) && this.cellsOf(comment).length === rows[0].cells.length;
-    return fits && areMost(this.cellsOf(comment), this.vocabulary.isTitle) ? comment : undefined;
+    if (!comment || !isDivided(rows[0])) return undefined;
+
+    const titles = this.cellsOf(comment);
+    const fits = [titles.length, comment.cells.length].includes(rows[0].cells.length);
+    const isUsual = (cell) => this.vocabulary.isTitle(cell) || isNumberTitle(cell);
+    return fits && areMost(titles, isUsual) ? comment : undefined;
   }
 
   /** @type {(row: Row, next: Row, followsTitles: boolean) => boolean} */
@@ -167,8 +176,9 @@ class Judge {
     const columns = titles.map((_, column) => valuesOf(below, column));
 
     // R quotes its titles, or numbers its rows: x / 1 BRAF
-    const isNumbered = cells.length === 1 ? numbersIn(columns[0]) === 'integer' : countsUp(columns[0]);
-    if (hasRowNames && (row.isQuoted || isNumbered)) return true;
+    const isVector = cells.length === 1 && widthOf(below[0]) <= 2 && numbersIn(columns[0]) === 'integer';
+    const isNumbered = cells.length > 1 && countsUp(columns[0]);
+    if (hasRowNames && (row.isQuoted || isVector || isNumbered)) return true;
 
     // Another single cell may be a caption, or the first value.
     if (cells.length === 1) return isTitle(cells[0]);
@@ -198,7 +208,7 @@ class Judge {
 
       // A name above one integer is no title, because a list may mix the two: BRAF / 7157
       const mayBeList = values.length === 1 && isInteger(values[0]) && !isWords(title);
-      return isWord(title) && Boolean(numbersIn(values)) && !mayBeList;
+      return isWord(title) && isNumber(values[0] ?? '') && Boolean(numbersIn(values)) && !mayBeList;
     });
   }
 
@@ -211,9 +221,6 @@ class Judge {
     const titles = this.cellsOf(header);
     const first = Math.max(0, titles.findIndex(Boolean));
 
-    // The names have their empty title already: ,gene / 1,BRAF
-    if (first > 0 && valuesOf(below, first - 1).length > 0) return false;
-
     const isFootnote = (row) => widthOf(row) === first + 1 && /^\W| /.test(cellOf(row, first));
     const rows = below.filter((row) => !isFootnote(row));
 
@@ -222,12 +229,19 @@ class Judge {
     const isLonger = (row) => (isPadded ? cellOf(row, titles.length) !== '' : row.cells.length > titles.length);
     if (!areMost(rows, isLonger)) return false;
 
+    // The longer rows belong to a second table, or stray quotes have joined them.
+    const isJoined = !header.startsQuoted && rows[0].isQuoted && rows[0].cells.some((cell) => cell.includes('\n'));
+    if (rows[0].cells.length <= titles.length || isJoined) return false;
+
     // Unless it is told not to, R quotes its titles and the name of each row: "hit","note" / "1","A",
     if (header.startsQuoted && rows[0].startsQuoted && !isPadded && rows.every(isLonger)) return true;
 
     // Usual titles show which values are theirs: Rank,Gene / 1,BRAF,check stays, and gene,lfc / 1,BRAF,1.5 moves.
     const [inPlace, moved] = [0, 1].map((shift) => this.misfits(titles, rows, shift));
     if (inPlace !== moved) return moved < inPlace;
+
+    // The names have their empty title already: ,gene / 1,BRAF
+    if (first > 0 && valuesOf(below, first - 1).length > 0) return false;
 
     // R's table has passed through a spreadsheet if the rows are numbered, and end in no notes: hit,call, / 1,A,UP
     const last = valuesOf(rows, titles.length);
@@ -237,7 +251,7 @@ class Judge {
     if (numbersIn(last)) return true;
 
     // R gives each row a name, but people write notes beside only some: hit,call / A,up,new / B,up,
-    return rows.every(isLonger) && (2 * last.length > rows.length || !last.every(isWords));
+    return rows.every(isLonger) && (areMost(rows, (row) => cellOf(row, titles.length)) || !last.every(isWords));
   }
 
   // misfits counts the titles that contradict their values, if each moves to the right by some columns.

@@ -19,7 +19,8 @@ import {lineGroups, pacer, sheetCells} from './file.js';
  * @property {number} [titleRow] the number of the row of titles, or 0
  * @property {boolean} [hasRowNames] the first column has no title, as R writes a table
  * @property {boolean} [quotesAreText] undefined until the visitor has said it
- * @property {number} [width] the cells of a usual row
+ * @property {number} [width] the cells of the titles, or else of a usual row
+ * @property {number} [leastWidth] the cells of a usual row, if that lacks its last ones
  */
 
 /** @import {Sample, Source} from './file.js' */
@@ -167,26 +168,29 @@ function rowCutter({separator, quotesAreText}) {
  * Such a text is valid RFC 4180, but the cells between the quotes would be lost, or be sent as part of another.
  * @type {(row: Row, layout: Layout) => boolean}
  */
-export function mayJoinCells({cells, isQuoted}, {separator, quotesAreText, width}) {
+export function mayJoinCells({number, cells, isQuoted}, layout) {
+  const {separator, quotesAreText, titleRow, width, leastWidth = width} = layout;
   if (!isQuoted || quotesAreText !== undefined) return false;
 
-  // Within one line, the row has lost just the cells that the quotes enclose.
+  // Within one line, the row lacks just the cells that the quotes enclose. In a sentence, a space follows a comma.
   const tall = cells.filter((cell) => cell.includes('\n'));
   if (tall.length === 0) {
-    return cells.length > 1 && cells.length < width && split(cells.join(separator), separator).length === width;
+    if (cells.length >= width || number <= titleRow) return false;
+    const parts = split(cells.map((cell) => cell.replace(/[,;] /g, ' ')).join(separator), separator);
+    return parts.length === width && (separator !== ' ' || cells.length > 1);
   }
 
   // One column may be a table whose separators are all between the quotes.
   if (!separator) return /[\t;,|]/.test(tall[0]);
-  if (!tall.some((cell) => cell.includes(separator))) return false;
 
-  // Nobody types a tab into a cell.
-  if (separator === '\t') return true;
+  // Nobody types tabs into a note.
+  if (separator === '\t' && tall.some((cell) => cell.includes('\t'))) return true;
 
+  // Otherwise two of its lines would each pass for a row. In a short table, only their equal width shows it.
   const lines = cells.join(separator).split(/\n+/);
   const widths = lines.map((line) => split(line, separator).length);
-  const areAlike = widths.length > 2 && widths.every((one) => one === widths[0]);
-  return areAlike || widths.filter((one) => one >= width).length > 1;
+  const areAlike = (lines.length > 2 || cells.length !== width) && widths.every((one) => one === widths[0] && one > 1);
+  return areAlike || widths.filter((one) => one >= Math.max(leastWidth, 2)).length > 1;
 }
 
 // A sheet has cells already. Only its single column may be text that the spreadsheet has failed to divide.

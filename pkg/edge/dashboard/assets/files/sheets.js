@@ -2,7 +2,10 @@
 import {bytesOf} from './file.js';
 import {$, button, count, el} from '../shared/base.js';
 
-/** sheetsOf is like readWorkbook for any file. A file of text is one sheet without a name. */
+/**
+ * sheetsOf is like readWorkbook for any file. A file of text is one sheet without a name.
+ * @returns {Promise<{name?: string, read: Function}[]>}
+ */
 export async function sheetsOf(blob, signal) {
   const start = String.fromCharCode(...(await bytesOf(blob.slice(0, 4))));
 

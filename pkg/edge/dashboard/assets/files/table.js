@@ -1,10 +1,9 @@
 // Divides the rows of a file into captions, titles, remarks and the table's own rows, as a layout says.
 import {isComment} from '../shared/list.js';
-import {cellOf, eachRow, mayJoinCells, rowGroups, trim, widthOf} from './rows.js';
-import {areMost, isCode, isNumber, isWord, judgedColumns, numbersIn, range, valuesOf} from './values.js';
+import {cellOf, eachRow, mayJoinCells, trim, widthOf} from './rows.js';
+import {range} from './values.js';
 
-/** @import {Sample, Source} from './file.js' */
-/** @import {Vocabulary} from './layout.js' */
+/** @import {Sample} from './file.js' */
 /** @import {Layout, Row} from './rows.js' */
 
 /**
@@ -28,18 +27,18 @@ export const isMarked = (row) => isComment(cellOf(row, 0));
  * isRemark reports whether a row begins with #, and lacks the table's cells. Samples and clones have names such as #3.
  * @type {(row: Row, layout: Layout) => boolean}
  */
-export function isRemark(row, {separator, width}) {
+export function isRemark(row, {separator, width, leastWidth = width}) {
   if (!row.cells[0].includes('#') || !isMarked(row)) return false;
   if (cellOf(row, 0).startsWith('##')) return true;
+
+  // The numbers of the rows may have the title #. Before a space, it begins a sentence.
+  if (cellOf(row, 0) === '#') return separator === ' ' || widthOf(row) === 1;
 
   // A single word after # may be a name.
   if (width < 2) return /^#$|[ \t,;]/.test(trim(row.cells.join(separator)));
 
-  // The numbers of the rows may have the title #.
-  if (cellOf(row, 0) === '#' && separator !== ' ' && widthOf(row) > 1) return false;
-
   // A row may have a note beside it, but spaces divide a sentence into any number of cells.
-  return row.cells.length < width || widthOf(row) > width + (separator === ' ' ? 0 : 1);
+  return row.cells.length < leastWidth || widthOf(row) > width + (separator === ' ' ? 0 : 1);
 }
 
 /**
@@ -86,56 +85,4 @@ export function tableOf(sample, layout, all = firstRows(sample, layout)) {
 
   const doubt = all.find((row) => mayJoinCells(row, layout));
   return {layout, above, header, titles, rows, width, doubt, isSheet: sample.sheet?.width > 1};
-}
-
-/**
- * bodyGroups is like rowGroups for the rows below the titles, without remarks.
- * @param {Source} source
- * @param {Layout} layout
- * @param {AbortSignal} [signal]
- */
-export async function* bodyGroups(source, layout, signal) {
-  for await (const rows of rowGroups(source, layout, signal)) {
-    yield rows.filter((row) => row.number > layout.titleRow && !isRemark(row, layout));
-  }
-}
-
-/**
- * titleFinder returns a function that takes each row below the titles in turn. That tells whether the row has the same
- * titles again, or those of a second table.
- * @type {(table: Table, vocabulary: Vocabulary) => (row: Row) => '' | 'same' | 'other'}
- */
-export function titleFinder({layout, header, rows, width}, {isTitle, isValue}) {
-  const own = header && titleCells(header, layout.separator).join('\t');
-
-  // Only the rows before the first gap surely belong to this table.
-  const gap = rows.findIndex((row, i) => i > 0 && row.number > rows[i - 1].number + 1);
-  const sure = gap < 0 ? rows : rows.slice(0, gap);
-  const columns = range(Math.min(width, judgedColumns)).map((column) => valuesOf(sure, column));
-
-  const isWordless = columns.map((values) => Boolean(numbersIn(values)) || areMost(values, isCode));
-  const isUsualIn = (column, cell) => columns[column]?.indexOf(cell) !== columns[column]?.lastIndexOf(cell);
-  let lastFull = rows[0]?.number - 1;
-
-  function areOtherTitles(cells, followsGap) {
-    if (cells.filter(Boolean).length < 2 || cells.some((cell) => isValue?.(cell))) return false;
-
-    // One sign may be chance, as in a row that has the type "protein".
-    const known = cells.filter((cell, column) => isTitle(cell) && !isUsualIn(column, cell));
-    const misplaced = cells.filter((cell, column) => isWordless[column] && isWord(cell) && !isCode(cell));
-    return new Set([...known, ...misplaced]).size >= (followsGap ? 1 : 2);
-  }
-
-  return (row) => {
-    const followsGap = row.number > lastFull + 1;
-    if (widthOf(row) > 1) lastFull = row.number;
-
-    // Most rows have a number, and need no closer look.
-    const hasNumber = row.cells.some((cell) => isNumber(cell.trim()));
-    if (hasNumber && !own?.includes(cellOf(row, 1))) return '';
-
-    const cells = titleCells(row, layout.separator);
-    if (cells.join('\t') === own) return 'same';
-    return !hasNumber && areOtherTitles(cells.slice(0, judgedColumns), followsGap) ? 'other' : '';
-  };
 }

@@ -14,6 +14,7 @@ function checkSize(bytes) {
   throw new Refusal(`This workbook unpacks to more than ${mostBytes / 1e6} MB. Save the columns you need as CSV.`);
 }
 
+/** @returns {never} */
 function explain(error) {
   if (error instanceof Refusal || error.name === 'AbortError') throw error;
   throw new Error('This workbook is damaged or incomplete. Save or download it again.', {cause: error});
@@ -39,7 +40,8 @@ async function linksOf(entries, source, signal) {
 }
 
 // Excel writes a control character as in _x000D_.
-const withControls = (text) => text.replace(/_x([\dA-Fa-f]{4})_/g, (_, hex) => String.fromCharCode(`0x${hex}`));
+const withControls = (text) =>
+  text.replace(/_x([\dA-Fa-f]{4})_/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
 
 // textHandlers returns handlers that join the differently styled runs in an element, and pass its text to accept.
 function textHandlers(element, accept) {
@@ -114,6 +116,9 @@ function cellOf(read, workbook) {
   if (cell.text === '') return '';
   if (hasFormat) return {...cell, style: Number(read.style) + 1};
 
+  // As a text, a long number would get a format that shows 15 digits.
+  if (cell.type === 'n' && cell.text.length > 11) return cell;
+
   return cell.type === (printsAsNumber(cell.text) ? 'n' : 's') ? cell.text : cell;
 }
 
@@ -143,7 +148,7 @@ function fillMerged(rows, range) {
   if (!left) return false;
 
   const column = columnOf(left);
-  const cell = rows[top - 1]?.cells[column];
+  const cell = rows[Number(top) - 1]?.cells[column];
   if (cell) rows.slice(top, bottom).forEach(({cells}) => (cells[column] ??= cell));
   return left !== right;
 }

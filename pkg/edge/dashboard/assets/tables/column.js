@@ -1,103 +1,93 @@
-// Proposes the column of the IDs in a Table of tables/layout.js, as column.go of pkg/protocol/idlist does
-// under the same names. In the examples, a slash ends a line.
-import {isColumnName} from '../shared/heading.js';
+// Proposes the column of the IDs, as the server does for a table in a request. In the examples, a slash ends a line.
+import {countsUp, isNumber, judgedColumns, numbersIn, range, valuesOf} from '../files/values.js';
 import words from '../shared/id-titles.js';
-import {SAMPLE_COLUMNS, countsRows, countsUp, isIDTitle, isNumber, kindOfValue, range} from './kinds.js';
+import {hasLikeColumns, isIDTitle} from './titles.js';
 
-/** Unreadable is the error for a text that has no single reading. */
-export class Unreadable extends Error {}
+/** @typedef {{column: number, title: string, values: string[], numbers: string}} Candidate */
 
-// vagueTitle may also stand above numbers of rows.
+/**
+ * A Proposal has the only likely column, from 1, or else the reason why the visitor must choose.
+ * @typedef {{column?: number, problem?: string}} Proposal
+ */
+
+// vagueTitle may also stand above numbers of rows, or belong to another column.
 const vagueTitle = new RegExp(`^\\W*(?:${words.vagueTitles.join('|')})s?$`, 'i');
 
-// isSystematicName also accepts AT1G01010 and YAL001C.
-const isSystematicName = (value) => /\d{3}/.test(value) && !/\s/.test(value);
+// otherSubject matches the titles of names that look systematic, but name no genes, as S001 and rs113488022 do.
+const otherSubject = new RegExp(
+  'sample|patient|subject|individual|donor|case|barcode|cell|strain|clone|' +
+    'drug|compound|disease|phenotype|pathway|variant|mutation|snp|rsid|chr|position|peak',
+  'i',
+);
 
-const hasIDTitle = (table, column) => isIDTitle(table.title(column));
-const eitherColumn = (one, other) => new Unreadable(`Column ${one + 1} or column ${other + 1} may hold the IDs.`);
+/** @type {(one: Candidate, other: Candidate) => Proposal} */
+const either = (one, other) => ({problem: `Column ${one.column} or column ${other.column} may hold the IDs.`});
 
-/** guess returns the only likely column of IDs, from 0. It throws Unreadable if there is none. */
-export function guess(table) {
-  const [first, ...others] = candidates(table);
+/** @type {(table: import('../files/table.js').Table) => Proposal} */
+export function proposeColumn(table) {
+  const columns = range(Math.min(table.width, judgedColumns)).map((i) => {
+    const values = valuesOf(table.rows, i);
+    return {column: i + 1, title: table.titles[i], values, numbers: numbersIn(values)};
+  });
+  const filled = columns.filter(({values, numbers}) => values.length > 0 && numbers !== 'decimal');
 
-  // The table has only measurements: 1.5,0.1 / 2.5,0.2
-  if (first === undefined) throw new Unreadable('No column of the table looks like IDs.');
+  // The numbers of rows stand before the IDs: rank,symbol / 1,BRAF / 2,TP53
+  const start = filled.findIndex(({title, values}) => !countsUp(values) || isIDTitle(title));
+  if (start < 0) return {problem: 'No column of the table looks like IDs.'};
 
-  if (table.kind(first) === 'integer') return guessBesideIntegers(table, first, others);
+  const [first, ...others] = filled.slice(start);
+  if (first.numbers) return besideIntegers(first, others, Boolean(table.header));
 
   // One column would be only half of a list: SHANK3,ARSA / TYMP,SBF1
-  const mayBeList = !table.titles && first === 0;
-  if (mayBeList && table.hasLikeColumns()) {
-    throw new Unreadable('The text may be a table, or a list with several IDs on each line.');
+  if (!table.header && first.column === 1 && hasLikeColumns(table)) {
+    return {problem: 'The text may be a table, or a list with several IDs on each line.'};
   }
 
-  const titled = [first, ...others].find((column) => hasIDTitle(table, column)) ?? first;
-  const values = table.values(first);
-  const isSame = values.join('\n') === table.values(titled).join('\n');
-  const isSystematic = values.every(isSystematicName);
-
-  // R makes the names of rows unique, so a second CCL2 becomes CCL21: ,gene / CCL2,CCL2 / CCL21,CCL2
-  const isRowNames = table.title(first) === '';
-  if (isRowNames && (isSame || !isSystematic)) return titled;
-
-  // Such names are surer than symbols: ,symbol / YAL001C,TFC3
-  if (isSame || isSystematic) return first;
-
-  // The first column has names too: sample,gene / s1,BRAF
-  throw eitherColumn(first, titled);
+  const titled = others.filter(({title}) => isIDTitle(title));
+  return isIDTitle(first.title) || titled.length === 0 ? first : besideTitled(first, titled);
 }
 
-// candidates returns the columns that may hold IDs.
-function candidates(table) {
-  const columns = [];
+/**
+ * besideTitled decides between the first column of names, and later ones that have the title of IDs.
+ * @type {(first: Candidate, titled: Candidate[]) => Proposal}
+ */
+function besideTitled(first, titled) {
+  const hasStableIDs = first.values.every((value) => /^\S*\d{3}\S*$/.test(value)) && !otherSubject.test(first.title);
 
-  for (const column of range(Math.min(table.width, SAMPLE_COLUMNS))) {
-    const values = table.values(column);
-    if (values.length === 0 || table.kind(column) === 'decimal') continue;
+  // R makes the names of rows unique, so a second CCL2 becomes CCL21. A column that repeats them is the original.
+  const isSame = first.values.join('\n') === titled[0].values.join('\n');
+  if (first.title === '' && (isSame || !hasStableIDs)) return titled[0];
 
-    // The numbers of rows stand before the IDs: rank,symbol / 1,BRAF / 2,TP53
-    const isCounter = countsUp(values) && !hasIDTitle(table, column);
-    if (isCounter && columns.length === 0) continue;
+  // Symbols beside stable IDs may be missing or outdated: ,symbol / YAL001C,TFC3
+  if (hasStableIDs) return first;
 
-    columns.push(column);
-  }
-  return columns;
+  // ID and Name may belong to the first column: Drug,Name,Gene
+  const best = titled.find(({title}) => !vagueTitle.test(title)) ?? titled[0];
+
+  // Counts would find unrelated genes of NCBI Gene: Sample,Genes / liver,673
+  return best.numbers && !/entrez|ncbi|gene.?id/i.test(best.title) ? either(first, best) : best;
 }
 
-// guessBesideIntegers decides if the first candidate has integers. A sorted or filtered table keeps its rows' numbers.
-function guessBesideIntegers(table, first, others) {
-  const titled = others.find((column) => table.kind(column) !== 'integer' && hasIDTitle(table, column));
-  const hasTitled = titled !== undefined;
+/**
+ * besideIntegers decides if the first candidate has integers. A sorted or filtered table keeps its rows' numbers.
+ * @type {(first: Candidate, others: Candidate[], hasTitles: boolean) => Proposal}
+ */
+function besideIntegers(first, others, hasTitles) {
+  const titled = others.find(({title, numbers}) => !numbers && isIDTitle(title));
   const isAlone = others.length === 0;
-  const isCounter = countsRows(table.values(first).filter(isNumber));
+  const isCounter = first.values.length > 1 && countsUp(first.values.filter(isNumber));
 
   // The title does not tell whose IDs these are: id,symbol / 7,BRAF / 3,TP53
-  const isVague = vagueTitle.test(table.title(first)) && !isCounter;
-  if (isVague && hasTitled) throw eitherColumn(first, titled);
+  if (titled && vagueTitle.test(first.title) && !isCounter) return either(first, titled);
 
   // The title says that the integers are IDs: entrez,symbol / 673,BRAF
-  const mayBeIDs = !isCounter || isAlone;
-  if (mayBeIDs && hasIDTitle(table, first)) return first;
+  if (isIDTitle(first.title) && (!isCounter || isAlone)) return first;
 
   // Another column has the title of IDs: ,gene / 4,IRAK1 / 1,BRAF
-  if (hasTitled) return titled;
+  if (titled) return titled;
 
   // Nothing else can be the IDs, and these are no names of rows: 673,1.5 / 7157,2.5
-  const isRowNames = Boolean(table.titles) && table.title(first) === '';
-  if (isAlone && !isRowNames) return first;
+  if (isAlone && !(hasTitles && first.title === '')) return first;
 
-  throw new Unreadable(`The numbers in column ${first + 1} may be IDs or numbers of rows.`);
-}
-
-/** mayBeID reports whether a column's title may be its first ID. The row BRAF,<0.001 looks like a header too. */
-export function mayBeID(table, column) {
-  const title = table.title(column);
-  if (title === '' || isColumnName(title)) return false;
-
-  // Only a header has an empty cell above the names of rows: ,WT1 / 1,BRAF
-  if (table.title(0) === '') return false;
-
-  // A word in lower case is a title, unless the IDs are such words too: wg,n.d. / hh,0.02
-  const isWords = (value) => kindOfValue(value) === 'words';
-  return !isWords(title) || table.values(column).some(isWords);
+  return {problem: `The numbers in column ${first.column} may be IDs or numbers of rows.`};
 }

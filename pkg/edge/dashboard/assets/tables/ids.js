@@ -1,207 +1,217 @@
-// Reads a list of IDs or its file, and sums up what /table found for them. This module does not use the DOM.
+// Takes the IDs from the visitor's list or table. This module does not use the DOM.
 import {cutLines, firstLines} from '../files/file.js';
-import {headingLines} from '../shared/heading.js';
+import {proposeLayout} from '../files/layout.js';
+import {cellOf, eachRow, mayJoinCells, trim, widthOf} from '../files/rows.js';
 import {looksLikeDate} from '../files/spreadsheet.js';
-import {guess, mayBeID, Unreadable} from './column.js';
-import {findTable, numberedName} from './layout.js';
-import {clean, cutRow, isCommentedOut, quotedCells, textRows, WHOLE_LINES} from './rows.js';
+import {isMarked, isRemark, tableOf} from '../files/table.js';
+import {isCode, isWord} from '../files/values.js';
+import {proposeColumn} from './column.js';
+import {titleFinder} from './second-table.js';
+import {mayBeTable, vocabulary} from './titles.js';
+
+/** @import {Sample} from '../files/file.js' */
+/** @import {Layout, Row} from '../files/rows.js' */
+/** @import {Table} from '../files/table.js' */
+
+/**
+ * Answers has what the visitor has said about one text.
+ * @typedef {object} Answers
+ * @property {string} [column] 'all', or the number of a column from 1
+ * @property {Partial<Layout>} [layout]
+ * @property {boolean} [readsMarked] rows that begin with # are sent too
+ * @property {boolean} [readsLater] the rows of a second table are sent too
+ */
+
+/**
+ * A Cell is what the chosen column holds in one row.
+ * @typedef {{number: number, id: string, isMarked?: boolean}} Cell
+ */
+
+/**
+ * @typedef {object} Reading
+ * @property {Sample} sample
+ * @property {Table} table its layout has no separator if the text can only be a list
+ * @property {number} column from 1, or 0 if all cells are read
+ * @property {string[]} ids all that is sent; the server splits those that name nothing
+ * @property {number[]} numbers the row of each of ids
+ * @property {number} rows how many were read, also empty and withheld ones
+ * @property {number} empty how many have an empty cell
+ * @property {number} marked how many begin with #, and may be comments
+ * @property {number} later how many belong to a second table
+ * @property {number} laterRow where that begins, or Infinity
+ * @property {number} comments how many lines were left out because they begin with #
+ * @property {number} width of the widest row
+ * @property {string} problem why no IDs can be told, or ''
+ * @property {Row} [doubt] the row about whose quotes the visitor must be asked
+ * @property {boolean} [isPartial] more rows are still to be read
+ */
 
 const rowsPerStep = 2000;
 
-// These stand in for the separator of a list, which may be a table whose rows a stray quote has joined.
-const likelySeparators = ['\t', ';', ',', '|'];
-
 const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Python or R
+const quotedList = /^(?:"[^"]*"(?:[ \t,;]+|$))+$/;
+
+/** @type {(text: string) => Sample} */
+export const sampleOf = (text) => ({lines: cutLines(text.replace(/^\uFEFF/, '')), isWhole: true});
 
 /**
- * readIDs reads a text as pkg/protocol/idlist does, and passes that package's testdata/cases.json. wanted is
- * '', 'all' or the number of a column. readsMarked includes the cells that would be withheld. The result has that
- * argument, and these fields:
- *
- *   ids       the lines of a list, or the cells of one column; the server splits those that name nothing
- *   headings  the titles above that column
- *   column    its number from 1, or 0 for a list; title is its title
- *   empty     the number of its empty cells
- *   withheld  the number of its cells that may be the text of a comment
- *   captions  the number of lines above the header that were left out
- *   comments  the number of lines that were left out because they begin with #
- *   table     the layout of a table, or null; text has its lines, and width the cells of its widest row
- *   problem   why the text cannot be read, or ''
+ * readInSteps yields a Reading last. Within a long table, it yields partial ones before that.
+ * @param {Sample} sample
+ * @param {Answers} [answers]
+ * @returns {Generator<Reading>}
  */
-export const readIDs = (pasted, wanted, readsMarked) => [...readInSteps(pasted, wanted, readsMarked)].at(-1);
+export function* readInSteps(sample, answers = {}) {
+  const inBrackets = /^\s*(?:\[|c\()/.test(sample.lines.find(trim)) && programList.exec(sample.lines.join('\n'));
+  if (inBrackets) sample = sampleOf(inBrackets[1] ?? inBrackets[2]);
 
-/** readInSteps yields the result of readIDs. Within a long table, it also yields what it has so far, with isPartial. */
-export function* readInSteps(pasted, wanted = '', readsMarked = false) {
-  const text = cutLines(pasted.replace(/^\uFEFF|\x1a/g, '')).join('\n');
-  const leftOut = {empty: 0, withheld: 0, captions: 0, comments: 0};
-  const reading = {ids: [], headings: [], column: 0, title: '', ...leftOut, text, width: 0, problem: '', readsMarked};
+  const {table, isList} = findTable(sample, {...answers.layout, ...(inBrackets && {separator: ''})});
+  const proposal = isList || answers.column ? {} : proposeColumn(table);
+  const column = (table.layout.separator && Number(answers.column)) || proposal.column || 0;
 
-  const inBrackets = programList.exec(text);
-  const column = Number(wanted) || 0;
-  const table = inBrackets ? null : findTable(text, column);
-  reading.table = table;
+  const counts = {rows: 0, empty: 0, marked: 0, later: 0, laterRow: Infinity, comments: 0, width: table.width};
+  const reading = {sample, table, column, ids: [], numbers: [], ...counts, problem: proposal.problem ?? ''};
 
-  try {
-    if (column > Math.max(table?.width ?? 0, 1)) throw new Unreadable(`The text has no column ${column}.`);
+  // The answer about quotes may show which column holds the IDs.
+  if (table.doubt || reading.problem) return yield {...reading, doubt: table.doubt};
 
-    if (table && wanted !== 'all') yield* readColumn(reading, text, table, column > 0 ? column - 1 : guess(table));
-    else readList(reading, inBrackets ? (inBrackets[1] ?? inBrackets[2]) : text);
-  } catch (error) {
-    if (!(error instanceof Unreadable)) throw error;
-    Object.assign(reading, {ids: [], problem: error.message});
+  /** @type {Cell[]} */
+  const cells = [];
+  const layout = column ? table.layout : {...table.layout, separator: '', titleRow: 0, width: 1};
+  const cellsIn = column ? columnReader(reading) : listReader(reading);
+  let rowCount = 0;
+
+  for (const row of eachRow(sample, layout)) {
+    if (++rowCount % rowsPerStep === 0) yield {...reading, isPartial: true};
+    if (hasStrayQuotes(row, layout, column)) return yield {...reading, doubt: row};
+
+    if (row.number !== layout.titleRow && isRemark(row, layout)) reading.comments++;
+    else if (row.number > layout.titleRow) for (const cell of cellsIn(row)) cells.push(cell);
+
+    if (reading.problem) return yield reading;
   }
+
+  chooseSent(reading, cells, answers);
   yield reading;
 }
 
-/** possibleTable returns a layout if a text that readIDs takes for a list can also be read as rows of cells. */
-export function possibleTable(text) {
-  const table = findTable(text, 2);
-  if (!table || programList.test(text)) return null;
+/**
+ * findTable also finds the columns of a text that is more likely a list, so that the visitor can choose one.
+ * @type {(sample: Sample, chosen: Partial<Layout>) => {table: Table, isList: boolean}}
+ */
+function findTable(sample, chosen) {
+  const layout = proposeLayout(sample, vocabulary, chosen);
+  if (layout.separator) return {table: tableOf(sample, layout), isList: false};
 
-  const rows = table.titles ? [table.header, ...table.body] : table.body;
-  return rows.length > 1 && table.body.some((row) => likelyIDs(row.text).length > 1) ? table : null;
-}
-
-/** commentedTitles returns the comment just above a table without titles, if that has a cell for each column. */
-export function commentedTitles({table, text}) {
-  if (!table || table.titles) return null;
-
-  const [first] = table.body;
-  const row = cutRow(text.split('\n', first.line).at(-2) ?? '', table.separator, first.line - 1, Infinity);
-  return row.text.startsWith('#') && row.cells.length === first.cells.length ? row : null;
-}
-
-function readList(reading, text) {
-  for (const row of textRows(text, WHOLE_LINES, reading)) {
-    for (const item of quotedCells(row.cell(0))) add(reading, item, row.line, likelySeparators);
+  /** @type {(table: Table) => boolean} */
+  function accepts(table) {
+    // Bars join the parts of one name: sp|P15056|BRAF
+    if (!table.header && (table.rows.length === 1 || table.layout.separator === '|')) return false;
+    return mayBeTable(table) && table.rows.some(({cells}) => cells.filter(trim).length > 1);
   }
+  return {table: tableOf(sample, proposeLayout(sample, {...vocabulary, accepts}, chosen)), isList: true};
 }
 
-function* readColumn(reading, text, table, column) {
-  const first = mayBeID(table, column) ? table.header : table.body[0];
-  reading.column = column + 1;
-  reading.title = first === table.header ? '' : table.title(column);
-
-  const areKnown = (titles) => headingLines(titles) === titles.length;
-  const all = [...table.above.map((row) => row.cell(0)), reading.title];
-  reading.headings = [all, [reading.title]].find(areKnown) ?? [];
-  if (!areKnown(all)) reading.captions += table.above.length;
-
-  let rowCount = 0;
-  for (const row of textRows(text, table.separator, reading, Infinity)) {
-    rowCount++;
-    if (rowCount % rowsPerStep === 0) yield {...reading, isPartial: true};
-    if (row.line < first.line) continue;
-
-    if (table.separator === ' ' && column > 0 && row.cells.length !== table.width) {
-      const amount = `Line ${row.line} has ${row.cells.length} cells between its spaces, and not ${table.width}`;
-      throw new Unreadable(`${amount}, so its ID cannot be told. Save the table with tabs or commas.`);
-    }
-
-    reading.width = Math.max(reading.width, row.width);
-    if (row.cell(column) === '') reading.empty++;
-    else if (!reading.readsMarked && isCommentedOut(row, column)) reading.withheld++;
-    else add(reading, row.cell(column), row.line, [table.separator]);
-  }
-}
-
-function add({ids}, cell, line, separators) {
-  // Such a cell may be several rows between stray quotes, whose other columns must stay in the browser.
-  const mayJoinRows = cell.includes('\n') && separators.some((separator) => cell.includes(separator));
-  if (mayJoinRows) {
-    throw new Unreadable(
-      `Line ${line} of the list opens a quote that a later line closes, so its cell may hold other columns. ` +
-        'Remove both quotes, or the line break in that cell.',
-    );
-  }
-
-  if (cell !== '') ids.push(oneLine(cell));
-}
-
-/** oneLine returns a cell as it is sent. A line break separates IDs, as a space does. */
-export const oneLine = (cell) => cell.replaceAll('\n', ' ');
-
-/** likelyIDs splits an item without the data. It serves to count IDs, and for a server that splits nothing. */
-export const likelyIDs = (item) => splitItem(item, (text) => numberedName.test(text));
-
-/** splitItem splits an item at ever weaker separators, as the server does, until isID accepts a part. */
-export function splitItem(item, isID) {
-  const split = (text, [separator, ...weaker]) => {
-    if (!separator || isID(text)) return [text];
-    return text.split(separator).flatMap((part) => split(clean(part), weaker));
-  };
-
-  const isOneWord = /^[\w.:-]+$/.test(item);
-  return isOneWord ? [item] : split(clean(item), [/\t|[,;](?: |$)/, ' ', ',', ';']).filter(Boolean);
-}
-
-/** mayBeEntrezID reports whether an item is a whole number, also as pandas writes it. */
-export const mayBeEntrezID = (item) => /^\d+(?:\.0)?$/.test(item);
-
-/** joinDate writes a date as one word. The server would split "2 Sep", and find the gene with the NCBI ID 2. */
-export const joinDate = (item) => (looksLikeDate(item) ? item.replace(/[, ]+/g, '-') : item);
-
-/** linesOf yields the lines of a stream while they arrive, some at a time. */
-export async function* linesOf(stream) {
-  const reader = stream.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = '';
-
-  for (let read = await reader.read(); !read.done; read = await reader.read()) {
-    const lines = (rest + read.value).split('\n');
-    rest = lines.pop();
-    yield lines;
-  }
-
-  if (rest !== '') throw new Error('The response ends within a row.');
-}
-
-/** rowsOf yields the rows of a response in NDJSON. */
-export async function* rowsOf(response) {
-  for await (const lines of linesOf(response.body)) {
-    for (const line of lines) yield JSON.parse(line);
-  }
+// hasStrayQuotes is stricter for the cell that is sent, because the other columns must stay in the browser.
+function hasStrayQuotes(row, layout, column) {
+  const cell = row.cells[column - 1] ?? '';
+  const mayHoldRows = row.isQuoted && cell.includes('\n') && cell.includes(layout.separator);
+  return (mayHoldRows && layout.quotesAreText === undefined) || mayJoinCells(row, layout);
 }
 
 /**
- * sumUp reads rows with the columns input, match, gene_id and gene_name. It returns the number of rows and of distinct
- * inputs, the inputs for each value of match, those of several genes, and those that are a symbol in another case.
+ * idOf returns a cell as it is sent. A line break separates IDs, as a space does. A date becomes one word, because the
+ * server would split "2 Sep", and find the gene with the NCBI ID 2.
  */
-export async function sumUp(rows) {
-  const firstGene = new Map();
-  const byMatch = new Map();
-  const ambiguous = new Set();
-  const inOtherCase = [];
-  let rowCount = 0;
-
-  for await (const {input, match, gene_id: gene, gene_name: symbol} of rows) {
-    rowCount++;
-    if (firstGene.has(input)) {
-      if (firstGene.get(input) !== gene) ambiguous.add(input);
-      continue;
-    }
-
-    firstGene.set(input, gene);
-    if (!byMatch.has(match)) byMatch.set(match, []);
-    byMatch.get(match).push(input);
-
-    const isSymbol = match === 'symbol' && input.toLowerCase() === symbol?.toLowerCase();
-    if (isSymbol && input !== symbol) inOtherCase.push({input, symbol});
-  }
-  return {rowCount, inputCount: firstGene.size, byMatch, ambiguous: [...ambiguous], inOtherCase};
+function idOf(cell) {
+  const id = cell.replace(/[\r\n]+/g, ' ');
+  return looksLikeDate(id) ? id.replace(/[, ]+/g, '-') : id;
 }
 
-const advice = 'Save the IDs as CSV or plain text, or paste them.';
+/** @type {(reading: Reading) => (row: Row) => Cell[]} */
+function listReader(reading) {
+  let [last, isOneColumn] = [0, true];
 
-/** textsOf yields {text, isWhole} for the start of a large file, and then for all. Its errors are for the visitor. */
-export async function* textsOf(file) {
+  return (row) => {
+    const line = cellOf(row, 0);
+    const parts = line.split(/ *[\t,;] */, 20).filter(Boolean);
+
+    // Below a single column and a gap, several words are the titles of a table.
+    const areTitles = parts.length > 1 && parts.every((part) => isWord(part) && !isCode(part));
+    if (areTitles && isOneColumn && last > 0 && row.number > last + 1) reading.laterRow = row.number;
+    isOneColumn &&= parts.length < 2;
+    last = row.number;
+
+    const items = quotedList.test(line) ? [...line.matchAll(/"([^"]*)"/g)].map(([, item]) => trim(item)) : [line];
+    return items.filter(Boolean).map((item) => ({number: row.number, id: idOf(item)}));
+  };
+}
+
+/** @type {(reading: Reading) => (row: Row) => Cell[]} */
+function columnReader(reading) {
+  const {table, column} = reading;
+  const titlesIn = titleFinder(table);
+  let captionRow = Infinity; // of the single cells above the next row
+
+  return (row) => {
+    const {number, cells} = row;
+    const [titles, width] = [titlesIn(row), widthOf(row)];
+    reading.width = Math.max(reading.width, width);
+
+    if (titles === 'other') reading.laterRow = Math.min(reading.laterRow, captionRow, number);
+    captionRow = width === 1 && !isCode(cellOf(row, 0)) ? Math.min(captionRow, number) : Infinity;
+    if (titles === 'same') return [];
+
+    if (table.layout.separator === ' ' && column > 1 && cells.length !== table.width) {
+      const amount = `Row ${number} has ${cells.length} cells between its spaces, and not ${table.width}`;
+      reading.problem = `${amount}, so its ID cannot be told. Save the table with tabs or commas.`;
+    }
+    return [{number, id: idOf(cellOf(row, column - 1)), isMarked: mayBeComment(row, column)}];
+  };
+}
+
+// mayBeComment reports whether a row's cell may be the text of a comment, which is not sent unasked.
+function mayBeComment(row, column) {
+  if (!isMarked(row)) return false;
+
+  // Rows are numbered as in #3a. Beside a word, only the visitor can tell #clone2,Braf from #rev2,Smith.
+  const label = cellOf(row, 0);
+  const isNumbered = /\d/.test(label) && !/\p{L}{2}/u.test(label);
+  const isProse = /\s\p{L}[\p{Ll}\p{Lo}]/u.test(row.cells[column - 1] ?? '');
+  return column === 1 || !isNumbered || isProse;
+}
+
+/**
+ * chooseSent is the only source of what leaves the page.
+ * @type {(reading: Reading, cells: Cell[], answers: Answers) => void}
+ */
+function chooseSent(reading, cells, {readsMarked, readsLater}) {
+  reading.rows = cells.length;
+
+  for (const {number, id, isMarked} of cells) {
+    const isLater = number >= reading.laterRow;
+    if (isLater) reading.later++;
+    if (isLater && !readsLater) continue;
+
+    if (id === '') reading.empty++;
+    else if (isMarked) reading.marked++;
+    if (id === '' || (isMarked && !readsMarked)) continue;
+
+    reading.ids.push(id);
+    reading.numbers.push(number);
+  }
+}
+
+/** samplesOf yields the start of a large file, and then all of it. Its errors are for the visitor. */
+export async function* samplesOf(file) {
   try {
-    const {lines, isWhole} = await firstLines(file);
-    if (lines.join('').trim() === '') throw new Error('This file is empty.');
+    const start = await firstLines(file);
+    if (start.isWhole && !start.lines.some(trim)) throw new Error('This file is empty.');
 
-    yield {text: lines.join('\n'), isWhole};
-    if (!isWhole) yield {text: (await firstLines(file, null, Infinity, file.size)).lines.join('\n'), isWhole: true};
+    yield start;
+    if (!start.isWhole) yield await firstLines(file, null, Infinity, file.size);
   } catch (error) {
     // The reader's advice on other types of files is about variants.
+    const advice = 'Save the IDs as CSV or plain text, or paste them.';
     error.message = error.message.replace(/^(This file is .+?\.) .*/, `$1 ${advice}`);
     throw error;
   }

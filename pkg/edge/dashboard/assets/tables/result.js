@@ -2,7 +2,6 @@
 import {pageLink} from '../shared/api.js';
 import {button, copyButton, count, el, save} from '../shared/base.js';
 import {dateCause, looksLikeDate} from '../files/spreadsheet.js';
-import {mayBeEntrezID} from './ids.js';
 import {connectTabs} from '../shared/tabs.js';
 
 const mostListed = 1000;
@@ -96,7 +95,7 @@ export function entrezNote({byMatch, lacksEntrez}, species) {
   if (!lacksEntrez) return '';
 
   const missed = byMatch.get('not_found') ?? [];
-  const numbers = missed.filter(mayBeEntrezID);
+  const numbers = missed.filter((input) => /^\d+(?:\.0)?$/.test(input)); // pandas writes 673.0
   if (2 * numbers.length <= missed.length) return '';
 
   const cause = `This server has no Entrez IDs of ${species.display_name}, so it cannot find “${numbers[0]}”.`;

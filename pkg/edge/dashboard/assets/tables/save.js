@@ -1,32 +1,31 @@
 // Joins the rows of /table to the visitor's own table. This module does not use the DOM.
-import {addedTitles, fileOf, ownFileOf, titleRowsAbove} from '../files/saved-table.js';
-import {mayBeID} from './column.js';
-import {commentedTitles, joinDate, linesOf, oneLine, splitItem} from './ids.js';
-import {cutRow, isCommentedOut, textRows} from './rows.js';
+import {eachRow} from '../files/rows.js';
+import {addedTitles, fileOf, ownFileOf, titleRowsOf} from '../files/saved-table.js';
+import {isRemark} from '../files/table.js';
+import {linesOf} from './response.js';
+
+/** @typedef {{input?: string, match?: string, item?: number} & Record<string, unknown>} Result a row of /table */
+
+/** joiningColumns must be among those of a response for appendedFile. */
+export const joiningColumns = ['item', 'gene_id'];
 
 const withoutValues = ['not_found', 'heading', 'no_rows', 'too_many'];
 
-// matcher reads the rows of a response. It returns their columns, and a function that gives the values for a cell.
-async function matcher(response) {
-  const byInput = new Map(); // an ID has its rows again for each cell that names it
-  let names;
+/**
+ * resultOfCell joins the rows that answer one cell. It lists a gene once, however many of the cell's names it has.
+ * @type {(rows: Result[], names: string[]) => Result}
+ */
+function resultOfCell(rows, names) {
+  const found = rows.filter(({match}) => !withoutValues.includes(match));
+  if (found.length === 0) return {match: rows.find(({match}) => match !== 'not_found')?.match ?? 'not_found'};
+  if (rows.length === 1) return rows[0];
 
-  for await (const row of response) {
-    names ??= Object.keys(row);
-    if (!byInput.has(row.input)) byInput.set(row.input, new Map());
-    byInput.get(row.input).set(JSON.stringify(row), row);
-  }
+  const groups = Map.groupBy(found, (row) => JSON.stringify({...row, input: '', match: ''}));
+  const distinct = [...groups.values()].map(([first]) => first);
+  const values = Object.fromEntries(names.map((name) => [name, distinct.flatMap((row) => row[name])]));
 
-  function resultOf(cell) {
-    const ids = byInput.has(cell) ? [cell] : splitItem(cell, (part) => byInput.has(part));
-    const rows = [...new Set(ids)].flatMap((id) => [...(byInput.get(id)?.values() ?? [])]);
-    const found = rows.filter(({match}) => !withoutValues.includes(match));
-    if (found.length === 0) return {match: rows.find(({match}) => match !== 'not_found')?.match ?? 'not_found'};
-    if (found.length === 1) return found[0];
-
-    return {...Object.fromEntries(names.map((name) => [name, found.flatMap((row) => row[name])])), match: 'several'};
-  }
-  return {names, resultOf};
+  if (rows.some(({match}) => match === 'not_found')) return {...values, match: 'partly_found'};
+  return {...values, match: distinct.length > 1 ? 'several' : distinct[0].match};
 }
 
 const cellText = (value) => [value].flat().join('|').replace(/^\|+$/, '');
@@ -57,40 +56,42 @@ export function plainWorkbook(response, options) {
   return fileOf(rows(), options);
 }
 
-// titleRowsOf returns {line, own} for each row of a table's header.
-function titleRowsOf(text, table) {
-  const {above, titles, separator} = table;
-  const header = commentedTitles({table, text}) ?? table.header;
-  const whole = ({text, line}) => ({line, own: cutRow(text, separator, 0, Infinity).untrimmed});
+/**
+ * appendedFile returns each row of the visitor's table, with its results at the right.
+ * @param {import('./ids.js').Reading} reading
+ * @param {object} answer
+ * @param {string[]} answer.ids those of the request, which may lack the repeated ones
+ * @param {string[]} answer.columns those that the visitor wants
+ * @param {AsyncIterable<Result> | Result[]} answer.rows
+ * @param {object} options those of saved-table.js
+ */
+export async function appendedFile({sample, table, ids: sent, numbers, width}, {ids, columns, rows}, options) {
+  const names = ['input', 'match', ...columns];
 
-  // R's header is a cell too short. A spreadsheet's is as long as the rows, and stays as the visitor has seen it.
-  const isShort = titles?.length > header.cells.length;
-  if (isShort) return [{...whole(header), shift: 1}];
+  // A repeated cell has the same rows again.
+  const byCell = new Map();
+  for await (const row of rows) {
+    const answer = byCell.get(ids[row.item - 1]);
+    if (!answer) byCell.set(ids[row.item - 1], [row]);
+    else if (answer[0].item === row.item) answer.push(row);
+  }
 
-  return [...titleRowsAbove(above, header, separator), header].map(whole);
-}
-
-/** appendedFile returns each row of a table from readIDs, with the rows of a response at its right. */
-export async function appendedFile({text, table, column, width, readsMarked}, response, options) {
-  const {names, resultOf} = await matcher(response);
-
-  // A doubtful title was sent too. If it was found, it is none.
-  const title = oneLine(table.title(column - 1));
-  const isRow = mayBeID(table, column - 1) && !withoutValues.includes(resultOf(title).match);
-  const firstLine = isRow ? table.header.line : table.body[0].line;
-  const titleRows = isRow ? [{line: 0, own: []}] : titleRowsOf(text, table);
+  const titleRows = titleRowsOf(table);
   const titles = addedTitles('ensembl', names, titleRows.at(-1).own);
 
-  function* rows() {
+  function* ownRows() {
     for (const row of titleRows) yield {...row, added: titles};
 
-    for (const row of textRows(text, table.separator, undefined, Infinity)) {
-      if (row.line < firstLine) continue;
+    let next = 0;
+    for (const row of eachRow(sample, table.layout)) {
+      const {number, cells} = row;
+      if (number <= table.layout.titleRow || isRemark(row, table.layout)) continue;
 
-      const isWithheld = !readsMarked && isCommentedOut(row, column - 1);
-      const result = isWithheld ? {} : resultOf(joinDate(oneLine(row.cell(column - 1))));
-      yield {line: row.line, own: row.untrimmed, added: names.map((name) => cellText(result[name]))};
+      const result = number === numbers[next] ? resultOfCell(byCell.get(sent[next++]) ?? [], names) : {};
+      yield {number, own: cells, added: names.map((name) => cellText(result[name]))};
     }
   }
-  return ownFileOf(rows(), Math.max(width, ...titleRows.map(({own, shift = 0}) => own.length + shift)), options);
+
+  const widest = Math.max(width, ...titleRows.map(({own, shift = 0}) => own.length + shift));
+  return ownFileOf(ownRows(), widest, {...options, titleRows});
 }

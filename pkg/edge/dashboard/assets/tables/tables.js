@@ -9,9 +9,9 @@ import {offerText} from '../files/sheets.js';
 import {chooseSpecies} from '../shared/species.js';
 import {Guard} from '../files/spreadsheet.js';
 import {fillForm, readForm, suggest} from './form.js';
-import {rowsOf, sumUp} from './ids.js';
+import {rowsOf, sumUp} from './response.js';
 import {conversionReport, emptyColumns, entrezNote, fastaPreview, sheet, warningsOn} from './result.js';
-import {appendedFile, plainFile, plainWorkbook} from './save.js';
+import {appendedFile, joiningColumns, plainFile, plainWorkbook} from './save.js';
 
 const previewRows = 50;
 const previewRecords = 10;
@@ -31,8 +31,9 @@ async function start() {
   $('result').append(result.element);
 
   // A phone folds the settings, so that the result begins on its first screen. The filters of a link stay in sight.
-  $('settings').ariaExpanded = $('filters').open;
-  $('settings').addEventListener('click', () => ($('settings').ariaExpanded = $('settings').ariaExpanded !== 'true'));
+  const unfold = (isOpen) => ($('settings').ariaExpanded = String(isOpen));
+  unfold($('filters').open);
+  $('settings').addEventListener('click', () => unfold($('settings').ariaExpanded !== 'true'));
 
   if (location.hash === '#ids') $('ids').focus(); // the home page links here
 
@@ -48,8 +49,8 @@ async function start() {
     if (event.target !== $('species')) update();
   });
 
-  $('table-form').addEventListener('focusin', (event) => {
-    if (event.target.list) suggest(event.target.list, species);
+  $('table-form').addEventListener('focusin', ({target}) => {
+    if (target instanceof HTMLInputElement && target.list) suggest(target.list, species);
   });
   $('download-list').addEventListener('click', (event) => {
     if (event.detail > 1) return; // the second half of a double click would cancel the first
@@ -67,17 +68,9 @@ function showSpecies(entry) {
 // update brings the address, the download and the preview into line with the form.
 function update() {
   const choice = readForm(species);
-  const {waits, isPartial, comments} = choice.list;
-  const call = JSON.stringify([
-    choice.call,
-    choice.format,
-    choice.problem,
-    choice.keeps,
-    waits,
-    isPartial,
-    comments,
-    !$('encoding'),
-  ]);
+  const {waits, isPartial, comments, problem, doubt, column} = choice.list;
+  const question = [waits, isPartial, problem, doubt?.number, !$('encoding')];
+  const call = JSON.stringify([choice.call, choice.format, choice.keeps, comments, column, question]);
   if (call === shownCall) return;
   shownCall = call;
 
@@ -94,7 +87,7 @@ function update() {
       return [];
     }
 
-    announce(choice.ids.length > 0 ? `Looking up ${count(choice.likely.length, 'ID')}` : `Export ${subjectOf(choice)}`);
+    announce(choice.ids.length > 0 ? 'Looking up your IDs' : `Export ${subjectOf(choice)}`);
 
     try {
       return await load(choice, p);
@@ -122,26 +115,29 @@ function announce(heading, sentence = '') {
   $('lead').textContent = `${source}. ${sentence}`;
 }
 
-function ask({isPartial, problem, column, ids}) {
+/** @param {import('./own-list.js').List} list */
+function ask({isPartial, doubt, problem, column, ids}) {
   if ($('encoding')) announce('Which encoding does this file have?');
   else if (isPartial) announce('Reading the file');
+  else if (doubt) announce('Do these quotes enclose one cell?', 'Nothing is sent before you answer.');
   else if (problem) announce('Which column holds the IDs?', problem);
   else if (column > 0) announce('Is this the column of the IDs?', 'It is sent when you press Convert.');
   else if (ids.length > 0) announce('Is every cell an ID?', 'All cells are sent when you press Convert.');
   else announce('Which sheet holds the IDs?');
 }
 
-function announceFound(summary, {likely, list, keeps}) {
+function announceFound(summary, {list, keeps}) {
   const {inputCount, byMatch} = summary;
   const amount = (match) => byMatch.get(match)?.length ?? 0;
   const asked = inputCount - amount('heading');
   const found = asked - amount('not_found');
-  const all = count(asked, new Set(likely).size < likely.length ? 'distinct ID' : 'ID');
+  const all = count(asked, new Set(list.ids).size < list.ids.length ? 'distinct ID' : 'ID');
   const marks = found < asked ? ', and marks each ID that was not found' : '';
   const rowless = amount('no_rows') + amount('too_many');
   const lack = rowless > 0 ? `The table has no values for ${count(rowless, 'found ID')}. ` : '';
 
-  const column = list.title ? `“${list.title.slice(0, 60)}”` : `column ${list.column}`;
+  const title = list.table.titles[list.column - 1];
+  const column = title ? `“${title.slice(0, 60)}”` : `column ${list.column}`;
   const doubt = list.column
     ? `${column} is the column of your genes, and that this is their species`
     : 'this is the species of your list';
@@ -186,7 +182,7 @@ function offerDownload(choice, isPossible) {
   $('download-list').disabled = !isPossible && !download;
   if (!download) $('download-list').textContent = saveLabel(choice);
 
-  const anchor = $('download-table');
+  const anchor = /** @type {HTMLAnchorElement} */ ($('download-table'));
   anchor.hidden = needsButton;
   anchor.textContent = saveLabel(choice);
   anchor.download = fileName(choice);
@@ -241,7 +237,7 @@ async function load(choice, p) {
 const columnsNote = (label, names) =>
   names.length > 0 && el('span', {}, `${label}: `, el('code', {}, names.join(', ')));
 
-function check({columns, ids, problem, spec}) {
+function check({columns, ids, list: {problem}, spec}) {
   const refusal = (message) => new ApiError(message, {status: 400});
   if (problem) throw refusal(`${problem} Choose under “Column of the IDs”, or paste only that column.`);
   if (columns.length === 0) throw refusal('Choose at least one column.');
@@ -305,12 +301,14 @@ async function summaryOf(choice, signal) {
   return lastSummary.summary;
 }
 
-async function fetchFile({call, list, keeps, format}, guard, signal) {
-  const options = {format, guard, signal, sheet: list.sheet};
+async function fetchFile({call, ids, columns, list, keeps, format}, guard, signal) {
+  const options = {format, guard, signal, sheet: list.sample.sheet};
   if (!keeps && format !== 'xlsx') return plainFile(await send(call, {signal}), options);
+  if (!keeps) return plainWorkbook(rowsOf(await send(asRows(call), {signal})), options);
 
-  const rows = rowsOf(await send(asRows(call), {signal}));
-  return keeps ? appendedFile(list, rows, options) : plainWorkbook(rows, options);
+  const named = [...new Set([...columns, ...joiningColumns])].join(',');
+  const rows = rowsOf(await send(asRows(call, {columns: named}), {signal}));
+  return appendedFile(list, {ids, columns, rows}, options);
 }
 
 // downloadList saves a workbook, or the table of a list of IDs, but only if all of it arrives.

@@ -10,8 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/protocol/apispec"
-	"mirrornet/pkg/protocol/idlist"
 	"mirrornet/pkg/test/kit/nodetest"
 	"mirrornet/pkg/util/textfile"
 )
@@ -25,7 +23,7 @@ func readByPage(t *testing.T, function string, texts []string) (readings []strin
 
 	encoded, _ := json.Marshal(texts) // strings always encode
 	script := nodetest.Command(t, dashboard, "--input-type=module", "-e", `import {json} from 'node:stream/consumers';
-		import {readIDs} from './assets/tables/ids.js';
+		import {readIDs} from './testdata/ids.mjs';
 		import {sentOf} from './testdata/sent.mjs';
 		console.log(JSON.stringify(await Promise.all((await json(process.stdin)).map(`+function+`))));`)
 	script.Dir, script.Stdin = dashboard, bytes.NewReader(encoded)
@@ -193,32 +191,6 @@ func TestPageReadsMadeVariantTables(t *testing.T) {
 
 		if got != want || strings.Contains(got, "SECRET") || strings.Contains(got, "!") {
 			t.Errorf("%q: the page reads %q, and the server %q, %v", texts[i], got, variants, err)
-		}
-	}
-}
-
-func TestPageReadsMadeIDTables(t *testing.T) {
-	symbols := madeColumn{"gene|Symbol|marker", "ARSA|TP53|CCL2|SCO2,TYMP|"}
-	stable := madeColumn{"gene_id|ID|", "ENSG00000100299|ENSG00000284194.2"}
-	texts := madeTables([][]madeColumn{
-		{stable, symbols}, {symbols, {"logFC", "1.5|-2.25"}}, {{"", "CCL21|ARSA"}, symbols}, {{"entrez", "673|7157"}, stable},
-	})
-
-	request := apispec.Request{Endpoint: &apispec.Endpoint{
-		Params: []apispec.Param{{Name: idlist.ColumnParam, In: apispec.InQuery}},
-		Body:   &apispec.Body{ListOf: "ids", MaxItems: 100, PlainList: true},
-	}}
-	const read = `(text) => { const r = readIDs(text); return r.problem ? '' : [...r.headings, ...r.ids].join('|'); }`
-
-	for i, got := range readByPage(t, read, texts) {
-		var body struct{ IDs []string }
-		batch, err := idlist.AsJSON(request, "text/plain", []byte(texts[i]))
-		if err == nil {
-			err = json.Unmarshal(batch.JSON, &body)
-		}
-
-		if got != strings.Join(body.IDs, "|") {
-			t.Errorf("%q: the page reads %q, and the server %q, %v", texts[i], got, body.IDs, err)
 		}
 	}
 }
