@@ -21,8 +21,8 @@ func drawnCount() int {
 	return 2000
 }
 
-// drawnTable is a table of genes. Each other cell is private, also one that looks like a place or an allele.
-type drawnTable struct {
+// geneTable is a table of genes. Each other cell is private, also one that looks like a place or an allele.
+type geneTable struct {
 	text           string
 	titles         []string
 	rows           [][]string
@@ -51,7 +51,7 @@ var (
 	}
 )
 
-func drawTable(r *rand.Rand) (table drawnTable) {
+func drawGeneTable(r *rand.Rand) (table geneTable) {
 	table.hasStrayQuotes = r.IntN(3) == 0
 	notes := validNotes
 	if table.hasStrayQuotes {
@@ -93,7 +93,7 @@ func drawTable(r *rand.Rand) (table drawnTable) {
 	return table
 }
 
-func (table *drawnTable) write(r *rand.Rand) {
+func (table *geneTable) write(r *rand.Rand) {
 	lines := oneOf(r, nil, [][]string{{"Table S1"}}, [][]string{{"SECRET cases of May"}, {}}, [][]string{{"# SECRET run"}})
 	lines = slices.Concat(lines, [][]string{table.titles}, table.rows)
 	if table.second != nil {
@@ -118,10 +118,10 @@ func (table *drawnTable) write(r *rand.Rand) {
 // genes of the first table, and saves each row once, with its own cells and result.
 func TestDrawnTablesSendOnlyTheirGenes(t *testing.T) {
 	r := rand.New(rand.NewPCG(158, 1))
-	var tables []drawnTable
+	var tables []geneTable
 	var texts []string
 	for i := range drawnCount() {
-		tables = append(tables, drawTable(r))
+		tables = append(tables, drawGeneTable(r))
 		texts = append(texts, tables[i].text)
 	}
 
@@ -171,14 +171,14 @@ func TestDrawnTablesSendOnlyTheirGenes(t *testing.T) {
 	}
 }
 
-func (table drawnTable) genes() (genes []string) {
+func (table geneTable) genes() (genes []string) {
 	for _, cells := range table.rows {
 		genes = append(genes, cells[table.column])
 	}
 	return genes
 }
 
-func (table drawnTable) checkSaved(t *testing.T, saved [][]string) {
+func (table geneTable) checkSaved(t *testing.T, saved [][]string) {
 	t.Helper()
 	own := slices.Concat([][]string{table.titles}, table.rows, table.second)
 	saved = slices.DeleteFunc(saved, func(cells []string) bool { return cells[0] == "SECRET cohort" })

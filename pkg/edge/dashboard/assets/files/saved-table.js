@@ -34,13 +34,6 @@ export async function fileOf(rows, {format, guard, signal}, sheet) {
   return new Blob([...parts, lines.join('')]);
 }
 
-/** titleRowsAbove returns those rows above a header that name groups of its columns. A caption fills only the first. */
-export function titleRowsAbove(above, header, separator) {
-  const second = header.cells.findIndex(Boolean) + 1;
-  const hasTitles = ({cells}) => cells.length >= header.width && cells.slice(second, header.width).some(Boolean);
-  return separator === ' ' ? [] : above.filter(hasTitles);
-}
-
 /**
  * titleRowsOf returns the rows of titles for ownFileOf, without added. A table without titles gets an empty row.
  * @param {import('./table.js').Table} table
@@ -87,7 +80,7 @@ async function* besideSheet(rows, sheet, width, isText) {
     if (!isOmitted) yield Object.assign([...own, ...padded(added, addedWidth)], {isHidden});
   }
 
-  for await (const {line, number = line, added, shift} of rows) {
+  for await (const {number, added, shift} of rows) {
     while (next + 1 < number) yield* take([]);
     addedWidth = added.length;
 
