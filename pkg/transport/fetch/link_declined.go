@@ -9,8 +9,8 @@ import (
 	"mirrornet/pkg/transport/link"
 )
 
-// An origin that has declined a link may be upgraded, or lose its proxy, so it gets further offers. A proxy logs each as
-// a bad request, and fail2ban counts those, so the pause between them doubles.
+// An origin that has declined a link may be upgraded, or lose its proxy, so it gets further offers. A proxy logs each
+// as a bad request, and fail2ban counts those, so the pause between them doubles.
 const (
 	firstOfferPause   = time.Minute
 	longestOfferPause = 24 * time.Hour

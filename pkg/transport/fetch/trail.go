@@ -17,8 +17,8 @@ import (
 // NoteRefusal tells the request's trail in a few words why the response is of no use. The words are published.
 func (a *Answer) NoteRefusal(words string) { a.listed.Note(words) }
 
-// publicError returns the type of RFC 9209 §2.3 for a try that has got no response. It is empty if the source is not at
-// fault.
+// publicError returns the type of RFC 9209 §2.3 for a try that has got no response. It is empty if the source is not
+// at fault.
 func (c *call) publicError(err error) string {
 	isConnected := c.try.connected.Load()
 	netErr, isNetErr := errors.AsType[net.Error](err)

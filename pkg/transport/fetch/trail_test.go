@@ -81,7 +81,9 @@ func TestTrailOfSlowAndBrokenOrigins(t *testing.T) {
 		"edge asked a: 200 (body timed out) after 60000 ms":  beginsBody(hangs),
 		"edge asked a: 200 (body broke off) after 3000 ms":   beginsBody(func(http.ResponseWriter, *http.Request) {}),
 
-		"edge asked a: 200 after 3000 ms": beginsBody(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "y") }),
+		"edge asked a: 200 after 3000 ms": beginsBody(func(w http.ResponseWriter, _ *http.Request) {
+			io.WriteString(w, "y")
+		}),
 	} {
 		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 			if got := triesOf(t.Context(), clientOn(n, Config{}), serve(n, "a", origin)); got.String() != want {
