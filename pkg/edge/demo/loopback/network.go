@@ -243,15 +243,20 @@ func (d *demo) startMemcached(region string) (socket string, err error) {
 		return socket, nil
 	}
 	os.Remove(socket)
-	args := []string{"-s", socket, "-m", "64", "-t", "2"}
-	if os.Geteuid() == 0 {
-		args = append(args, "-u", "root")
-	}
+	args := memcachedFlags(socket)
 	p := &process{
 		name: "memcached " + region, log: d.log("memcached-" + region), restart: shellLine(program, args...),
 		pidFile: d.pidFile("memcached-" + region),
 	}
 	return socket, d.processes.start(p, program, args...)
+}
+
+func memcachedFlags(socket string) []string {
+	flags := []string{"-s", socket, "-m", "64", "-t", "2"}
+	if os.Geteuid() == 0 {
+		flags = append(flags, "-u", "root")
+	}
+	return flags
 }
 
 // socket returns the socket path of a region's memcached. A socket path is limited to 107 bytes, so a long path is

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -93,6 +94,9 @@ func (d *demo) showTiers(ctx context.Context, report *tiersReport) error {
 		return nil
 	}
 
+	if err := d.reachMemcached(p.region); err != nil {
+		return err
+	}
 	return d.withoutMemory(ctx, p, func() error {
 		hit, err := d.waitForHit(ctx, p, target, "memcached")
 		if err == nil {
@@ -100,6 +104,21 @@ func (d *demo) showTiers(ctx context.Context, report *tiersReport) error {
 		}
 		return err
 	})
+}
+
+// reachMemcached returns an error if a region's memcached takes no connection.
+func (d *demo) reachMemcached(region string) error {
+	socket, err := d.socket(region)
+	if err != nil {
+		return err
+	}
+
+	conn, err := net.Dial("unix", socket)
+	if err != nil {
+		return fmt.Errorf("the memcached of %s is down, so there is no step 3; start it with %s", region,
+			shellLine("memcached", memcachedFlags(socket)...))
+	}
+	return conn.Close()
 }
 
 // cachingRegion returns a region that serves requests itself. A drained one passes them on, so its caches stay empty.
