@@ -32,7 +32,13 @@ func (p *page) submitWithToken(dialog string) {
 	if err != nil {
 		p.Fatal(err)
 	}
-	p.fill("#"+dialog+"-token", strings.TrimSpace(string(token)))
+
+	// A word processor adds curly quotes, and a careless copy adds spaces.
+	p.fill("#"+dialog+"-token", "“"+strings.TrimSpace(string(token))+"”")
+	p.click("#" + dialog + "-do")
+	p.shows("#"+dialog+"-error", "incorrect")
+
+	p.fill("#"+dialog+"-token", " "+strings.TrimSpace(string(token))+" ")
 	p.click("#" + dialog + "-do")
 }
 

@@ -29,13 +29,27 @@ export async function compare(data, r) {
     return {name: region.name, row, got};
   });
 
-  let reference; // the first region that responds is the reference
-  for (const {got} of results) reference ??= await got.catch(() => null);
+  // The first region that responds by itself is the reference.
+  let reference;
+  for (const {name, got} of results) {
+    const response = await got.catch(() => null);
+    if (response && answererOf(name, response) === name) {
+      reference = response;
+      break;
+    }
+  }
 
   const outcomes = await Promise.all(results.map((result) => fillRow(result, reference)));
   const gone = namesWith(outcomes, 'unreachable');
-  $('compared').textContent = conclusionOf(outcomes) + (gone && ` No response from ${gone}.`);
+  const passedOn = outcomes.filter((o) => o.verdict === 'forwarded');
+  $('compared').textContent =
+    conclusionOf(outcomes) +
+    passedOn.map((o) => ` ${o.name} passed the request on to ${answererOf(o.name, o.response)}.`).join('') +
+    (gone && ` No response from ${gone}.`);
 }
+
+/** answererOf returns the region that has answered in the name of another, as for a drained one, or else that name. */
+const answererOf = (name, response) => response.headers.get('Mirror-Region') || name;
 
 async function fillRow({name, row, got}, reference) {
   const [, state, time, size, cache, equal] = row.cells;
@@ -50,13 +64,18 @@ async function fillRow({name, row, got}, reference) {
     cache.title = sentence(response.headers, name);
   }
 
-  [equal.dataset.same, equal.textContent] = await verdictOf(response, reference);
+  [equal.dataset.same, equal.textContent] = await verdictOf(name, response, reference);
   state.classList.add('verdict', response?.status < 400 ? 'good' : 'bad');
   return {name, response, verdict: equal.dataset.same};
 }
 
-async function verdictOf(response, reference) {
+async function verdictOf(name, response, reference) {
   if (!response) return ['unreachable', '–'];
+
+  // Such a response tells nothing about the data of the region that was asked.
+  const answerer = answererOf(name, response);
+  if (answerer !== name) return ['forwarded', `not compared: ${answerer} answered`];
+
   if (response === reference) return ['reference', 'reference'];
   if (response.status !== reference.status) return ['differs', 'no, different status'];
 
@@ -76,5 +95,8 @@ function conclusionOf(outcomes) {
   const differing = namesWith(outcomes, 'differs');
   const cause = 'The data release may differ, or the response may be specific to each region.';
   if (differing) return `The response differs in ${differing}. ${cause}`;
-  return namesWith(outcomes, 'same') ? 'All responses are identical.' : 'There was nothing to compare.';
+  const same = namesWith(outcomes, 'same');
+  if (!same) return 'There was nothing to compare.';
+  if (!namesWith(outcomes, 'forwarded')) return 'All responses are identical.';
+  return `The responses of ${namesWith(outcomes, 'reference')}, ${same} are identical.`;
 }

@@ -7,8 +7,11 @@ const tokenKey = 'mirrornet-token'; // key in sessionStorage
 // returns null. If the token is missing or wrong, it also shows the token field.
 export async function change(dialog, method, path, body) {
   const part = (name) => $(`${dialog.id}-${name}`);
-  const token = part('token').value || sessionStorage.getItem(tokenKey);
-  const headers = {'Content-Type': 'application/json', ...(token && {Authorization: `Bearer ${token}`})};
+  const token = part('token').value.trim() || sessionStorage.getItem(tokenKey);
+  const headers = {'Content-Type': 'application/json'};
+  // A header cannot hold a character such as a curly quote. Without the header, the node asks for the token again.
+  if (token && /^[ -\xff]+$/.test(token)) headers.Authorization = `Bearer ${token}`;
+
   let response, result;
   part('error').textContent = '';
   part('do').disabled = true;
