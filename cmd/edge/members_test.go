@@ -93,7 +93,7 @@ func TestNodesRememberEachOther(t *testing.T) {
 	asia.expectOutput("africa-1 is absent", "regions")
 	asia.expectOutput("none would hear of it", "members", "leave")
 	asia.shows("/readyz?verbose", "this node is alone: it cannot reach africa-1, europe-1")
-	asia.shows("/network", "asia-1 is alone")
+	asia.shows("/network", "this node is alone")
 	asia.expectPage(asia.config.HTTP, "/-/network", "asia-1 is alone")
 	asia.expectGauge("mirrornet_alone", 1)
 

@@ -150,3 +150,19 @@ func TestKeysList(t *testing.T) {
 	must(t, contains(europe.command("reload"), "reloaded"))
 	asia.expectOutput("f6d527e6 is also accepted, by 1 node", "keys", "list")
 }
+
+func TestOnlyOperatorsLearnThatANodeHasNoToken(t *testing.T) {
+	parallel(t)
+	n := newFleet(t).prepare(t, "europe", twoRegionFiles)
+	n.config.TokenFile = filepath.Join(t.TempDir(), "lost.token")
+	n.run()
+
+	const problem = "it has no token"
+	n.expectOutput(problem, "regions")
+	n.expectOutput(problem, "members")
+	n.shows("/network", problem)
+
+	if public := n.get(n.config.HTTP, "/-/network") + n.get(n.config.HTTP, "/-/status.json"); strings.Contains(public, "token") {
+		t.Errorf("a public page speaks of the token:\n%s", public)
+	}
+}

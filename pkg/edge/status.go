@@ -1,14 +1,21 @@
 package edge
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
+	"net"
 	"net/netip"
+	"net/url"
+	"os"
 	"slices"
 	"strings"
+	"sync"
 
 	"mirrornet/pkg/edge/leader"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // Status reports the current snapshot of the default dataset. The caller must not modify its maps.
@@ -58,9 +65,44 @@ func (e *Edge) reportOn(ds *dataset) status.Report {
 func (e *Edge) describeOrigins(ds *dataset, view *leader.View, origins []status.Origin) {
 	view.Describe(origins)
 
+	// After a change of the settings, the two lists may differ for a moment.
+	if listed := ds.topology.Snapshot().Listed(); len(listed) == len(origins) {
+		for i, source := range listed {
+			origins[i].Tag = e.originTag(source.URL)
+		}
+	}
+
 	if e.deps.Metrics != nil {
 		ds.outages.Describe(origins, e.deps.Now(), func() uint64 { return e.deps.Metrics.DatasetHits(ds.namespace) })
 	}
+}
+
+var machineName = sync.OnceValue(func() string {
+	name, _ := os.Hostname() // without a name, origins on the loopback of different machines pass for one
+	return name
+})
+
+// originTag returns [status.Origin.Tag]. It depends on the gossip key, so a stranger cannot test a guessed address.
+func (e *Edge) originTag(origin *url.URL) string {
+	host := origin.Hostname()
+	isLoopback := host == "localhost" || net.ParseIP(host).IsLoopback()
+	hasKey := e.deps.HopKeys != nil && !e.deps.HopKeys().None()
+
+	// Only nodes on one machine can do without a key, and an address on its loopback is of no use to a stranger.
+	identity := origin.String()
+	switch {
+	case hasKey && isLoopback:
+		identity = e.deps.HopKeys().Sign(fetch.Hop{}, fetch.Asked{Target: identity, Authority: machineName()})
+	case hasKey:
+		identity = e.deps.HopKeys().Sign(fetch.Hop{}, fetch.Asked{Target: identity})
+	case isLoopback:
+		identity = origin.Host
+	default:
+		return ""
+	}
+
+	sum := sha256.Sum256([]byte(identity))
+	return hex.EncodeToString(sum[:4])
 }
 
 // summary returns the dataset's entry in a report.

@@ -71,8 +71,12 @@ func (g *Gossip) isSelf(a netip.AddrPort) bool {
 func (g *Gossip) pushPull(a netip.AddrPort) error {
 	_, err := g.swim.Join([]string{a.String()})
 	if err != nil {
-		return explainJoin(a, err)
+		err = explainJoin(a, err)
+		g.joinError.Store(&err)
+		return err
 	}
+
+	g.joinError.Store(nil)
 	return nil
 }
 

@@ -102,6 +102,14 @@ func (g *Gossip) rejoin(ctx context.Context) {
 // not fail while one of its addresses works.
 func (g *Gossip) JoinFails() bool { return g.joinFails.Load() }
 
+// JoinError returns why the last try to join another node has failed, or nil.
+func (g *Gossip) JoinError() error {
+	if err := g.joinError.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
 // ExpectReturn makes the departure at the end of Run a temporary one. See [Node.Returning].
 func (g *Gossip) ExpectReturn() { g.returning.Store(true) }
 

@@ -30,7 +30,7 @@ func membersCommand() *cobra.Command {
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var r adminapi.Status
-		if err := cl.status(c, &r); err != nil {
+		if err := cl.fetch(c, "/status.json?fresh", &r); err != nil {
 			return err
 		}
 		return cl.print(c.OutOrStdout(), r.Nodes, func(t *tabwriter.Writer) { membersTable(t, r, sameNodeFlags(c)) })
@@ -61,11 +61,9 @@ func membersTable(t *tabwriter.Writer, r adminapi.Status, sameNode string) {
 			cmp.Or(n.Revision, "-"), rtt, cmp.Or(n.Version, "unknown"))
 	}
 
+	printProblems(t, r)
 	if r.Applied != "" {
 		fmt.Fprintf(t, "\n%s\n", explainHash(r))
-	}
-	if r.Alone {
-		fmt.Fprintf(t, "\n%s is alone: it reaches no other node.\n", r.Node)
 	}
 	if len(absent) == 0 {
 		return

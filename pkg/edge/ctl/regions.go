@@ -1,6 +1,7 @@
 package ctl
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirrornet/pkg/edge/admin/adminapi"
-	"mirrornet/pkg/edge/originfault"
+	"mirrornet/pkg/edge/dashboard/network"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/drain"
@@ -18,7 +19,7 @@ import (
 )
 
 func regionsCommand() *cobra.Command {
-	c := &cobra.Command{Use: "regions", Short: "List the regions and their states, or change them",
+	c := &cobra.Command{Use: "regions", Short: "List the regions, their data and any problems, or change the regions",
 		Example: `  edge regions
   edge regions export network
   edge regions apply network --dry-run`,
@@ -44,7 +45,11 @@ func regionsCommand() *cobra.Command {
 			Countries []status.CountryRoute `json:"countries,omitempty"`
 			Applied   string                `json:"applied_revision,omitempty"`
 			Denials   []status.Denial       `json:"denials,omitempty"`
-		}{r.Revision, r.Regions, r.Nodes, r.Announcements, r.Drains, r.Problems, countries, r.Applied, r.Denials}
+
+			Data []network.RegionData `json:"data,omitempty"`
+			List []network.Problem    `json:"problems,omitempty"`
+		}{r.Revision, r.Regions, r.Nodes, r.Announcements, r.Drains, r.Problems, countries, r.Applied, r.Denials,
+			network.DataOfRegions(r.Report), network.Problems(r.Report, r.Warnings)}
 		return cl.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) {
 			regionsTable(t, r)
 			if len(r.Regions) != 1 || r.Regions[0].URL != "" { // a single edge serves every country
@@ -81,19 +86,8 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t%s\n", g.Name, g.Condition(), g.Nodes, g.URL, from, why)
 	}
 
-	foreign := append(originfault.ForeignOrigins(r.Report), originfault.ForeignNodes(r.Report)...)
-	for _, text := range append(r.EntranceWarnings(), foreign...) {
-		fmt.Fprintln(t, "warning:", text)
-	}
-	for _, text := range originfault.DifferentData(r.Nodes) {
-		fmt.Fprintf(t, "warning: %s. %s\n", text, originfault.DifferentDataAdvice)
-	}
-	for _, n := range r.Nodes {
-		for _, d := range r.DenialsAt(n) {
-			fmt.Fprintf(t, "warning: node %s: %s\n", n.Name, originfault.OfDenial(d).Warning())
-		}
-	}
-
+	dataTable(t, r)
+	printProblems(t, r)
 	revisionsTable(t, r)
 	if absent := absentNodes(r.Nodes); absent != nil {
 		fmt.Fprintf(t, "Absent, and not counted: %s. See edge members.\n", strings.Join(absent, ", "))
@@ -124,6 +118,31 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 			fmt.Fprintln(t, "\nThe current region files are invalid, so the last valid ones stay in use:")
 		}
 		fmt.Fprintln(t, p)
+	}
+}
+
+// dataTable prints the data that each region serves.
+func dataTable(t *tabwriter.Writer, r adminapi.Status) {
+	hasDatasets := len(r.Datasets) > 0
+
+	for i, d := range network.DataOfRegions(r.Report) {
+		if i == 0 {
+			fmt.Fprintf(t, "\nREGION\t%sRELEASE\tSERIAL\tREPLICA\n", textIf(hasDatasets, "DATASET\t"))
+		}
+
+		dataset := textIf(hasDatasets, cmp.Or(string(d.Dataset), "-")+"\t")
+		fmt.Fprintf(t, "%s\t%s%s\t%s\t%s\n", d.Region, dataset, cmp.Or(d.Release, "-"), d.SerialText(r.Time),
+			d.ReplicasText(r.Time))
+	}
+}
+
+// printProblems prints the list of problems, as a paragraph.
+func printProblems(t *tabwriter.Writer, r adminapi.Status) {
+	for i, problem := range network.Problems(r.Report, r.Warnings) {
+		if i == 0 {
+			fmt.Fprintln(t)
+		}
+		fmt.Fprintln(t, "warning:", problem)
 	}
 }
 
@@ -204,10 +223,10 @@ func schemaCommand() *cobra.Command {
 		Example: `  edge regions schema > region.schema.json
   edge regions schema --network > network.schema.json`,
 		Args: cli.NoArgs}
-	network := c.Flags().Bool("network", false, "print the schema of network.yaml instead")
+	ofNetwork := c.Flags().Bool("network", false, "print the schema of network.yaml instead")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		text := region.RegionSchema()
-		if *network {
+		if *ofNetwork {
 			text = region.NetworkSchema()
 		}
 		_, err := c.OutOrStdout().Write(text)

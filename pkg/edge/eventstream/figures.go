@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/util/observe"
 )
 
 // Limits on another node's figures, which appear on public pages.
@@ -17,6 +18,14 @@ const (
 	maxDecisions = 20
 	maxHits      = 8
 )
+
+// FailuresIn returns the failures among a node's requests, or nil if there were none.
+func FailuresIn(w observe.Window) *status.Failures {
+	if w.Failed == 0 {
+		return nil
+	}
+	return &status.Failures{Failed: w.Failed, Of: w.Answered + w.Failed, Ongoing: w.Failing}
+}
 
 // ReadFigures parses a node's report and returns that node's own figures.
 func ReadFigures(r io.Reader, node string) (*status.Figures, error) {

@@ -39,6 +39,7 @@ func boundedOrigins(origins []status.Origin) []status.Origin {
 
 	for _, o := range firstN(origins, maxOrigins) {
 		o.State, o.Release = printable(o.State), printable(o.Release)
+		o.Tag = printable(o.Tag)
 		o.Role = status.Role(printable(string(o.Role)))
 		o.Without, o.OtherLimits = printableWords(o.Without, maxWithout), printableWords(o.OtherLimits, maxLimits)
 		o.Published, o.Upstream = boundedPublished(o.Published), boundedUpstream(o.Upstream)

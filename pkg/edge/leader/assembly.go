@@ -148,6 +148,20 @@ func (v *Version) passesFor(current *Version) bool {
 	return differInAssembly(humanOf(v.Index.Catalogue()), humanOf(current.Index.Catalogue()))
 }
 
+// hasOtherAssembly reports whether v has another assembly of a species than current, in the same release.
+func (v *Version) hasOtherAssembly(current *Version) bool {
+	theirs, ours := v.Index.Catalogue(), current.Index.Catalogue()
+
+	inUse := map[string]apispec.Species{}
+	for _, species := range ours.KnownSpecies() {
+		inUse[species.Name] = species
+	}
+
+	return slices.ContainsFunc(theirs.KnownSpecies(), func(held apispec.Species) bool {
+		return differInAssembly(held, inUse[held.Name]) && releasesOf(theirs, held.Name)[0] == releasesOf(ours, held.Name)[0]
+	})
+}
+
 // humanOf returns the zero value if a catalogue does not tell of human data.
 func humanOf(spec *apispec.Catalogue) apispec.Species {
 	human, _ := apispec.FindSpecies(spec.KnownSpecies(), apispec.Human)

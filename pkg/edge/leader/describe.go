@@ -59,7 +59,7 @@ func (v *View) describeData(o *originStatus, out *status.Origin) {
 		out.Release = cmp.Or(o.version.data.Release, out.Release)
 		out.Pull = o.pull
 		out.BarredSample = v.state.hasBarredSample(o.observation)
-		out.OtherAssembly = o.role == status.Excluded && v.Current != nil && o.version.passesFor(v.Current)
+		out.OtherAssembly = o.role.Differs() && v.Current != nil && o.version.hasOtherAssembly(v.Current)
 		out.OtherKey = v.hasOtherKey(o)
 	}
 

@@ -97,7 +97,7 @@ func (k *Keeper) recordBackoff(o *origin, err error) {
 	o.backoff = before.after(err, time.Now())
 
 	warning := o.warning(k.Current())
-	if before.interval == 0 && warning != "" {
+	if before.interval == 0 && o.backoff.interval > 0 && warning != "" {
 		k.Logger.Warn(warning, "error", err)
 	}
 }
@@ -107,7 +107,13 @@ func (o *origin) warning(current *Version) string {
 	advice := fmt.Sprintf(`to mirror Ensembl's server, run "origin serve --upstream %s --cache-dir DIR" `+
 		"and list that in origins", o.name)
 
+	// A replica and a mirror tell why they have no catalogue yet.
+	isUnexplained := o.gotError && o.pull == nil && o.mirror == nil
+
 	switch {
+	case o.backoff.interval == 0 && current == nil && isUnexplained:
+		return fmt.Sprintf("origins: %s has sent no endpoint catalogue yet; "+
+			"check that it runs, and that it has data from --db, --follow or --upstream", o.name)
 	case o.backoff.interval == 0:
 		return ""
 	case current == nil:

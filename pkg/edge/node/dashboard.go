@@ -58,9 +58,7 @@ func (r *reporter) figures(ctx context.Context) status.Figures {
 	if w.Span > 0 {
 		f.Requests = float64(w.Requests) / w.Span.Seconds()
 	}
-	if w.Failed > 0 {
-		f.Failures = &status.Failures{Failed: w.Failed, Of: w.Answered + w.Failed, Ongoing: w.Failing}
-	}
+	f.Failures = eventstream.FailuresIn(w)
 	f.Unlocated, _ = n.edge.Unlocated()
 
 	if w.API > 0 {

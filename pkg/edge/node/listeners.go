@@ -180,6 +180,8 @@ func (l *listeners) close() {
 func adminServer(n *node) *http.Server {
 	host, _, _ := net.SplitHostPort(n.config.Admin)
 	token := openAdminToken(n.config, n.logger)
+	n.report.token.Store(token)
+
 	guard := reqguard.Guard{Hosts: []string{host}, Token: token.Current, TokenFile: token.File(),
 		Reads: n.config.GuardReads}
 

@@ -96,11 +96,11 @@ func (cl *cluster) warnings(r status.Report) (warnings []string) {
 	case !cl.aloneAmong(members):
 	case len(members) > 0:
 		warnings = append(warnings, fmt.Sprintf("this node is alone: it cannot reach %s, so it may miss purges and "+
-			"revisions; check those nodes and the gossip port, or run edge members forget NAME for a node that is gone",
-			abridgedList(roster.AbsentNames(members))))
+			"revisions%s; check those nodes and the gossip port, or run edge members forget NAME for a node that is gone",
+			abridgedList(roster.AbsentNames(members)), cl.lastJoinTry()))
 	case cl.gossip.JoinFails():
 		warnings = append(warnings, "this node is alone: it cannot join through gossip.join, so it may miss purges and "+
-			"revisions; remove the cause that the log names, or remove gossip.join if no other node is left")
+			"revisions"+cl.lastJoinTry()+"; remove the cause, or remove gossip.join if no other node is left")
 	default:
 		warnings = append(warnings, "this node is alone: it could not read its list of nodes, so it may miss purges and "+
 			"revisions; start another node or name one in gossip.join, or restart this node if it is the only one")
@@ -114,6 +114,25 @@ func (cl *cluster) warnings(r status.Report) (warnings []string) {
 		warnings = append(warnings, "state: cannot save the list of nodes, so a restart may lose some: "+err.Error())
 	}
 	return warnings
+}
+
+// joinError returns why the node's last try to join has failed, or "".
+func (cl *cluster) joinError() string {
+	if cl.gossip == nil {
+		return ""
+	}
+	if err := cl.gossip.JoinError(); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// lastJoinTry returns joinError as the end of a sentence.
+func (cl *cluster) lastJoinTry() string {
+	if cause := cl.joinError(); cause != "" {
+		return "; its last try to join failed: " + cause
+	}
+	return ""
 }
 
 // unlisted tells why the network may have members that knownPeers lacks, or returns "". It waits for a list of nodes

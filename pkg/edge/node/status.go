@@ -6,11 +6,13 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"sync/atomic"
 
 	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/cache/store/memcached"
 	"mirrornet/pkg/cache/store/memory"
 	"mirrornet/pkg/edge/admin/adminapi"
+	"mirrornet/pkg/edge/admin/admintoken"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/gossip/revision"
 	"mirrornet/pkg/protocol/region"
@@ -24,7 +26,8 @@ import (
 // A reporter describes a node for the admin listener, the dashboard and the metrics. It never changes the node.
 type reporter struct {
 	node          *node
-	memcachedSize memcachedUsage // used only by figures
+	memcachedSize memcachedUsage                    // used only by figures
+	token         atomic.Pointer[admintoken.Keeper] // holds nil unless the admin listener is open
 }
 
 // adminStatus is the admin listener's /status.json: the public report plus private details.
@@ -38,6 +41,10 @@ type adminStatus struct {
 	Health   []health.TargetStatus `json:"health"`
 	Gossip   []gossip.Node         `json:"gossip"`
 	Warnings []string              `json:"warnings,omitempty"`
+	// PlainOrigins has the URLs of the origins that get plain HTTP from this node.
+	PlainOrigins []string `json:"plain_origins,omitempty"`
+	// JoinError tells why a node that is alone has failed to join.
+	JoinError string `json:"join_error,omitempty"`
 	gossipStatus
 	FastPath  fastPathStats    `json:"lane"`
 	Memory    *memory.Stats    `json:"memory,omitempty"`
@@ -61,6 +68,10 @@ func (r *reporter) adminStatus() any {
 	if n.cluster.gossip != nil {
 		d.Gossip = n.cluster.gossip.Nodes()
 	}
+	if report.Alone {
+		d.JoinError = n.cluster.joinError()
+	}
+	d.PlainOrigins = n.edge.PlainOrigins()
 	d.GeoUpdate = n.geo.updateStatus()
 	d.gossipStatus = r.gossipStatus()
 	d.Setup = r.setup()
@@ -92,7 +103,20 @@ func (r *reporter) warnings() []string {
 	return slices.Concat(n.geo.warnings(), n.reloader.warnings(), n.cert.warnings(), n.edge.Warnings(),
 		n.revisions.Warnings(), disk, n.cluster.warnings(report), n.keys.warnings(), n.rotation.warnings(),
 		r.datasetWarnings(), originWarnings(report), r.unlocatedWarnings(), report.EntranceWarnings(),
-		n.config.CityWarnings(n.geo.locator, n.maps.Map()))
+		n.config.CityWarnings(n.geo.locator, n.maps.Map()), r.tokenWarnings())
+}
+
+// tokenWarnings tells why the admin listener refuses every change.
+func (r *reporter) tokenWarnings() []string {
+	keeper := r.token.Load()
+	if keeper == nil {
+		return nil
+	}
+
+	if _, err := keeper.Current(); err != nil {
+		return []string{"admin: this node refuses purges, drains and other changes, because it has no token: " + err.Error()}
+	}
+	return nil
 }
 
 // unlocatedWarnings names the likely cause if nearly no client has a location.

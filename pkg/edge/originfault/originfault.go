@@ -1,5 +1,5 @@
 // Package originfault finds what is wrong with origins that still respond, and why a replica is unused. A node's
-// warnings, its metrics and edge check --live all take it from here.
+// warnings, its metrics and the list of problems all take it from here.
 package originfault
 
 import (
@@ -35,6 +35,8 @@ type Fault struct {
 	Dataset        region.DatasetName // empty for the default dataset
 	Order          int                // the origin's
 	Detail, Advice string
+	// FollowsFromState is set for a replica that is unused only because it is down or slow.
+	FollowsFromState bool
 }
 
 // InReport returns the faults of the origins of all datasets.
@@ -68,12 +70,7 @@ func OfDenial(d status.Denial) Fault {
 
 // Find returns the faults of one dataset's origins.
 func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) {
-	var highest int64
-	for _, o := range origins {
-		if o.Published != nil && !o.OtherKey && !o.BarredSample {
-			highest = max(highest, o.Published.Serial)
-		}
-	}
+	highest := status.HighestSerial(origins)
 
 	for _, o := range origins {
 		add := func(kind Kind, detail, advice string) {
@@ -86,10 +83,11 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 				advice = cmp.Or(LeaderAdvice(o, origins), advice)
 			}
 			add(Unused, "the replica is unused, because "+why, advice)
+			faults[len(faults)-1].FollowsFromState = o.Unused == status.ReplicaUnreachable || o.Unused == status.ReplicaSlow
 		}
 
 		if o.Instead != nil {
-			add(Foreign, o.Instead.String(), foreignAdvice)
+			add(Foreign, o.Instead.String(), ForeignAdvice)
 		}
 
 		responds := o.State == string(health.Serving) || o.Role == status.Excluded || o.FirstPull
@@ -126,6 +124,10 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 	return faults
 }
 
+// OtherAssemblyAdvice is the advice for a standby with another assembly. A promotion would make clients' positions wrong.
+const OtherAssemblyAdvice = "It cannot stand in for that species. Load the leading origin's assembly there, " +
+	"or serve it as a dataset of its own."
+
 // LeaderAdvice returns the advice for a replica whose data differs because of the leading origin, or "".
 func LeaderAdvice(replica status.Origin, origins []status.Origin) string {
 	i := slices.IndexFunc(origins, func(o status.Origin) bool { return o.Role == status.Leading })
@@ -145,7 +147,7 @@ func LeaderAdvice(replica status.Origin, origins []status.Origin) string {
 // Promotion returns the command that promotes an origin. dataset is empty for the default one.
 func Promotion(dataset region.DatasetName, o status.Origin) string {
 	command := fmt.Sprint("edge promote ", o.Order)
-	if dataset != "" {
+	if dataset != "" && dataset != region.DefaultDataset {
 		command += " --dataset " + string(dataset)
 	}
 	return command

@@ -1,6 +1,8 @@
 package topology
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -54,5 +56,27 @@ func TestRegionThatOnlyWaitsIsReportedAsHeld(t *testing.T) {
 				t.Errorf("%s: got %+v, want held: %t", c.name, r, c.isHeld)
 			}
 		}
+	}
+}
+
+func TestHeldRegionKnowsWhereItsCountriesAre(t *testing.T) {
+	s := newScene(t, "europe-1", "africa-1", "useast-1")
+	tr := s.tracker()
+	servesCountries := func() bool {
+		var report status.Report
+		tr.Refresh()
+		tr.Snapshot().Describe(&report, nil)
+		return slices.Contains(slices.Collect(maps.Values(report.Nearest)), "asia")
+	}
+
+	if !servesCountries() {
+		t.Fatal("a working region serves no country")
+	}
+
+	said := against("asia-1")
+	said.Held = map[string]int64{"asia-1": 1e9 + 60}
+	voting(said, "europe-1", "africa-1", "useast-1")(s)
+	if servesCountries() {
+		t.Error("a region that is held back reports that it serves countries")
 	}
 }

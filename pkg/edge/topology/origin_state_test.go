@@ -177,6 +177,21 @@ func TestWhenAnEndpointClassIsLost(t *testing.T) {
 	}
 }
 
+func TestWhenAnOriginIsReportedToFailAClass(t *testing.T) {
+	start := func(t *testing.T) *scene {
+		s := newScene(t)
+		addSecondOrigin(s)
+		results(refused, secondVEPProbe)(s)
+		return s
+	}
+	reported := func(s *scene) []string { return s.snapshot().DescribeOrigins()[1].Without }
+
+	checkSituations(t, start, reported, []situation[[]string]{
+		{"it serves another class meanwhile", nil, []string{"vep"}},
+		{"it has just come back", probing(func(p *health.TargetStatus) { p.Since = secondsAgo(0) }, secondLookupProbe), nil},
+	})
+}
+
 func TestHealthPathBelongsToNoClass(t *testing.T) {
 	s := newScene(t)
 	addSecondOrigin(s)

@@ -41,6 +41,7 @@ type originState struct {
 	mayWork bool
 
 	lost        []string // endpoint classes that it cannot serve
+	failing     []string // those of lost that have failed while this origin served another class
 	slowClasses []string // endpoint classes that it serves only after the probes' timeout
 
 	instead *status.Foreign // what another program sends in its place, for all endpoints or for lost ones
@@ -169,6 +170,11 @@ func (v *View) judgeOrigin(o origin, probes originProbes, all []originProbes) or
 			s.slowClasses = append(s.slowClasses, c.class)
 		case isClassLost(c, all):
 			s.lost = append(s.lost, c.class)
+		}
+
+		// An origin that has just come back gets no requests for a class until that probe is due again. That is no fault.
+		if c.class != "" && !c.Slow && isClassLost(c, []originProbes{probes}) {
+			s.failing = append(s.failing, c.class)
 		}
 	}
 

@@ -39,8 +39,8 @@ func TestStateOfARegionInTheReport(t *testing.T) {
 			"unreachable, 0 ms: europe-1 has left"},
 		{"drained nodes", together(drain(both[0]), drain(both[1])), "draining, 0 ms: europe-2 is draining until noon"},
 		{"drained", drain("region europe"), "draining, 10 ms: until noon"},
-		{"draining by file", writing("europe", "state: draining"), "draining, 10 ms: 2 of its nodes serving"},
-		{"retired", writing("europe", "state: retired"), "retired, 10 ms: 2 of its nodes serving"},
+		{"draining by file", writing("europe", "state: draining"), "draining, 10 ms: its file has state: draining"},
+		{"retired", writing("europe", "state: retired"), "retired, 10 ms: its file has state: retired"},
 		{"canary", writing("europe", "state: canary\nshare: 5"), "canary, 10 ms: 2 of its nodes serving"},
 		{"a tie of votes", func(s *scene) {
 			s.say("useast-1", HealthTopic, health.Said{

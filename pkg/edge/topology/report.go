@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -28,7 +29,7 @@ func (snap *Snapshot) Describe(report *status.Report, announced map[region.Name]
 		state := "serving"
 		switch {
 		case r.State == region.Draining, r.State == region.Retired:
-			state = string(r.State)
+			state, st.Why = string(r.State), "its file has state: "+string(r.State)
 		case st.Draining != "":
 			state, st.Why = string(region.Draining), st.Draining
 		case !st.Serving && snap.hasDrainingNode(r.Name):
@@ -53,7 +54,8 @@ func (snap *Snapshot) Describe(report *status.Report, announced map[region.Name]
 			RTT:   Milliseconds(snap.RTT[r.Name]),
 			Votes: describeVotes(snap.bestVerdicts[r.Name]), Without: st.Without, NoIPv4: st.NoV4, NoIPv6: st.NoV6,
 			Announced: announced[r.Name], Drained: st.Draining, HTTPURL: r.HTTPURL, HeldUntil: heldUntil,
-			Closed: st.Closed, EntranceFaults: snap.faults[r.Name], HostnameFaults: snap.hostnameFaults(r.Name)})
+			DrainedByFile: r.State == region.Draining,
+			Closed:        st.Closed, EntranceFaults: snap.faults[r.Name], HostnameFaults: snap.hostnameFaults(r.Name)})
 	}
 
 	for _, m := range snap.members {
@@ -101,7 +103,7 @@ func (snap *Snapshot) holdOfRegion(name region.Name) (node string, until time.Ti
 func (snap *Snapshot) DescribeOrigins() (origins []status.Origin) {
 	for i, o := range snap.origins {
 		t := snap.health.Status["origin "+o.source.Name]
-		os := status.Origin{Order: i + 1, State: stateName(o.state), Release: t.Release, Without: o.lost, Slow: o.slow}
+		os := status.Origin{Order: i + 1, State: stateName(o.state), Release: t.Release, Without: o.failing, Slow: o.slow}
 		os.Instead = o.instead
 		os.Near = snap.IsLocalOrigin(o.source.Name)
 		if o.replica {
@@ -139,6 +141,25 @@ func NearestByCountry(r *route.Router) map[string]region.Name {
 		}
 	}
 	return nearest
+}
+
+// isHeldBack reports whether the other regions send no clients to this node's region yet.
+func (snap *Snapshot) isHeldBack() bool {
+	_, until := snap.holdOfRegion(snap.Self)
+	return !until.IsZero()
+}
+
+// nearestCountries returns the region that serves each country.
+func (snap *Snapshot) nearestCountries() map[string]region.Name {
+	if !snap.isHeldBack() {
+		return NearestByCountry(snap.Router)
+	}
+
+	// A region that is held back serves whoever reaches it, but the others decide where its countries go.
+	world := snap.World
+	world.Status = maps.Clone(world.Status)
+	world.Status[snap.Self] = route.Status{}
+	return NearestByCountry(snap.Router.Recompile(world))
 }
 
 // movedCountries returns the usual region of each country that another region serves now.

@@ -98,10 +98,10 @@ func (v *View) replace(snap *Snapshot) {
 	snap.Router = last.Recompile(snap.World)
 
 	same := old != nil && old.routesSameAs(snap)
-	if same {
+	if same && old.isHeldBack() == snap.isHeldBack() {
 		snap.nearest, snap.moved = old.nearest, old.moved
 	} else {
-		snap.nearest = sync.OnceValue(func() map[string]region.Name { return NearestByCountry(snap.Router) })
+		snap.nearest = sync.OnceValue(snap.nearestCountries)
 		snap.moved = sync.OnceValue(snap.movedCountries)
 	}
 

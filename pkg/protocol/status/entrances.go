@@ -33,11 +33,16 @@ func (f EntranceFault) advice(g Region) string {
 	return "it is unproven and still gets clients, so check that they can use " + g.URL
 }
 
+// Warning describes the fault of region g for operators. The advice follows a semicolon.
+func (f EntranceFault) Warning(g Region) string {
+	return fmt.Sprintf("region %s: %s; %s", g.Name, f, f.advice(g))
+}
+
 // EntranceWarnings describes each EntranceFault and HostnameFault for operators. The advice follows a semicolon.
 func (r Report) EntranceWarnings() (list []string) {
 	for _, g := range r.Regions {
 		for _, f := range g.EntranceFaults {
-			list = append(list, fmt.Sprintf("region %s: %s; %s", g.Name, f, f.advice(g)))
+			list = append(list, f.Warning(g))
 		}
 		list = append(list, hostnameWarnings(g.Name, g.HostnameFaults)...)
 	}

@@ -22,6 +22,16 @@ const (
 // Differs reports whether an origin in this role has other data than the node serves.
 func (r Role) Differs() bool { return r == OtherData || r == Excluded }
 
+// HighestSerial returns the serial of the newest publication among the origins that may lead, or 0.
+func HighestSerial(origins []Origin) (highest int64) {
+	for _, o := range origins {
+		if o.Published != nil && !o.OtherKey && !o.BarredSample {
+			highest = max(highest, o.Published.Serial)
+		}
+	}
+	return highest
+}
+
 // Disuse is a reason why a node does not ask a replica of its region first.
 type Disuse string
 

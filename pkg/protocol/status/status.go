@@ -167,6 +167,8 @@ type Region struct {
 	Announced bool `json:"announced,omitempty"`
 	// Drained states when an operator's drain ends. It is empty if there is no drain.
 	Drained string `json:"drained,omitempty"`
+	// DrainedByFile is set if the region's file has the state draining.
+	DrainedByFile bool `json:"drained_by_file,omitempty"`
 	// HTTPURL is the URL for plain HTTP clients, if the region has one beside an https URL.
 	HTTPURL string `json:"http_url,omitempty"`
 	// Closed is set if the region's nodes work, but all of its entrances are closed.
@@ -225,6 +227,8 @@ type Origin struct {
 	OtherLimits []string `json:"other_limits,omitempty"`
 	// Near is set if the origin is close enough to count as part of the node's region.
 	Near bool `json:"near,omitempty"`
+	// Tag is the same for all nodes that ask this server at the same address. It does not reveal the address.
+	Tag string `json:"tag,omitempty"`
 	// Replica is set if the file of the node's region names the origin in replicas.
 	Replica bool `json:"replica,omitempty"`
 	// Unused tells why the node does not ask such a replica first. It is empty if it does, or has not probed it yet.
@@ -234,7 +238,7 @@ type Origin struct {
 	FirstPull bool `json:"first_pull,omitempty"`
 	// BarredSample is set if the origin is Excluded because its made-up sample must not stand in for real data.
 	BarredSample bool `json:"barred_sample,omitempty"`
-	// OtherAssembly is set if the origin is Excluded because it mirrors another assembly of the same release.
+	// OtherAssembly is set if the origin has the release in use, but another assembly of a species.
 	OtherAssembly bool `json:"other_assembly,omitempty"`
 	// OtherKey is set if the origin does not take the lead because it was published with another key.
 	OtherKey bool `json:"other_key,omitempty"`

@@ -15,6 +15,7 @@ type Status struct {
 	status.Report
 	Applied       string           `json:"applied_revision"` // empty while the regions folder applies
 	Problems      []string         `json:"region_problems"`
+	Warnings      []string         `json:"warnings"`
 	Announcements []region.Outcome `json:"announcements"`
 	Drains        []drain.Drain    `json:"drains"`
 	Keys          []KeyHolder      `json:"keys"`

@@ -64,7 +64,7 @@ func (c *checker) tryAPI(ctx context.Context, prefix string, origins originGroup
 		return failed("the endpoint catalogue cannot be read: %s", c.cause(err)).advise("%s", advice), ""
 	}
 	if target == "" {
-		return skipped("no endpoint catalogue offers a request; name one with --path"), ""
+		return c.tryPing(ctx, base)
 	}
 
 	path, _, _ = strings.Cut(target, "?")
@@ -76,6 +76,22 @@ func (c *checker) tryAPI(ctx context.Context, prefix string, origins originGroup
 		result = result.advise("The mirrored server is %s. To try a stored answer, name it with --path.", upstream)
 	}
 	return result, path
+}
+
+// tryPing checks an API for which no catalogue offers a request. An origin without data has no catalogue, and tells the
+// reason in its response. Another API may lack this path, so only a failure of the server counts.
+func (c *checker) tryPing(ctx context.Context, q request) (result Result, path string) {
+	const ping = "/info/ping"
+	q.url += ping + "?content-type=application/json&redirect=no"
+
+	r, err := c.get(ctx, q)
+	switch {
+	case err != nil:
+		return failed("%s", c.cause(err)).advise("Check the origins' load, or give a longer --timeout."), ping
+	case r.StatusCode >= http.StatusBadGateway:
+		return failedResponse(r), ping
+	}
+	return skipped("no endpoint catalogue offers a request; name one with --path"), ""
 }
 
 // trySite asks for the top listing of a mirrored site.

@@ -36,3 +36,17 @@ func TestExpiredResponseIsNoMiss(t *testing.T) {
 		expect(t, newChecker().judgeAPI(t.Context(), request{url: node.URL}, "/"), Warning, want)
 	}
 }
+
+func TestAPIWithoutACatalogue(t *testing.T) {
+	for code, want := range map[int]State{
+		http.StatusServiceUnavailable: Failed,
+		http.StatusNotFound:           Skipped,
+		http.StatusOK:                 Skipped,
+	} {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(code) }))
+		t.Cleanup(node.Close)
+
+		got, _ := newChecker().tryPing(t.Context(), request{url: node.URL})
+		expect(t, got, want, "")
+	}
+}

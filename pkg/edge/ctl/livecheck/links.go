@@ -40,6 +40,17 @@ func (c *checker) checkLinks(ctx context.Context) []Result {
 	return []Result{ok("encrypted to %s", list(opened)).of(check, "")}
 }
 
+// checkPlainOrigins notes the origins whose link is not encrypted. That is no fault, because an operator may have put a
+// proxy of plain HTTP there on purpose.
+func (c *checker) checkPlainOrigins(context.Context) (results []Result) {
+	for _, origin := range c.Node.PlainOrigins {
+		note := ok("note: this origin gets plain HTTP, so others on the way can read its requests; " +
+			"to encrypt them, give it an https URL, or let the node reach the origin's own port")
+		results = append(results, note.of("links", origin))
+	}
+	return results
+}
+
 func linkAdvice(err error) string {
 	if advice := link.Advice(err); advice != "" {
 		return advice

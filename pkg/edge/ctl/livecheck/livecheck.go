@@ -1,7 +1,8 @@
 // Package livecheck checks a running node from the outside, for edge check --live.
 //
-// The node's admin status tells what should be true. The checks then send requests as a client would, and ask the
-// other nodes for their view, which includes the firewalls on the way. They change nothing but the cache.
+// The node's admin status gives the list of problems, and tells what should be true. The checks then send requests as a
+// client would, and ask the other nodes for their view, which includes the firewalls on the way. They change nothing
+// but the cache.
 package livecheck
 
 import (
@@ -51,13 +52,15 @@ type Result struct {
 // Node is the part of the admin listener's /status.json that the checks use.
 type Node struct {
 	adminapi.Status
-	Setup    *adminapi.Setup       `json:"setup"`
-	Geo      geoip.Info            `json:"geo"`
-	Health   []health.TargetStatus `json:"health"`
-	Gossip   []gossip.Node         `json:"gossip"`
-	Disk     *disk.Stats           `json:"disk"`
-	Files    *disk.Stats           `json:"files"`
-	Warnings []string              `json:"warnings"`
+	Setup  *adminapi.Setup       `json:"setup"`
+	Geo    geoip.Info            `json:"geo"`
+	Health []health.TargetStatus `json:"health"`
+	Gossip []gossip.Node         `json:"gossip"`
+	Disk   *disk.Stats           `json:"disk"`
+	Files  *disk.Stats           `json:"files"`
+
+	JoinError    string   `json:"join_error"`
+	PlainOrigins []string `json:"plain_origins"`
 }
 
 // Config configures [Run].
@@ -103,8 +106,9 @@ func Run(ctx context.Context, cfg Config) []Result {
 	checks := []check{
 		c.checkState, c.checkNames, c.checkDelegation, c.checkFamilies, c.checkURLs, c.checkCertificates,
 		c.checkListeners, c.checkHTTP3, c.checkNameServer, c.checkGossip, c.checkAdvertise, c.checkOwnLink,
-		c.checkLinks, c.checkAdmin, c.checkClock, c.checkBBR, c.checkGo, c.checkMemcached, c.checkDisk, c.checkGeoIP,
-		c.checkOrigins, c.checkData, c.checkAPI, c.checkDatasets, c.checkWarnings,
+		c.checkLinks, c.checkPlainOrigins,
+		c.checkAdmin, c.checkClock, c.checkBBR, c.checkGo, c.checkMemcached, c.checkDisk, c.checkGeoIP,
+		c.checkOrigins, c.checkAPI, c.checkDatasets, c.checkProblems,
 	}
 	results := slices.Concat(each(checks, func(run check) []Result { return run(ctx) })...)
 

@@ -31,7 +31,9 @@ var thisMachine = []netip.Addr{netip.MustParseAddr("127.0.0.1")}
 func newChecker() *checker {
 	c := &checker{Timeout: time.Minute, region: status.Region{Name: "europe", State: "serving"}}
 	c.Node.Node, c.Node.Region = "europe-1", "europe"
-	c.Node.Nodes = []status.Node{{Name: "europe-1", Region: "europe", Self: true}, {Name: "asia-1", Region: "asia"}}
+	c.Node.Nodes = []status.Node{{Name: "europe-1", Region: "europe", State: "serving", Self: true},
+		{Name: "asia-1", Region: "asia", State: "serving"}}
+	c.peers = func() []peer { return nil }
 	return c
 }
 
@@ -167,7 +169,7 @@ func TestFaultsHaveOneRowEach(t *testing.T) {
 	expect(t, origins[0], OK, "")
 	expect(t, origins[1], Warning, "serial 4")
 	expect(t, c.checkDisk(t.Context())[0], Warning, "free space")
-	expect(t, c.checkWarnings(t.Context())[0], OK, "")
+	expect(t, c.checkProblems(t.Context())[0], OK, "")
 }
 
 func TestAddressFamilySeenByOtherNodes(t *testing.T) {

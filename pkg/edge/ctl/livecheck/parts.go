@@ -194,37 +194,6 @@ func (c *checker) checkGeoIP(context.Context) (results []Result) {
 	}
 }
 
-// checkWarnings repeats the node's own warnings.
-func (c *checker) checkWarnings(context.Context) (results []Result) {
-	for _, text := range c.Node.Warnings {
-		hasOwnCheck := isGeoWarning(text) || isDiskWarning(text) || originfault.IsWarning(text)
-		if !hasOwnCheck {
-			results = append(results, nodeWarning(text).of("warnings", ""))
-		}
-	}
-
-	for _, text := range c.Node.Problems {
-		results = append(results, warning("a region file is rejected: %s", text).
-			advise("Correct the file before the next restart.").of("warnings", ""))
-	}
-
-	if len(results) == 0 {
-		return []Result{ok("the node has no other warning").of("warnings", "")}
-	}
-	return results
-}
-
-// nodeWarning splits a node's warning, whose advice follows its last semicolon.
-func nodeWarning(text string) Result {
-	const separator = "; "
-
-	cause, remedy, hasRemedy := strings.CutLast(text, separator)
-	if !hasRemedy {
-		return warning("%s", text).advise("The node's log tells more.")
-	}
-	return warning("%s", cause).advise("%s", remedy)
-}
-
 // checkOrigins reports the origins as the node's probes find them, because an origin may admit only the edges.
 func (c *checker) checkOrigins(ctx context.Context) []Result {
 	judge := func(group originGroup, origins []adminapi.Origin) []Result {
@@ -292,15 +261,14 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 		}
 
 		judged := c.judgeOrigin(group, o, base).of("origin", subject)
-		sameCause := o.Unused == status.ReplicaUnreachable || o.Unused == status.ReplicaSlow ||
-			(o.Unused == status.ReplicaOtherData && o.Role.Differs())
+		hasOtherData := o.Unused == status.ReplicaOtherData && o.Role.Differs()
 
 		var found []Result
 		for _, fault := range faults {
 			switch {
 			case fault.Order != o.Order:
 				continue
-			case fault.Kind == originfault.Unused && sameCause: // the judgement has the details
+			case fault.Kind == originfault.Unused && (fault.FollowsFromState || hasOtherData): // the judgement has the details
 				judged.Detail = "the replica is unused, because " + judged.Detail
 			case fault.Kind == originfault.Sample, fault.Kind == originfault.Foreign: // the cause of all that it says
 				judged = warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject)
@@ -329,6 +297,9 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 	switch {
 	case o.FirstPull && o.Pull != nil:
 		return judgeFirstPull(*o.Pull, group)
+
+	case o.OtherAssembly:
+		return warning("it has another assembly than the node serves").advise(originfault.OtherAssemblyAdvice)
 
 	case o.Role.Differs() && (o.Replica || o.Near) && leaderAdvice != "":
 		return warning("it has other data than the node serves").advise("%s", leaderAdvice)

@@ -3,6 +3,7 @@ package livecheck
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"mirrornet/pkg/edge/admin/adminapi"
@@ -81,7 +82,7 @@ func TestEachFaultOfTheDiskHasALine(t *testing.T) {
 	}
 	expect(t, results[0], Warning, "free space")
 	expect(t, results[1], Warning, "raise it")
-	expect(t, c.checkWarnings(t.Context())[0], OK, "")
+	expect(t, c.checkProblems(t.Context())[0], OK, "")
 }
 
 func TestAdviceForAnUnreachableSite(t *testing.T) {
@@ -161,4 +162,31 @@ func TestAnotherServerInAnOriginsPlace(t *testing.T) {
 	}
 	expect(t, judge(foreign), Failed, "status 200 and type text/html")
 	expect(t, judge(foreign, status.Origin{Order: 2, State: "serving"}), Warning, "status 200 and type text/html")
+}
+
+func TestStandbyWithAnotherAssemblyIsNotOfferedForPromotion(t *testing.T) {
+	standby := status.Origin{Order: 2, State: "serving", Role: status.OtherData, OtherAssembly: true}
+
+	got := newChecker().judgeOrigin(originGroup{}, standby, "")
+	expect(t, got, Warning, "another assembly")
+	if strings.Contains(got.Advice, "promote") {
+		t.Errorf("got the advice %q", got.Advice)
+	}
+}
+
+func TestCheckPrintsTheProblemsOfOtherNodes(t *testing.T) {
+	c := newChecker()
+	c.peers = func() []peer {
+		own := status.Node{Name: "asia-1", Figures: &status.Figures{Origins: []status.Origin{{Order: 1, State: "unreachable"}}}}
+		return []peer{{Name: "asia-1", report: status.Report{Nodes: []status.Node{own}}}}
+	}
+	expect(t, c.checkProblems(t.Context())[0], Warning, "Origin 1 of asia-1 is down")
+}
+
+func TestPlainOriginIsOnlyNoted(t *testing.T) {
+	c := newChecker()
+	c.Node.PlainOrigins = []string{"http://192.0.2.1:8000"}
+
+	expect(t, c.checkPlainOrigins(t.Context())[0], OK, "plain HTTP")
+	expect(t, c.checkProblems(t.Context())[0], OK, "")
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
@@ -55,24 +54,6 @@ func (c *checker) askPeers(ctx context.Context) []peer {
 		}
 		return peer{Node: g, report: report, clock: Read(report.Time, r.sent, r.received), err: err}
 	})
-}
-
-// checkData warns if the regions serve different data.
-func (c *checker) checkData(context.Context) (results []Result) {
-	nodes := slices.Clone(c.Node.Nodes)
-
-	// What a peer has just said is more recent than what the node knows of it.
-	for _, p := range c.peers() {
-		own, responded := member(p.report, p.Name)
-		if responded {
-			nodes = append(slices.DeleteFunc(nodes, func(n status.Node) bool { return n.Name == p.Name }), own)
-		}
-	}
-
-	for _, text := range originfault.DifferentData(nodes) {
-		results = append(results, warning("%s", text).advise(originfault.DifferentDataAdvice).of("data", ""))
-	}
-	return results
 }
 
 // gossipsWith reports whether the node and a peer that has responded list each other as alive.
@@ -123,6 +104,9 @@ func (c *checker) judgeGossip(ctx context.Context) Result {
 	case len(cut) > 0:
 		return failed("gossip does not pass to or from %s, although HTTP does", list(cut)).
 			advise(gossipAdvice, c.Node.gossipAddress().Port())
+	case c.Node.Alone && c.Node.JoinError != "":
+		return failed("the node is alone: it reaches none of %s; its last try to join failed: %s", list(silent),
+			c.Node.JoinError).advise("Remove that cause. Only if a node is gone for good, run edge members forget NAME.")
 	case c.Node.Alone:
 		return failed("the node is alone: it reaches none of %s", list(silent)).
 			advise("Start them, or run edge members forget NAME for each that is gone. If they run: "+gossipAdvice,

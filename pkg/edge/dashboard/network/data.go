@@ -68,52 +68,14 @@ func servedBy(d status.Dataset, regions []status.Region) string {
 	return "all but " + listed(without)
 }
 
-// checkDatasets adds the problems of datasets and of replicas.
-func (p *problems) checkDatasets(r *status.Report) {
-	var down []string
-	for _, d := range r.AllDatasets() {
-		shown := d.Name == cmp.Or(r.Dataset, region.DefaultDataset) // its problems have their own messages
-		if !shown && bestState(d.Origins) == "unreachable" {
-			down = append(down, string(d.Name))
-		}
-	}
-	if len(down) > 0 {
-		p.add(ofOrigins, 3, "This node reaches no origin of %s.", listed(down))
-	}
-
-	p.checkDenials(r)
-
-	var failing []string
-	for _, row := range holdings(r) {
-		if row.Pull != nil && row.Pull.Failing && !slices.Contains(failing, string(row.Region)) {
-			failing = append(failing, string(row.Region))
-		}
-	}
-	if len(failing) > 0 {
-		p.add(ofOrigins, 2, "A replica in %s cannot pull. It keeps its present data.", listed(failing))
-	}
-}
-
-// checkDenials adds the download sites that deliver no file. Often only the shield asks a site, so any node counts.
-func (p *problems) checkDenials(r *status.Report) {
-	var named []region.DatasetName
-
-	for _, n := range r.Nodes {
-		for _, d := range r.DenialsAt(n) {
-			if !slices.Contains(named, d.Dataset) {
-				named = append(named, d.Dataset)
-				p.add(ofOrigins, 3, "The download site of the dataset %s %s.", d.Dataset, d)
-			}
-		}
-	}
-}
-
 // holdingRow is a row of the table "Data in each region": one origin in a region, or a region without one.
 type holdingRow struct {
 	status.Origin
 	Key     string
 	Region  region.Name
 	Dataset region.DatasetName // empty if the network has only one
+	Unknown bool               // no node of the region has reported its origins
+	Shares  region.Name        // the region whose origin is near this one too, if this one has none of its own
 }
 
 // Holdings returns the table of the data in each region. It is empty if no origin serves a published folder.
@@ -127,52 +89,87 @@ func (v *View) Holdings() []holdingRow {
 
 func holdings(r *status.Report) (rows []holdingRow) {
 	nodes := nodesByRegion(r)
+	owners := ownersOfOrigins(r, nodes)
 
 	for _, g := range r.Regions {
 		datasets, known := datasetsOf(r, nodes[g.Name])
-		if !known {
+		if !known && g.State == string(region.Retired) {
 			continue
 		}
 
+		empty := holdingRow{Key: string(g.Name), Region: g.Name, Unknown: !known}
 		before := len(rows)
 		for _, d := range datasets {
 			for _, o := range d.Origins {
-				if o.Near || o.FirstPull { // the distance is measured only once it serves
+				owner := cmp.Or(owners[o.Tag], g.Name)
+
+				// A replica's distance is measured only while it serves.
+				switch {
+				case o.Replica, o.FirstPull, o.Near && owner == g.Name:
 					key := fmt.Sprint(g.Name, " ", d.Name, " ", o.Order)
 					rows = append(rows, holdingRow{Origin: o, Key: key, Region: g.Name, Dataset: d.Name})
+				case o.Near:
+					empty.Shares = owner
 				}
 			}
 		}
 
 		if len(rows) == before {
-			rows = append(rows, holdingRow{Key: string(g.Name), Region: g.Name})
+			rows = append(rows, empty)
 		}
 	}
 	return rows
 }
 
-// datasetsOf returns the datasets with their origins, as one node of a region reports them.
+// ownersOfOrigins returns the region of each near origin, by its tag. Regions that lie close together, as on one
+// machine, can all be near one origin. It then counts for the home region, or else for the first.
+func ownersOfOrigins(r *status.Report, nodes map[region.Name][]*status.Node) map[string]region.Name {
+	owners := map[string]region.Name{}
+
+	for _, g := range r.Regions {
+		datasets, _ := datasetsOf(r, nodes[g.Name])
+		for _, d := range datasets {
+			for _, o := range d.Origins {
+				if o.Near && o.Tag != "" && (owners[o.Tag] == "" || g.Name == r.Home) {
+					owners[o.Tag] = g.Name
+				}
+			}
+		}
+	}
+	return owners
+}
+
+// datasetsOf returns the datasets with their releases and origins, as one node of a region reports them.
 func datasetsOf(r *status.Report, nodes []*status.Node) (datasets []status.Dataset, known bool) {
-	orDefault := func(datasets []status.Dataset, origins []status.Origin) []status.Dataset {
+	orDefault := func(datasets []status.Dataset, release string, origins []status.Origin) []status.Dataset {
 		switch {
 		case len(datasets) > 0:
 			return datasets
 		case len(r.Datasets) > 0: // that node knows no datasets
-			return []status.Dataset{{Name: region.DefaultDataset, Origins: origins}}
+			return []status.Dataset{{Name: region.DefaultDataset, Release: release, Origins: origins}}
 		}
-		return []status.Dataset{{Origins: origins}}
+		return []status.Dataset{{Release: release, Origins: origins}}
 	}
 
 	if slices.ContainsFunc(nodes, func(n *status.Node) bool { return n.Self }) {
-		return orDefault(r.Datasets, r.Origins), true
+		catalogue := cmp.Or(r.Catalogue, &status.Catalogue{})
+		return orDefault(r.Datasets, catalogue.Release, r.Origins), true
 	}
 
+	// A node that takes no clients speaks for its region only if no other does.
+	var speaker *status.Figures
 	for _, n := range nodes {
 		if n.Figures != nil && nodeState(*n) == "serving" {
-			return orDefault(n.Figures.Datasets, n.Figures.Origins), true
+			speaker = n.Figures
+			break
 		}
+		speaker = cmp.Or(speaker, n.Figures)
 	}
-	return nil, false
+
+	if speaker == nil {
+		return nil, false
+	}
+	return orDefault(speaker.Datasets, speaker.Release, speaker.Origins), true
 }
 
 // Holds describes the databases of the row's origin.
@@ -223,8 +220,7 @@ func (row holdingRow) Share() string {
 func (*View) Progress(p *apispec.Pull) string {
 	switch {
 	case p.Total > 0:
-		percent := int(100 * float64(min(p.Done, p.Total)) / float64(p.Total))
-		return fmt.Sprintf("serial %d: %d%% of %s", p.Serial, percent, size(p.Total))
+		return fmt.Sprintf("serial %d: %d%% of %s", p.Serial, percentDone(p), size(p.Total))
 	case p.Failing:
 		return ""
 	}

@@ -34,7 +34,7 @@ type fold struct {
 // Fold returns the line of a topic.
 func (v *View) Fold(of topic) fold {
 	r := &v.visit.Report
-	f := fold{ID: of, Faults: slices.DeleteFunc(slices.Clone(v.problems), func(p problem) bool { return p.topic != of })}
+	f := fold{ID: of, Faults: slices.DeleteFunc(slices.Clone(v.problems), func(p Problem) bool { return p.topic != of })}
 
 	switch of {
 	case ofRegions:
@@ -65,7 +65,8 @@ func (v *View) Fold(of topic) fold {
 			f.Text = counted(n, "recent event", "recent events") + ", the last at " + display.Moment(v.Now, v.Events[0].Time)
 		}
 	case ofFiles:
-		f.Title, f.Text = "Region files and drains", counted(len(v.Ops.Drains), "active drain", "active drains")
+		drains := len(v.Ops.Drains) + len(v.Ops.DrainedByFile)
+		f.Title, f.Text = "Region files and drains", counted(drains, "active drain", "active drains")
 	}
 	return f
 }
@@ -117,6 +118,11 @@ func originsLine(r *status.Report) string {
 	text := fmt.Sprintf("%d of %d working", len(serving), len(r.Origins))
 	if u := display.UpstreamDown(r); u != nil && len(r.Origins) == 1 && len(serving) == 1 {
 		text = display.Capital(ownAnswers(u)) + " working"
+	}
+
+	// Other nodes may have other origins. The list of problems names those that fail.
+	if len(r.Nodes) > 1 {
+		text += " for " + r.Node
 	}
 
 	if c := r.Catalogue; c != nil && c.Release != "none" {

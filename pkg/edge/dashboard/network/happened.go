@@ -35,6 +35,7 @@ type story struct {
 	state      string
 	back       string // the subject's name, if it works again
 	byOperator bool
+	isAwaited  bool      // the region has joined, but has not worked yet
 	outSince   time.Time // when the subject last worked, if it is out
 }
 
@@ -58,6 +59,15 @@ type chronicle struct {
 // tell adds a story, unless its subject is in that state already.
 func (c *chronicle) tell(of subject, s story) {
 	before := c.latest[of]
+
+	// A region's file usually comes before its first node. What has never worked cannot go down or come back.
+	if before != nil && before.isAwaited {
+		before.isAwaited = s.isOut()
+		if s.isOut() && !s.byOperator {
+			return
+		}
+	}
+
 	if before != nil && before.state == s.state {
 		return
 	}
@@ -155,6 +165,7 @@ func (v *View) regionStory(e status.Event) story {
 		s.Text, s.state = name+" left the network.", string(region.Retired)
 	case strings.Contains(e.Text, " is a new region"):
 		s.Text, s.state = name+" joined the network.", working
+		s.isAwaited = slices.Contains(outStates, stateWord(e.To))
 	case s.state == down:
 		s.Text, s.Lasts = name+" went down.", true
 	case s.state == held:

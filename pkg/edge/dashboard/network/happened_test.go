@@ -55,6 +55,12 @@ func TestOneStoryForOneCause(t *testing.T) {
 			[]string{"This server in Europe stood still for 15 seconds."}},
 		"a new region": {[]status.Event{asia(status.State, "unreachable", "asia is a new region; it is unreachable"), back},
 			[]string{"Asia Pacific joined the network."}},
+		"a new region whose node starts later": {[]status.Event{
+			asia(status.State, "unreachable", "asia is a new region; it is unreachable"), unasked, lost, unasked, back},
+			[]string{"Asia Pacific joined the network."}},
+		"a new region that works and then fails": {[]status.Event{
+			asia(status.State, "unreachable", "asia is a new region; it is unreachable"), back, lost},
+			[]string{"Asia Pacific joined the network.", wentDown}},
 		"a removal": {[]status.Event{lost, asia(status.State, "", "")},
 			[]string{"Asia Pacific went down.", "Asia Pacific left the network."}},
 		"a busy time": {[]status.Event{asia(status.State, "overloaded", ""), back}, nil},

@@ -93,10 +93,8 @@ func (v *View) warnOfRegions(h *headline) {
 			effect = noun(len(names), "It answers", "They answer") + " again, and the wait guards against another failure. "
 		}
 
-		// A region that is held back still keeps its countries on its own map, so it cannot tell where they have gone.
 		heirs, countries := v.heirs(names...)
-		isHeldHere := state == held && slices.Contains(names, v.Here())
-		if countries > 0 && !isHeldHere {
+		if countries > 0 {
 			effect += v.titles(heirs) + noun(len(heirs), " serves ", " serve ") +
 				noun(len(names), "its ", "their ") + counted(countries, "country", "countries") + "."
 		}

@@ -117,7 +117,7 @@ func TestFoldsNameTheirFaults(t *testing.T) {
 		"origins: No node can reach an origin.": func(r *status.Report) {
 			r.Nodes[0].NoOrigin, r.Nodes[1].NoOrigin, r.Nodes[2].NoOrigin = true, true, true
 		},
-		"origins: Origin 2 is down.": func(r *status.Report) {
+		"origins: Origin 2 of europe-1 is down.": func(r *status.Report) {
 			r.Origins = append(r.Origins, status.Origin{Order: 2, State: "unreachable"})
 		},
 		"origins: The mirrored server of grch37 has been down since 12:00 UTC.": func(r *status.Report) {

@@ -1,5 +1,6 @@
 // Package network builds the network page. It tells visitors whether the service works, which region serves them and
-// what happened. The operators' tables and controls follow, in folds.
+// what happened. The operators' tables and controls follow, in folds. The commands print the page's list of
+// [Problems] too.
 //
 // # Decisions
 //
@@ -78,9 +79,10 @@ type View struct {
 
 // NewView builds the page that the query q selects. o is nil for the public page.
 func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
-	v = withoutStaleFigures(v)
-	n := &View{Live: q.Get("part") == "live", Now: v.Report.Time, visit: v, query: url.Values{}}
-	n.Selected, n.labels = v.Report.Region, display.RegionLabels(v.Report.Regions)
+	n := newBasicView(v)
+	v = n.visit
+
+	n.Live, n.Selected = q.Get("part") == "live", v.Report.Region
 	if name := region.Name(q.Get("region")); name != "" {
 		n.Chosen, n.Missing = true, display.FindRegion(v.Report.Regions, name).Name == ""
 		if !n.Missing {
@@ -113,13 +115,11 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 	if o == nil {
 		n.Prefix, n.Base = v.Prefix, display.BasePath(v)
 	} else {
-		n.Ops = newOperators(o, v)
+		n.Ops = newOperators(o, v, n.problems)
 	}
 
 	n.nodes = nodesByRegion(&v.Report)
 	n.coverage = newCoverage(&v.Report)
-	n.mirrors = mirrorsOf(&v.Report)
-	n.problems = n.findProblems()
 	n.readEvents()
 
 	n.Single = len(v.Report.Regions) == 1
@@ -128,6 +128,17 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 	}
 	n.rows()
 	n.Detail = newDetail(&v.Report, n.Selected, n.Ops)
+	return n
+}
+
+// newBasicView returns a view with only the problems, and what they need.
+func newBasicView(v *status.Visit) *View {
+	v = withoutStaleFigures(v)
+	n := &View{Now: v.Report.Time, visit: v, query: url.Values{}}
+
+	n.labels = display.RegionLabels(v.Report.Regions)
+	n.mirrors = mirrorsOf(&v.Report)
+	n.problems = n.findProblems()
 	return n
 }
 

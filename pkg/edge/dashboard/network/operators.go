@@ -12,7 +12,9 @@ import (
 // operators holds the data that only the admin listener shows.
 type operators struct {
 	status.Operators
-	Rows []drainRow // drains of regions and nodes that are in no table
+	List          problems      // the public problems and the node's warnings
+	Rows          []drainRow    // drains of regions and nodes that are in no table
+	DrainedByFile []region.Name // regions whose file has the state draining
 
 	report *status.Report
 }
@@ -34,8 +36,8 @@ var outcomes = map[string]string{
 	string(region.Refused):  "refused",
 }
 
-func newOperators(o *status.Operators, v *status.Visit) *operators {
-	ops := &operators{Operators: *o, report: &v.Report}
+func newOperators(o *status.Operators, v *status.Visit, public problems) *operators {
+	ops := &operators{Operators: *o, List: public.with(o.Warnings), report: &v.Report}
 	ops.Announcements = slices.Clone(o.Announcements)
 	for i := range ops.Announcements {
 		a := &ops.Announcements[i]
@@ -46,6 +48,9 @@ func newOperators(o *status.Operators, v *status.Visit) *operators {
 	known := map[string]bool{}
 	for _, g := range v.Report.Regions {
 		known["region "+string(g.Name)] = true
+		if g.DrainedByFile {
+			ops.DrainedByFile = append(ops.DrainedByFile, g.Name)
+		}
 	}
 	for _, n := range v.Report.Nodes {
 		known["node "+n.Name] = true

@@ -4,79 +4,158 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
-	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )
 
-// A problem is a fault that a fold's line names.
-type problem struct {
-	Text    string
+// This file holds the one list of problems. The public page shows what follows from a node's public report. The admin
+// page, edge regions, edge members and edge check --live show [Problems], which adds what only operators may read.
+
+// A Problem is one entry of the list.
+type Problem struct {
+	Text   string `json:"text"`
+	Advice string `json:"advice,omitempty"` // only for operators; empty if Text includes it
+	// OfOwnOrigin is set if the problem is with an origin of the reporting node, and of no other node.
+	OfOwnOrigin bool `json:"-"`
+
 	topic   topic
 	weight  int    // higher is worse
 	heading string // set if visitors notice it; then the page's top names it too
+	warning string // the start of the node's own warning, if it has one that says the same with private details
 }
 
-func (p problem) isBad() bool { return p.weight >= 4 }
+// String returns the text and the advice.
+func (p Problem) String() string { return strings.TrimSpace(p.Text + " " + p.Advice) }
+
+func (p Problem) isBad() bool { return p.weight >= 4 }
 
 // Sign returns the CSS class that gives the problem its colour and shape.
-func (p problem) Sign() string {
+func (p Problem) Sign() string {
 	if p.isBad() {
 		return "unreachable"
 	}
 	return "draining"
 }
 
-type problems []problem
+// Problems returns the list for operators, the worst first. warnings are those of the node's admin listener. They are
+// the only source of entries about links, tokens, unpublished loads, addresses and paths.
+func Problems(r status.Report, warnings []string) []Problem {
+	return newBasicView(&status.Visit{Report: r}).problems.with(warnings)
+}
+
+type problems []Problem
 
 // add returns the new problem, which is valid until the next call.
-func (p *problems) add(of topic, weight int, format string, args ...any) *problem {
-	*p = append(*p, problem{Text: fmt.Sprintf(format, args...), topic: of, weight: weight})
+func (p *problems) add(of topic, weight int, format string, args ...any) *Problem {
+	*p = append(*p, Problem{Text: fmt.Sprintf(format, args...), topic: of, weight: weight})
 	return &(*p)[len(*p)-1]
 }
 
-// addStates adds one problem for all that are in a state.
-func (p *problems) addStates(of topic, state string, count int, names string) {
-	if count > 0 {
-		p.add(of, map[string]int{down: 5, paused: 3, held: 3}[state], "%s %s %s.", names, noun(count, "is", "are"), state)
-	}
+// advise sets what an operator can do.
+func (p *Problem) advise(advice string) *Problem {
+	p.Advice = advice
+	return p
 }
 
-// findProblems returns all problems, the worst first.
+// with returns a copy of the list that includes a node's warnings.
+func (p problems) with(warnings []string) problems {
+	list := slices.Clone(p)
+
+	for _, text := range warnings {
+		// The list has these already, for the origins of all nodes.
+		if originfault.IsWarning(text) {
+			continue
+		}
+
+		same := slices.IndexFunc(p, func(known Problem) bool {
+			return known.warning != "" && strings.HasPrefix(text, known.warning)
+		})
+		if same >= 0 {
+			list[same].Text, list[same].Advice = text, ""
+			continue
+		}
+		list = append(list, Problem{Text: text, weight: 2})
+	}
+
+	list.sort()
+	return list
+}
+
+func (p problems) sort() {
+	slices.SortStableFunc(p, func(a, b Problem) int { return b.weight - a.weight })
+}
+
+// findProblems returns the public problems, the worst first.
 func (v *View) findProblems() (list problems) {
 	r := &v.visit.Report
 
-	for _, state := range outStates {
-		names := v.regionsThatAre(state)
-		list.addStates(ofRegions, state, len(names), v.titles(names))
-	}
-	for _, g := range r.Regions {
-		if g.State == "serving" && len(g.Without) > 0 {
-			list.add(ofRegions, 3, "%s cannot serve %s from its origins.", v.Label(g.Name).Name, strings.Join(g.Without, ", "))
-		}
-		for _, f := range g.EntranceFaults {
-			switch {
-			case f.NoEdge:
-				// Visitors are still sent there, and get that page.
-				list.add(ofRegions, 3, "In %s, %s.", v.Label(g.Name).Name, f).heading = "Perhaps only partly working"
-			case f.Closed && !g.Closed:
-				// The region's other entrances have its visitors. A closed region is listed above.
-				list.add(ofRegions, 3, "In %s, %s.", v.Label(g.Name).Name, f)
-			}
-		}
-	}
-
+	list.checkRegions(v)
 	list.checkNodes(r)
+	list.checkCaches(r)
 	list.checkUpstreams(v)
 	list.checkFailures(r)
 	list.checkUnlocated(r)
 	list.checkOrigins(r)
-	list.checkForeign(r)
-	list.checkDatasets(r)
-	slices.SortStableFunc(list, func(a, b problem) int { return b.weight - a.weight })
+	list.checkData(r)
+	list.checkDenials(r)
+
+	list.sort()
 	return list
+}
+
+// addState adds one problem for all regions or nodes that are in a state.
+func (p *problems) addState(of topic, state string, names []string) *Problem {
+	weight := map[string]int{down: 5, paused: 3, held: 3}[state]
+	return p.add(of, weight, "%s %s %s.", listed(names), noun(len(names), "is", "are"), state)
+}
+
+// checkRegions adds the regions that are out of service, in whole or in part.
+func (p *problems) checkRegions(v *View) {
+	regions := v.visit.Report.Regions
+
+	for _, state := range outStates {
+		var titles, reasons []string
+		for _, g := range regions {
+			if stateWord(g.Condition()) == state {
+				titles = append(titles, v.Label(g.Name).Name)
+				reasons = append(reasons, "Region "+string(g.Name)+suffix(": ", regionRow{Region: g}.Reason())+".")
+			}
+		}
+
+		if len(titles) > 0 {
+			p.addState(ofRegions, state, titles).advise(strings.Join(reasons, " "))
+		}
+	}
+
+	for _, g := range regions {
+		title := v.Label(g.Name).Name
+		if g.State == "serving" && len(g.Without) > 0 {
+			p.add(ofRegions, 3, "%s cannot serve %s from its origins.", title, strings.Join(g.Without, ", ")).
+				advise("Read the logs of those origins, and check their databases.")
+		}
+		p.checkEntrances(g, title)
+	}
+}
+
+// checkEntrances adds the entrances whose faults visitors can notice. The node's warnings name all faults.
+func (p *problems) checkEntrances(g status.Region, title string) {
+	for _, f := range g.EntranceFaults {
+		// The region's other entrances have the visitors. A region without any other is listed as down.
+		isPassedOver := f.Closed && !g.Closed
+		if !f.NoEdge && !isPassedOver {
+			continue
+		}
+
+		entrance := p.add(ofRegions, 3, "In %s, %s.", title, f)
+		entrance.warning = f.Warning(g)
+
+		// Visitors are still sent there, and get that page.
+		if f.NoEdge {
+			entrance.heading = "Perhaps only partly working"
+		}
+	}
 }
 
 func (v *View) regionsThatAre(state string) (names []region.Name) {
@@ -86,128 +165,4 @@ func (v *View) regionsThatAre(state string) (names []region.Name) {
 		}
 	}
 	return names
-}
-
-// notableFailures is the share of failed requests from which a node is listed. The alert has the same threshold.
-const notableFailures = 0.05
-
-// checkFailures adds the nodes whose requests fail, unless a fault behind them explains it.
-func (p *problems) checkFailures(r *status.Report) {
-	var ongoing, recent []string
-	var failed, of uint64
-
-	for _, n := range r.Nodes {
-		if n.Figures == nil || n.Figures.Failures == nil || lacksSource(r, n) {
-			continue
-		}
-
-		switch f := n.Figures.Failures; {
-		case f.Ongoing:
-			ongoing = append(ongoing, n.Name)
-		case float64(f.Failed) > notableFailures*float64(f.Of):
-			recent = append(recent, n.Name)
-			failed, of = failed+f.Failed, of+f.Of
-		}
-	}
-
-	if len(ongoing) > 0 {
-		p.add(ofNodes, 4, "Most of the latest requests to %s have failed.", listed(ongoing)).heading = "Partly working"
-	}
-	if len(recent) > 0 {
-		p.add(ofNodes, 2, "In the last minute, %s of %s requests to %s failed.", thousands(failed), thousands(of),
-			listed(recent))
-	}
-}
-
-// lacksSource reports whether a node has no origin, or had a mirrored server fail it within the time of its figures.
-func lacksSource(r *status.Report, n status.Node) bool {
-	origins := n.Figures.Origins
-	if n.Self {
-		origins = r.Origins
-	}
-	began := r.Time.Add(-time.Duration(n.Figures.Window) * time.Second)
-
-	return n.NoOrigin || slices.ContainsFunc(origins, func(o status.Origin) bool {
-		u := o.Upstream
-		return u != nil && (u.State != apispec.UpstreamUp || (u.Outage != nil && u.Outage.Ended.After(began)))
-	})
-}
-
-// checkUnlocated adds the nodes that cannot route by location. Only the operators' warnings name the cause.
-func (p *problems) checkUnlocated(r *status.Report) {
-	var nodes []string
-	for _, n := range r.Nodes {
-		if isMember(&n) && n.Figures != nil && n.Figures.Unlocated > 0 {
-			nodes = append(nodes, n.Name)
-		}
-	}
-
-	if len(nodes) > 0 {
-		const text = "Over 90%% of recent requests to %s are unlocated, so their clients may not get the nearest region."
-		p.add(ofRouting, 3, text, listed(nodes)).heading = "Working, but not always from the nearest region"
-	}
-}
-
-// checkNodes adds the problems of nodes.
-func (p *problems) checkNodes(r *status.Report) {
-	if r.Alone {
-		p.add(ofNodes, 6, "%s is alone: it has no contact with the other nodes. It keeps serving, but may miss purges.",
-			r.Node)
-	}
-
-	var silent, draining, refusing, noOrigin, noMemcached, noDisk []string
-	healthy := 0
-
-	for _, n := range r.Nodes {
-		state := nodeState(n)
-		switch {
-		case !isMember(&n):
-			continue
-		case !responds(&n):
-			silent = append(silent, n.Name)
-		case state == "draining":
-			draining = append(draining, n.Name)
-		case state == status.Held:
-			p.add(ofNodes, 2, "%s is held back until %s.", n.Name, n.HeldUntil.Format("15:04:05 UTC"))
-		case state == "serving":
-			healthy++
-		default:
-			p.add(ofNodes, 2, "%s is %s.", n.Name, state)
-		}
-
-		if n.Figures != nil && n.Figures.Disk != nil && n.Figures.Disk.Down {
-			noDisk = append(noDisk, n.Name)
-		}
-		if n.Figures != nil && n.Figures.Refused > 0 {
-			refusing = append(refusing, n.Name)
-		}
-		if n.Figures != nil && n.Figures.Memcached != nil && n.Figures.Memcached.Down && state == "serving" {
-			noMemcached = append(noMemcached, n.Name)
-		}
-		if n.NoOrigin && state == "serving" {
-			noOrigin = append(noOrigin, n.Name)
-		}
-	}
-
-	p.addStates(ofNodes, down, len(silent), listed(silent))
-	p.addStates(ofNodes, paused, len(draining), listed(draining))
-
-	if len(noOrigin) > 1 && len(noOrigin) == healthy {
-		p.add(ofOrigins, 3, "No node can reach an origin.")
-	} else if len(noOrigin) > 0 {
-		p.add(ofOrigins, 3, "%s cannot reach an origin.", listed(noOrigin))
-	}
-
-	if len(noMemcached) > 0 {
-		p.add(ofCaches, 2, "memcached is unreachable from %s.", listed(noMemcached))
-	}
-	if len(noDisk) > 0 {
-		p.add(ofCaches, 2, "The disk cache of %s fails.", listed(noDisk))
-	}
-	if len(refusing) > 0 {
-		p.add(ofNodes, 2, "%s rejected invalid region files. The previous configuration stays in use.", listed(refusing))
-	}
-	if slices.ContainsFunc(r.Nodes, func(n status.Node) bool { return r.Differs(&n) }) {
-		p.add(ofNodes, 1, "Not all nodes run the same revision of the region map.")
-	}
 }

@@ -79,24 +79,28 @@ func (p *problems) checkUpstreams(v *View) {
 	r := &v.visit.Report
 
 	check := func(of topic, server string, u *status.Upstream) {
+		const advice = "Stored answers are still served. The mirror's log tells more."
+
 		since := display.Moment(r.Time, u.Since) + suffix(": ", u.Reason)
 		switch {
 		case u.State == apispec.UpstreamDown && of == ofUpstream && display.UpstreamDown(r) != nil:
-			p.add(ofOrigins, 4, "%s is down.", server) // the page's top says since when
+			p.add(ofOrigins, 4, "%s is down.", server).advise(advice) // the page's top says since when
 		case u.State == apispec.UpstreamDown:
-			p.add(ofOrigins, 4, "%s has been down since %s.", server, since)
+			p.add(ofOrigins, 4, "%s has been down since %s.", server, since).advise(advice)
 		case u.State == apispec.UpstreamSlow && of == ofUpstream:
-			p.add(of, 3, "%s has been slow since %s.", server, since).heading = "Working, but new answers are slow"
+			p.add(of, 3, "%s has been slow since %s.", server, since).advise(advice).heading =
+				"Working, but new answers are slow"
 		case u.State == apispec.UpstreamSlow:
-			p.add(of, 3, "%s has been slow since %s.", server, since)
+			p.add(of, 3, "%s has been slow since %s.", server, since).advise(advice)
 		}
 
 		if u.Quota.Low() {
 			p.add(of, 3, "%s allows only %s until %s.", server, counted(u.Quota.Left, "more request", "more requests"),
-				display.Moment(r.Time, u.Quota.Reset))
+				display.Moment(r.Time, u.Quota.Reset)).advise("Limit heavy clients with the origin's --limit-per-hour.")
 		}
 		if u.DiskFailing {
-			p.add(ofOrigins, 3, "A mirror cannot use its folder of stored answers.")
+			p.add(ofOrigins, 3, "A mirror cannot use its folder of stored answers.").
+				advise("Free space, or repair its --cache-dir.")
 		}
 	}
 

@@ -125,7 +125,7 @@ func (m *faultyNetwork) drawRegion(home region.Name, listed []string) {
 			r.Parent = "europe"
 		}
 		if hasReplica {
-			replica := m.drawOrigin(string(home)+"-replica", replicaGenomes)
+			replica := m.drawOrigin(replicaOf(home), replicaGenomes)
 			r.Replicas = []region.Origin{{URL: rig.URL(replica)}}
 			m.originsOf[home] = append(m.originsOf[home], replica)
 		}

@@ -219,5 +219,8 @@ func (t *tally) String() string {
 		line(e.name)
 	}
 	line(storedAfterSwitch)
+	line(reportedBefore)
+	line(reportedAfter)
+	line(reportedSound)
 	return strings.Join(lines, "\n")
 }

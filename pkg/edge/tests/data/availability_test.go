@@ -34,12 +34,13 @@ const (
 	answerTimeout = 30 * time.Second // the default of timeouts.answer
 )
 
-// The promise of availability has four parts:
+// The promise of availability has five parts:
 //
 //  1. If a node can reach an origin that has the release in use and can answer, its client gets an answer.
 //  2. If a node's leading origin is not away and does not fail the request, its client gets only the data in use.
 //  3. A node stores only the data that it then has in use.
 //  4. A client gets another assembly only with a later release or publication, and never two versions of a species.
+//  5. If a request fails, its node's list of problems has an entry. In a sound network, the list is empty.
 //
 // availability_exceptions_test.go lists the exceptions. With -v, the test counts the requests that each has excused.
 func TestWhatCanBeAnsweredIsAnswered(t *testing.T) {
@@ -74,11 +75,17 @@ func TestRareCasesOfAvailability(t *testing.T) {
 
 func playDrawnCase(t *testing.T, n *rig.Network, seed uint64, counts *tally) {
 	m := drawNetwork(t, n, seed, counts)
+	m.checkSoundReports()
+
 	for range 1 + m.random.IntN(3) {
 		m.drawFault()
 	}
 	time.Sleep(faultsSettle)
 	m.settledData = m.allDataInUse()
+
+	var trials []*trial
+	var mu sync.Mutex // guards trials
+	before := m.listProblems()
 
 	var clients sync.WaitGroup
 	for _, node := range m.nodes {
@@ -97,10 +104,19 @@ func playDrawnCase(t *testing.T, n *rig.Network, seed uint64, counts *tally) {
 				q.checkAnswered()
 				q.checkData()
 				q.checkAssembly()
+
+				mu.Lock()
+				defer mu.Unlock()
+				trials = append(trials, q)
 			})
 		}
 	}
 	clients.Wait()
+
+	after := m.listProblems()
+	for _, q := range trials {
+		q.checkReported(before[q.node], after[q.node])
+	}
 
 	if t.Failed() {
 		t.Log("the case was: " + strings.Join(m.story, "; "))
@@ -135,6 +151,11 @@ func (q *trial) leaderServes() bool {
 	return o != nil && q.reaches(q.node, q.leader) && o.probeDelay == 0 && o.answers(q.kind)
 }
 
+func (q *trial) isAnswered() bool {
+	results := resultPattern.FindAllString(q.got.Body, -1)
+	return q.got.Status == http.StatusOK && q.got.Err == nil && len(results) == len(q.kind.about)
+}
+
 func (q *trial) checkAnswered() {
 	ways := q.ways()
 	if len(ways) == 0 {
@@ -142,8 +163,7 @@ func (q *trial) checkAnswered() {
 		return
 	}
 
-	results := resultPattern.FindAllString(q.got.Body, -1)
-	if q.got.Status == http.StatusOK && q.got.Err == nil && len(results) == len(q.kind.about) {
+	if q.isAnswered() {
 		q.counts.add(answered)
 		return
 	}

@@ -1,0 +1,119 @@
+package network
+
+import (
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/edge/originfault"
+	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/status"
+)
+
+func TestProblemsOfOperators(t *testing.T) {
+	const link = "links: asia-1 gets no requests or purges from this node: 10.0.0.7 is silent; let TLS pass"
+	down := []status.Origin{{Order: 1, State: "unreachable"}, {Order: 2, State: "serving"}}
+	published := func(order int, serial int64) status.Origin {
+		return status.Origin{Order: order, State: "serving", Published: &status.Published{Serial: serial}}
+	}
+
+	for _, tt := range []struct {
+		name string
+		// change returns the node's warnings.
+		change func(*status.Report) []string
+		want   []string // the start of each entry
+	}{
+		{"a sound network", func(*status.Report) []string { return nil }, nil},
+		{"a node that has just joined", func(r *status.Report) []string {
+			r.Nodes[0].State, r.Nodes[0].Figures = "unknown", nil
+			return nil
+		}, nil},
+		{"a warning follows what is worse", func(r *status.Report) []string {
+			loseAsia(r)
+			return []string{link}
+		}, []string{"Asia Pacific is down.", "asia-1 is down.", link}},
+		{"a warning replaces its public form", func(r *status.Report) []string {
+			r.Alone = true
+			return []string{link, "this node is alone: it cannot reach asia-1"}
+		}, []string{"this node is alone: it cannot reach asia-1", link}},
+		{"an origin that two nodes share", func(r *status.Report) []string {
+			r.Nodes[0].Figures.Origins, r.Origins = down, down
+			return nil
+		}, []string{"Origin 1 of asia-1 and europe-1 is down."}},
+		{"what a dead node last said is not repeated", func(r *status.Report) []string {
+			r.Nodes[0].Figures.Origins, r.Nodes[0].Membership = down, "dead"
+			return nil
+		}, []string{"asia-1 is down."}},
+		{"another region's replica is dead", func(r *status.Report) []string {
+			r.Nodes[0].Figures.Origins = []status.Origin{published(1, 5),
+				{Order: 2, State: "unreachable", Replica: true, Unused: status.ReplicaUnreachable}}
+			return nil
+		}, []string{"Origin 2 of asia-1 is down."}},
+		{"a replica's first pull is no problem", func(r *status.Report) []string {
+			r.Origins = append(r.Origins, status.Origin{Order: 2, State: "unreachable", FirstPull: true, Pull: &apispec.Pull{}})
+			return nil
+		}, nil},
+		{"an origin's fault is listed once", func(r *status.Report) []string {
+			r.Origins = []status.Origin{published(1, 5), published(2, 4)}
+			return []string{originfault.InReport(*r)[0].Warning()}
+		}, []string{"Origin 2 of europe-1: it is behind"}},
+		{"an origin has lost a class", func(r *status.Report) []string {
+			r.Origins[0].Without = []string{"vep"}
+			return nil
+		}, []string{"Origin 1 of europe-1 fails requests below /vep."}},
+		{"regions serve different releases", func(r *status.Report) []string {
+			r.Nodes[0].Figures.Release, r.Nodes[1].Figures.Release = "114", "115"
+			return nil
+		}, []string{"The regions serve different data: release 114 in asia; release 115 in europe."}},
+	} {
+		r := healthy()
+		warnings := tt.change(r)
+
+		got := Problems(*r, warnings)
+		if len(got) != len(tt.want) {
+			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
+			continue
+		}
+		for i, want := range tt.want {
+			if !strings.HasPrefix(got[i].Text, want) {
+				t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
+			}
+		}
+	}
+}
+
+func TestRegionsThatShareAnOrigin(t *testing.T) {
+	shared := status.Origin{Order: 1, State: "serving", Near: true, Tag: "a", Published: &status.Published{Serial: 1}}
+	deadReplica := status.Origin{Order: 2, State: "unreachable", Replica: true, Tag: "b"}
+
+	describe := func(change func(*status.Report)) string {
+		rows := viewOf(func(r *status.Report) {
+			r.Home, r.Origins = "europe", []status.Origin{shared}
+			r.Nodes[0].Figures.Origins, r.Nodes[2].Figures.Origins = r.Origins, r.Origins
+			change(r)
+		}).Holdings()
+
+		var texts []string
+		for _, row := range rows {
+			text := row.State
+			if row.Unknown {
+				text = "unknown"
+			} else if row.Shares != "" {
+				text = "shares with " + string(row.Shares)
+			}
+			texts = append(texts, string(row.Region)+" "+text)
+		}
+		return strings.Join(texts, ", ")
+	}
+
+	for want, change := range map[string]func(*status.Report){
+		"asia shares with europe, europe serving, useast shares with europe": func(*status.Report) {},
+		"asia unknown, europe serving, useast shares with europe":            loseAsia,
+		"asia unreachable, europe serving, useast shares with europe": func(r *status.Report) {
+			r.Nodes[0].Figures.Origins = []status.Origin{shared, deadReplica}
+		},
+	} {
+		if got := describe(change); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
