@@ -40,6 +40,10 @@ func describeProgress(o *originStatus, out *status.Origin) {
 		out.Upstream = &status.Upstream{UpstreamStatus: *o.mirror}
 	}
 
+	if !o.gotError {
+		out.UnpublishedSince = o.unpublishedSince
+	}
+
 	// A replica without data sends the progress of its first pull in place of a catalogue. That is no fault.
 	if o.gotError && o.pull != nil {
 		out.FirstPull = true

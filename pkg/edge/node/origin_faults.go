@@ -1,7 +1,11 @@
 package node
 
 import (
+	"fmt"
+
+	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/originfault"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/util/observe"
 )
@@ -13,6 +17,30 @@ func originWarnings(report status.Report) (warnings []string) {
 		warnings = append(warnings, fault.Warning())
 	}
 	return append(warnings, originfault.ForeignNodes(report)...)
+}
+
+// unpublishedWarnings names the origins with loads that wait for their publication. That is how a release is tried, but
+// nobody should wait in vain for its data.
+func unpublishedWarnings(report status.Report) (warnings []string) {
+	add := func(ofDataset string, origins []status.Origin) {
+		for _, o := range origins {
+			if o.UnpublishedSince.IsZero() {
+				continue
+			}
+
+			warnings = append(warnings, fmt.Sprintf("Origin %d of %s%s has had unpublished changes since %s; "+
+				"clients and replicas get its new loads only after you run origin publish there",
+				o.Order, report.Node, ofDataset, display.Moment(report.Time, o.UnpublishedSince)))
+		}
+	}
+
+	add("", report.Origins)
+	for _, d := range report.Datasets {
+		if d.Name != region.DefaultDataset {
+			add(" for the dataset "+string(d.Name), d.Origins)
+		}
+	}
+	return warnings
 }
 
 func registerOriginMetrics(m *observe.Metrics, report func() status.Report) {

@@ -64,6 +64,7 @@ func (r *reporter) adminStatus() any {
 	report := r.status()
 	d := adminStatus{Report: n.hub.Operators(report), Regions: n.config.Regions, Problems: r.problems(),
 		Geo: n.geo.locator.Info(), ASNs: n.geo.locator.ASNInfo(), Warnings: r.warnings(), Applied: n.revisions.Applied()}
+
 	d.Health = slices.AppendSeq(d.Health, maps.Values(n.health.View().Status))
 	if n.cluster.gossip != nil {
 		d.Gossip = n.cluster.gossip.Nodes()
@@ -71,10 +72,12 @@ func (r *reporter) adminStatus() any {
 	if report.Alone {
 		d.JoinError = n.cluster.joinError()
 	}
+
 	d.PlainOrigins = n.edge.PlainOrigins()
 	d.GeoUpdate = n.geo.updateStatus()
 	d.gossipStatus = r.gossipStatus()
 	d.Setup = r.setup()
+
 	d.FastPath = fastPathStats{
 		Aliases: n.cache.aliases.Len(), Bytes: n.cache.aliases.Bytes(), Evictions: n.cache.aliases.Evictions(),
 	}
@@ -103,7 +106,7 @@ func (r *reporter) warnings() []string {
 	return slices.Concat(n.geo.warnings(), n.reloader.warnings(), n.cert.warnings(), n.edge.Warnings(),
 		n.revisions.Warnings(), disk, n.cluster.warnings(report), n.keys.warnings(), n.rotation.warnings(),
 		r.datasetWarnings(), originWarnings(report), r.unlocatedWarnings(), report.EntranceWarnings(),
-		n.config.CityWarnings(n.geo.locator, n.maps.Map()), r.tokenWarnings())
+		n.config.CityWarnings(n.geo.locator, n.maps.Map()), r.tokenWarnings(), unpublishedWarnings(report))
 }
 
 // tokenWarnings tells why the admin listener refuses every change.

@@ -245,6 +245,10 @@ type Origin struct {
 	// Instead is set while another program answers in the origin's place, for all endpoints or those of Without.
 	Instead *Foreign `json:"instead,omitempty"`
 
+	// UnpublishedSince is zero unless the origin's folder has changes that wait for origin publish. Only the node's own
+	// operators may learn that, so it is no part of the JSON.
+	UnpublishedSince time.Time `json:"-"`
+
 	Published *Published    `json:"published,omitempty"` // nil unless it serves a published folder
 	Pull      *apispec.Pull `json:"pull,omitempty"`      // nil unless a pull runs or fails
 	// Upstream is nil unless the origin mirrors another server and has responded to the last poll.
