@@ -90,8 +90,8 @@ note. These filters of VEP work:
   --filter_common  leave out the alleles with a frequency of 1% or more
 
 If --coding_only or --no_intergenic removes all consequences of a variant, a VCF file
-still has that variant. A table omits it, unless it has a warning. That holds for
---format appended too.
+still has that variant. A table omits it, even with --format appended, unless it has
+a warning.
 
 --pick prefers the best-supported transcript, even of a neighbouring gene, so it can
 hide a missense variant. The third example keeps each gene's most severe consequence.
@@ -101,7 +101,6 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
   origin annotate --db data/ --hgvs --pick-allele-gene --pick-order rank in.vcf.gz -o out.tsv
   origin annotate --db data/ --input-columns chr=1,pos=4,a1=5,a2=6 --format appended in.bim
   origin annotate --db data/ --input-assembly GRCh37 --format appended in.csv -o out.xlsx
-  origin annotate --db data/ --species mouse --vep-cache /data/vep in.vcf -o out.ndjson
   origin annotate --db data/ --scores scores.yaml --option CADD=1 in.vcf -o out.vcf
   origin annotate --db data/ -i in.vcf -o out.vcf --vcf --everything --offline
   bcftools view in.bcf | origin annotate --db data/ | bcftools +split-vep -d -f '%POS %Consequence\n'`}
