@@ -119,7 +119,7 @@ function announce(heading, sentence = '') {
 function ask({isPartial, doubt, problem, column, ids}) {
   if ($('encoding')) announce('Which encoding does this file have?');
   else if (isPartial) announce('Reading the file');
-  else if (doubt) announce('Do these quotes enclose one cell?', 'Nothing is sent before you answer.');
+  else if (doubt) announce('Which meaning do these quotes have?', 'Nothing is sent before you answer.');
   else if (problem) announce('Which column holds the IDs?', problem);
   else if (column > 0) announce('Is this the column of the IDs?', 'It is sent when you press Convert.');
   else if (ids.length > 0) announce('Is every cell an ID?', 'All cells are sent when you press Convert.');
