@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/shared/datakind"
 	"mirrornet/pkg/origin/render"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/limit/budget"
 	"mirrornet/pkg/util/limit/fairqueue"
 	"mirrornet/pkg/util/limit/spool"
@@ -146,7 +147,7 @@ func (d *dispatcher) serveLines(
 		q.running.Wait()
 	}()
 	out := &lineWriter{label: s.label(call.Request, nil), w: w, r: r, s: s, result: res, in: in, c: c,
-		mediaType: call.Format, format: answers.Format}
+		mediaType: call.Format, format: answers.Format, verdict: &q.verdict}
 	return out.copy(q)
 }
 
@@ -214,6 +215,7 @@ type lineWriter struct {
 
 	mediaType string
 	format    ensembl.LineFormat // nil for NDJSON
+	verdict   *atomic.Pointer[string]
 }
 
 // copy sends each chunk from q as soon as it is ready.
@@ -236,6 +238,10 @@ func (l *lineWriter) copy(q *queue) error {
 			}
 			idle.Stop()
 		case <-idle.C:
+			if q.awaitsVerdict.Load() { // the header must have it
+				idle.Reset(headAfter)
+				continue
+			}
 		case <-q.ctx.Done():
 			return context.Cause(q.ctx)
 		}
@@ -282,6 +288,11 @@ func (l *lineWriter) begin() {
 	head.Set("Cache-Control", "no-store")
 	head.Set("Vary", "Accept, Content-Type")
 	head.Set("Content-Type", l.mediaType)
+	if verdict := l.verdict.Load(); verdict != nil {
+		head.Set(header.Verdict, *verdict)
+		head.Add("Access-Control-Expose-Headers", header.Verdict)
+	}
+
 	// a POST is never conditional
 	l.coded, _ = respond.BeginCoded(l.w, l.r, respond.Source{Status: http.StatusOK}, nil, respond.Options{})
 }

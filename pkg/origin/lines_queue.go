@@ -40,6 +40,9 @@ type queue struct {
 	scale     int          // multiplies the limits of groups and chunks
 	buffers   *sync.Pool   // of *[]byte, for output
 
+	awaitsVerdict atomic.Bool            // see [ensembl.Lines.AsksForVerdict]
+	verdict       atomic.Pointer[string] // nil unless it was asked for
+
 	out     chan []byte   // closed at the end, unless ctx is cancelled
 	written chan struct{} // the receiver of a chunk signals that it no longer uses the chunk
 	err     error         // set if out was closed early

@@ -56,6 +56,9 @@ func (w *worker) readHeader() (err error) {
 		return err
 	}
 
+	// On a busy origin, the wait for a permit can outlast headAfter.
+	w.awaitsVerdict.Store(w.answers.AsksForVerdict != nil && w.answers.AsksForVerdict(comments))
+
 	if err := w.step(); err != nil {
 		return err
 	}
@@ -154,6 +157,16 @@ func (w *worker) inspect() error {
 	if err := w.answers.Inspect(w.timeout.ctx, w.group.lines); err != nil {
 		return w.timeout.cause(err)
 	}
+	if !w.awaitsVerdict.Load() {
+		return nil
+	}
+
+	verdict, err := w.answers.Verdict(w.timeout.ctx)
+	if err != nil {
+		return w.timeout.cause(err)
+	}
+	w.verdict.Store(&verdict)
+	w.awaitsVerdict.Store(false)
 	return nil
 }
 

@@ -28,6 +28,11 @@ type Lines struct {
 	// Survey, if set, sees the first lines before Inspect does. It is called sequentially, in input order. Lines that
 	// wait for it stay in memory, so it must end once they have [MaxLine] bytes.
 	Survey func(ctx context.Context, lines []Line) (SurveyState, error)
+	// AsksForVerdict, if set, reports whether the comments before the first element ask for the response header
+	// Ensembl-Verdict. The response then does not begin until Verdict has returned that header's value.
+	AsksForVerdict func(comments []string) bool
+	// Verdict is called once, after the first call of Inspect.
+	Verdict func(ctx context.Context) (string, error)
 	// Prepare loads the data for a group of lines. It is called concurrently. Each returned function is called
 	// sequentially, and lines is valid until the last of those calls.
 	Prepare func(ctx context.Context, lines []Line) (AppendLine, error)

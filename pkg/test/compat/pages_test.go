@@ -33,16 +33,78 @@ func usePages(t *testing.T, before, now version) {
 	})
 
 	t.Run("Annotate", func(t *testing.T) {
-		const vcf = "#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n7\t43810\t.\tC\tA\t.\t.\t.\n"
-
 		p := openPage(t, browser, "http://"+m.edge+"/?page=annotate&species=homo_sapiens")
 		p.shows("#destination", "This server")
 
-		p.run(fmt.Sprintf(`const dataTransfer = new DataTransfer();
-			dataTransfer.items.add(new File([%q], 'one.vcf'));
-			document.body.dispatchEvent(new DragEvent('drop', {dataTransfer, bubbles: true, cancelable: true}))`, vcf))
+		p.choose("one.vcf", oneRecord)
 		p.shows("#table tbody", "BRAF")
 		p.shows("#table tbody", "p.Val776Phe")
+
+		// The page judges a long list by a sample, and sends it in several requests.
+		p.choose("long.txt", strings.Repeat(fittingLine, 2001))
+		p.shows("h1", "of 2,001 variants have")
+
+		p.choose("other.txt", fittingLine+strings.Repeat(foreignLine, 2001))
+		p.shows("#job", "another assembly")
+	})
+}
+
+// The sample genome has C at this position.
+const (
+	oneRecord   = "#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n7\t43810\t.\tC\tA\t.\t.\t.\n"
+	fittingLine = "7-43810-C-A\n"
+	foreignLine = "7-43810-T-A\n"
+)
+
+// TestPagesBeforeReleasedOrigin uses this version's pages before an origin of the latest release. They must work, or
+// ask for its upgrade.
+func TestPagesBeforeReleasedOrigin(t *testing.T) { withLatest(t, usePagesBeforeOrigin) }
+
+func usePagesBeforeOrigin(t *testing.T, before, now version) {
+	browser := startChromium(t)
+
+	m := newNode(t)
+	m.startSample(before)
+	m.startEdge(now)
+	m.wantHits(m.bodies(geneLookup)) // the edge has found its origin
+
+	// That release has added the verdict of /vep, and the column item of /table.
+	needsUpgrade := before.predates("0.12.0")
+
+	for name, c := range map[string]struct{ list, selector, words string }{
+		"a right list":        {oneRecord, "#table tbody", "p.Val776Phe"},
+		"colons":              {"7:43810:C:A\n", "#table tbody", "p.Val776Phe"},
+		"a short other list":  {fittingLine + strings.Repeat(foreignLine, 3), "#job", "another assembly"},
+		"a longer other list": {fittingLine + strings.Repeat(foreignLine, 2001), "#job", "another assembly"},
+	} {
+		t.Run("Annotate with "+name, func(t *testing.T) {
+			p := openPage(t, browser, "http://"+m.edge+"/?page=annotate&species=homo_sapiens")
+			p.shows("#destination", "This server")
+			p.choose("list.txt", c.list)
+
+			if !needsUpgrade {
+				p.shows(c.selector, c.words)
+				return
+			}
+			p.shows("#job", "upgrade the origin")
+			p.shows("#results:empty", "")
+		})
+	}
+
+	t.Run("Tables", func(t *testing.T) {
+		p := openPage(t, browser, "http://"+m.edge+"/?page=tables&species=homo_sapiens")
+		p.shows("main tbody", "ENSG")
+
+		p.choose("genes.tsv", "Gene\tn\nBRAF\t1\nNOSUCH\t2\n")
+		p.shows("#own-rows", "NOSUCH")
+		p.run(`document.querySelector('#convert').click()`)
+		p.shows("#answer", "Found 1 of 2")
+
+		if needsUpgrade {
+			p.shows("#old-origin:not([hidden])", "upgrade")
+		} else {
+			p.shows("#download-list", "my table")
+		}
 	})
 }
 
@@ -86,6 +148,16 @@ func (p page) run(statements string) {
 
 	_, err := chromedp.Run(p.ctx, chromedp.Evaluate[bool]("{"+statements+"}; true"))
 	must(p.t, err)
+}
+
+// choose gives the page a file.
+func (p page) choose(name, content string) {
+	p.t.Helper()
+
+	p.run(fmt.Sprintf(`const chosen = new DataTransfer(), field = document.querySelector('#file');
+		chosen.items.add(new File([%q], %q));
+		field.files = chosen.files;
+		field.dispatchEvent(new Event('change', {bubbles: true}))`, content, name))
 }
 
 // shows waits until an element exists and has the words.

@@ -2,6 +2,7 @@ package vep
 
 import (
 	"context"
+	"encoding/json"
 	"sync"
 
 	"mirrornet/pkg/origin/ensembl"
@@ -27,6 +28,8 @@ type judgedStream struct {
 	stated   *input.StatedAssembly // nil unless the header differs from the genome
 	isJudged bool                  // nothing has overridden the verdict on the assembly
 
+	isReported bool // the client asks for the verdict as data
+
 	verdicts sync.Map // of each group between inspect and takeVerdicts, by the number of its first line
 }
 
@@ -48,6 +51,11 @@ func (s *judgedStream) followAssembly(l *ensembl.Lines, c ensembl.Call, list str
 		}
 
 		state, err := vote(ctx, lines)
+
+		// The report has the outcome of the vote, so no later line can join that.
+		if s.isReported && state == ensembl.SurveyContinues {
+			return own, err
+		}
 		return max(own, state), err
 	}
 
@@ -59,11 +67,25 @@ func (s *judgedStream) followAssembly(l *ensembl.Lines, c ensembl.Call, list str
 		}
 		return s.inspect(ctx, lines)
 	}
+
+	l.AsksForVerdict, l.Verdict = input.AsksForReport, s.report
+}
+
+// report implements [ensembl.Lines.Verdict].
+func (s *judgedStream) report(ctx context.Context) (string, error) {
+	report, err := s.checker.Report(ctx, &s.data)
+	if err != nil {
+		return "", err
+	}
+
+	text, err := json.Marshal(report)
+	return string(text), err
 }
 
 // readClaims compares what the header and the titles say about the assembly with the genome.
 func (s *judgedStream) readClaims(ctx context.Context, comments []string, h *varfile.Header,
 	first ensembl.Line) (err error) {
+	s.isReported, s.input.OnPage = input.AsksForReport(comments), input.IsFromPage(comments)
 	s.isJudged = s.checker.ReadHeader(comments)
 	if !s.isJudged {
 		return nil

@@ -48,6 +48,7 @@ func TestCounting(t *testing.T) {
 	t.Run("accessions", r.testAccessionsBelowOne)
 	t.Run("misfits", r.testShortMisfits)
 	t.Run("doubted", r.testDoubtedLongList)
+	t.Run("swapped", r.testSwappedList)
 	t.Run("IDs", r.testAllelesBesideIDs)
 }
 
@@ -161,6 +162,7 @@ func (r countingRig) testStatedCounting(t *testing.T) {
 				p.click("#annotate-rows")
 			}
 
+			p.answer("those that fit")
 			p.shows("h1", "1 line failed")
 			p.says("#remarks", "##counts-from=")
 			p.saveAllRows()

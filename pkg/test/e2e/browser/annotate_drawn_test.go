@@ -131,10 +131,22 @@ func onPage(p annotatePage, name string, l drawnList) (found []string, wasAsked 
 	p.shows("#source", name)
 	p.until("the job has ended", ended)
 
+	answer := func(words string) {
+		p.answer(words)
+		p.until("the answered job has ended", ended)
+	}
+
 	wasAsked = strings.Contains(p.text("h1"), "How do your positions count?")
 	if wasAsked {
-		p.click(fmt.Sprintf("#job-answers button:nth-child(%d)", 2-l.from))
-		p.until("the answered job has ended", ended+` && !document.querySelector('#job-answers button')`)
+		answer(fmt.Sprint("From ", l.from))
+	}
+
+	// A list with faults may be in doubt, but its assembly is right. Where its vote is unclear too, that answer reads
+	// the names as they are written.
+	countsAsWritten := strings.HasPrefix(l.rows[0], "NC_") == (l.from == 0)
+	isDoubted := strings.Contains(p.text("#job"), "those that fit")
+	if isDoubted && (wasAsked || l.header != "" || countsAsWritten) {
+		answer("those that fit")
 	}
 
 	if !strings.Contains(p.text("h1"), "impact") {

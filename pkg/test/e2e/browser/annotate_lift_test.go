@@ -56,7 +56,7 @@ func TestLift(t *testing.T) {
 	t.Run("phone", func(t *testing.T) { testAnnotateOnPhone(openAnnotate(t, c, "", "human")) })
 	t.Run("titles", func(t *testing.T) { testAssemblyInTitles(openAnnotate(t, c, "", "human")) })
 	t.Run("VCF", func(t *testing.T) { testLiftedVCF(openAnnotate(t, c, "", "human")) })
-	t.Run("ignored", func(t *testing.T) { testIgnoredLift(openAnnotate(t, c, "", "human")) })
+	t.Run("no verdict", func(t *testing.T) { testWithoutVerdict(openAnnotate(t, c, "", "human")) })
 	t.Run("upstream", func(t *testing.T) {
 		// The sample genome has known variants.
 		upstream := fmt.Sprintf("http://127.0.0.1:%d", e2e.Start(t).Port(origin))
@@ -140,7 +140,7 @@ func testLiftedTable(p annotatePage) {
 
 	p.upload("old.xlsx", workbookOf(table))
 	p.click("#annotate-rows")
-	p.shows("#job", "probably of another assembly")
+	p.isAsked("of another assembly")
 	p.review("lift-offer")
 	p.focusOn("#to-assembly")
 	p.keys(kb.Enter + kb.ArrowDown)
@@ -171,7 +171,7 @@ func testLiftedTable(p annotatePage) {
 	// Names with g. get the verdict, but cannot be lifted.
 	list, _ = oldVariants(p.c, "22:g.%d%s>%s\n")
 	p.drop("names.txt", list)
-	p.shows("#job", "would be wrong. In this form they cannot be lifted")
+	p.shows("#job", "In this form they cannot be lifted")
 	p.until("no lift is offered", offersNoLift+` && !document.querySelector('#change-assembly')`)
 	p.review("lift-names")
 }
@@ -187,7 +187,7 @@ func testAssemblyMenu(p annotatePage) {
 	p.until("a lift gets no curl", curlIsHidden)
 
 	// The next input starts at the server's assembly. One misfit and a footnote urge no lift.
-	p.drop("few.txt", onNewAssembly+"\n"+onOldAssembly+"\n* Confirmed in a second sample")
+	p.drop("few.txt", onNewAssembly+"\n"+onNewAssembly+"\n"+onOldAssembly+"\n* Confirmed in a second sample")
 	p.shows("h1", "2 lines failed")
 	p.shows("#table", onOldAssembly)
 	p.until("no lift is offered", offersNoLift)
@@ -259,7 +259,7 @@ func testLiftedVCF(p annotatePage) {
 	}
 
 	p.upload("old.vcf", []byte(vcf))
-	p.shows("#job-action", "annotate those that fit")
+	p.isAsked("header")
 	p.review("lift-stopped")
 	p.lift()
 	p.annotated("of 1,920 variants")
@@ -273,22 +273,23 @@ func testLiftedVCF(p annotatePage) {
 	p.checkNoMarkerWasSent()
 }
 
-// An older origin answers as if the parameter were absent. Here it gets all requests, or only those with variants.
-func testIgnoredLift(p annotatePage) {
-	list, _ := oldVariants(p.c, "22-%d-%s-%s\n")
+// An older origin sends no verdict, and may have ignored the lift too.
+func testWithoutVerdict(p annotatePage) {
+	eval[bool](p.page, `(() => {
+		const plain = fetch;
+		window.fetch = async (...call) => {
+			const response = await plain(...call);
+			const headers = [...response.headers].filter(([name]) => name !== 'ensembl-verdict');
+			return new Response(response.body, {status: response.status, headers});
+		};
+		return true;
+	})()`)
 
-	for _, inBody := range []string{"22-", "VCF"} {
-		eval[bool](p.page, `(() => {
-			const plain = fetch;
-			window.fetch = (target, options) => plain(options?.body?.includes(`+quote(inBody)+`) ?
-				target.replace('input_assembly=GRCh37&', '') : target, options);
-			return true;
-		})()`)
-
-		p.drop("old.txt", list)
-		p.lift()
-		p.shows("#job", "ignored the request to lift")
+	for name, list := range map[string]string{"short.txt": fittingLine, "long.txt": strings.Repeat(fittingLine, 2001),
+		"colons.txt": fitsTwice} {
+		p.drop(name, list)
+		p.shows("#job", "must upgrade the origin")
 		p.until("there is no result", `!document.querySelector('#table')`)
 	}
-	p.review("lift-ignored")
+	p.review("annotate-no-verdict")
 }

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -15,20 +16,35 @@ func (p annotatePage) savedFindings(name string) []string {
 	return findingsIn(p.saved(name + ".consequences.tsv"))
 }
 
+// isAsked waits for a question with some words, beside which the page must show no consequence.
+func (p annotatePage) isAsked(words string) {
+	p.Helper()
+	p.shows("#job[data-state=asking]", words)
+	p.until("there is no result", `!document.querySelector('#results *')`)
+}
+
+// answer presses the answer that has some words.
+func (p annotatePage) answer(words string) {
+	p.Helper()
+	p.shows("#job-answers", words)
+
+	at := eval[int](p.page, `[...document.querySelectorAll('#job-answers button')]
+		.findIndex((button) => button.textContent.includes(`+quote(words)+`))`)
+	p.click(fmt.Sprintf("#job-answers button:nth-child(%d)", at+1))
+}
+
 // Lists that are too short for a vote or a verdict to be safe, as visitors paste them.
 func (r countingRig) testShortMisfits(t *testing.T) {
-	const fromOne = "#job-answers button"
-
 	t.Run("two of three are swapped, and fit one base later", func(t *testing.T) {
 		p := openAnnotate(t, r.chromium, "", "human")
 		p.drop("later.txt", "22:45287423:C:G\n22:45426076:G:C\n22:45332489:G:A\n")
 		p.shows("h1", "How do your positions count?")
 		p.review("annotate-counting")
 
-		p.click(fromOne)
-		p.shows("h1", "2 lines failed")
-		p.shows("#job-action", "either order")
-		p.click("#job-action")
+		// The answer does not end the doubt.
+		p.answer("From 1")
+		p.isAsked("swapped")
+		p.answer("either order")
 		p.annotated("of 3 variants")
 
 		clean := r.stream(t, "22-45287423-G-C\n22-45426076-C-G\n22-45332489-G-A\n")
@@ -51,6 +67,8 @@ func (r countingRig) testShortMisfits(t *testing.T) {
 				p.click("#annotate-rows")
 			}
 
+			p.isAsked("swapped")
+			p.answer("those that fit")
 			p.shows("h1", "2 lines failed")
 			sameLines(t, "the first table", p.savedFindings("gwas"), []string{want[0], "", want[2], ""})
 
@@ -64,8 +82,10 @@ func (r countingRig) testShortMisfits(t *testing.T) {
 		p := openAnnotate(t, r.chromium, "", "human")
 		p.drop("typed.txt", "22:45527814:C:T\n22:47225589:G:A\n22:50393451:G:C\n")
 		p.shows("h1", "How do your positions count?")
-		p.click(fromOne)
-		p.shows("h1", "No variant could be annotated")
+		p.answer("From 1")
+		p.isAsked("count otherwise")
+		p.click("#undo-answer")
+		p.shows("h1", "How do your positions count?")
 	})
 
 	// In both, the first variant fits by chance.
@@ -81,9 +101,12 @@ func (r countingRig) testShortMisfits(t *testing.T) {
 				p.click("#annotate-rows")
 			}
 
-			p.shows("#job", "5 variants, probably of another assembly")
-			p.shows("h1", "No variant could be annotated")
-			sameLines(t, "the saved table", p.savedFindings("other"), make([]string, 5))
+			p.isAsked("of another assembly")
+			p.answer("those that fit")
+			p.shows("h1", "4 lines failed")
+
+			p.click("#undo-answer")
+			p.isAsked("of another assembly")
 		})
 	}
 
@@ -97,7 +120,7 @@ func (r countingRig) testShortMisfits(t *testing.T) {
 		p := openAnnotate(t, r.chromium, "", "human")
 		p.drop("mixed.txt", fitsTwice+"NC_000022.11:50625988:T:C\n")
 		p.shows("h1", "How do your positions count?")
-		p.click(fromOne)
+		p.answer("From 1")
 		p.annotated("of 2 variants")
 
 		clean := r.stream(t, "22-50625988-T-C\n22-50625989-T-C\n")
@@ -105,31 +128,65 @@ func (r countingRig) testShortMisfits(t *testing.T) {
 	})
 }
 
-// A list that needs two requests has the warnings that the command gives to the whole file.
+// A list that needs two requests is judged by a sample.
 func (r countingRig) testDoubtedLongList(t *testing.T) {
-	const records = 2001
+	const otherLength = "##contig=<ID=22,length=60000000>\n"
+	deletions := func(header, anchor string) string {
+		return "##fileformat=VCFv4.2\n" + header + vcfColumns + "\n" +
+			strings.Repeat("22\t45287423\t.\t"+anchor+"\t<DEL>\t.\t.\tEND=45287433\n", 2001) + "rs1\n"
+	}
+	p := openAnnotate(t, r.chromium, "", "human")
 
-	// The genome has G at the position. An ID holds on every assembly, so it gets no warning.
-	for anchor, warned := range map[string]int{"G": 0, "A": records} {
-		list := "##fileformat=VCFv4.2\n" + vcfColumns + "\n" +
-			strings.Repeat("22\t45287423\t.\t"+anchor+"\t<DEL>\t.\t.\tEND=45287433\n", records) + "rs1\n"
+	// The genome has G at the position.
+	p.drop("right.vcf", deletions(otherLength, "G"))
+	p.annotated("of 2,002 variants")
 
-		p := openAnnotate(t, r.chromium, "", "human")
-		p.drop("long.vcf", list)
-		p.annotated("of 2,002 variants")
-		p.saveAllRows()
+	p.drop("length.vcf", deletions(otherLength, "N"))
+	p.isAsked("header")
+	p.answer("those that fit")
+	p.annotated("of 2,002 variants")
+	p.says("#remarks", "header")
 
-		warningsIn := func(table string) []string {
-			rows := onlyColumns(table, []string{"LINE", "WARNING_CODES", "WARNINGS"})
-			return slices.Compact(slices.Sorted(slices.Values(rows)))
-		}
-		got := warningsIn(p.saved("long.consequences.tsv"))
-		sameLines(t, "the saved table", got, warningsIn(r.command(t, list)))
+	// An ID holds on every assembly.
+	p.drop("anchors.vcf", deletions("", "A"))
+	p.isAsked("another assembly")
+	p.answer("without these positions")
+	p.shows("h1", "2,001 lines failed")
+	p.shows("#source", "anchors.vcf")
 
-		if n := strings.Count(strings.Join(got, "\n"), "other_assembly"); n != warned {
-			t.Errorf("with the anchor %s, %d lines have the warning, want %d", anchor, n, warned)
+	// The sample misses the second line.
+	p.drop("slip.txt", fittingLine+swappedLine+strings.Repeat(fittingLine, 2000))
+	p.shows("h1", "1 line failed")
+	p.click("#reorder")
+	p.annotated("of 2,002 variants")
+}
+
+// Both alleles of a swapped indel fit the genome, so only its list can show that it is swapped.
+func (r countingRig) testSwappedList(t *testing.T) {
+	list := "22-45059316-C-CA\n"
+	for _, v := range realVariantsOf(hg002(t))[:40] {
+		if v.isSNV() {
+			list += fmt.Sprintf("22-%d-%s-%s\n", v.position, v.alt, v.ref)
 		}
 	}
+
+	p := openAnnotate(t, r.chromium, "", "human")
+	p.drop("gwas.txt", list)
+	p.isAsked("swapped")
+	p.review("annotate-question")
+	if text := p.text("#job"); strings.Contains(text, "assembly") {
+		t.Errorf("swapped alleles are taken for another assembly: %s", text)
+	}
+
+	p.answer("either order")
+	p.shows("h1", "1 line failed")
+	p.notes("[data-code=error]", "read the alleles as written")
+
+	p.click("#undo-answer")
+	p.isAsked("swapped")
+	p.answer("those that fit")
+	p.shows("#table", "22-45059316-C-CA")
+	p.says("#remarks", "opposite change")
 }
 
 const knownSites = "##fileformat=VCFv4.2\n" + vcfColumns + "\n" +

@@ -27,10 +27,10 @@ func (p annotatePage) finish(name, list string) {
 func testShortLists(p annotatePage) {
 	for i, c := range []struct{ list, offer, failed string }{
 		{fittingLine, "", ""},
-		{fittingLine + foreignLine, "", "1 line failed"},
+		{fittingLine + fittingLine + foreignLine, "", "1 line failed"},
 		{fittingLine + failingLine + "22 50625999 . G .\n", "", "1 line failed"},
-		{fittingLine + foreignLine + foreignLine + failingLine + failingLine, "", "4 lines failed"},
-		{fittingLine + swappedLine, "Read alleles in either order", "1 line failed"},
+		{fittingLine + failingLine + failingLine, "", "2 lines failed"},
+		{fittingLine + fittingLine + swappedLine, "Read alleles in either order", "1 line failed"},
 	} {
 		p.finish(fmt.Sprintf("list%d.txt", i), c.list)
 
@@ -42,16 +42,19 @@ func testShortLists(p annotatePage) {
 	}
 	p.review("annotate-swapped")
 	p.click("#job-action")
-	p.annotated("of 2 variants")
+	p.annotated("of 3 variants")
 	p.says("#local-command", "--either-order")
 
-	// The first line fits by chance, and the saved table must not have its consequences either.
+	// The first line fits by chance.
 	p.drop("other.txt", fittingLine+strings.Repeat(foreignLine, 3))
-	p.shows("#job", "4 variants, probably of another assembly")
-	p.shows("h1", "No variant could be annotated")
+	p.isAsked("of another assembly")
 	p.review("annotate-other-assembly")
-	p.click("#job-action")
+	p.answer("those that fit")
 	p.shows("h1", "3 lines failed")
+
+	// Nothing tells whether a lone variant is swapped, or of another assembly.
+	p.drop("lone.txt", swappedLine)
+	p.isAsked("another assembly than GRCh38, or REF and ALT are swapped")
 }
 
 // If all rows fail, the page points to their columns, and the visitor can mend those in place.
@@ -89,7 +92,7 @@ func testAnnotateOnPhone(p annotatePage) {
 	measure("list")
 
 	// A table has one more link, and the failures lengthen the heading and the notes.
-	p.drop("candidates.csv", "Chr,Pos,Ref,Alt\n22,50625999,G,A\n22,50625999,T,A\n99,100,G,A\n")
+	p.drop("candidates.csv", "Chr,Pos,Ref,Alt\n22,50625999,G,A\n98,100,T,A\n99,100,G,A\n")
 	p.click("#annotate-rows")
 	p.shows("h1", "2 lines failed")
 	measure("table")

@@ -301,7 +301,8 @@ func testAnnotateSamples(t *testing.T, c *chromium) {
 
 // A list may mix notations, and works by keyboard. Its faults are in plain sight.
 func testAnnotateList(t *testing.T, c *chromium) {
-	const list = "sample_missense_variant\n7-43810-G-A\nENST00000288602:c.1799del\nno_such_one\n7 42000 43000 DUP +\n"
+	const list = "sample_missense_variant\n7-43810-G-A\nENST00000288602:c.1799del\nno_such_one\n7 42000 43000 DUP +\n" +
+		"7-43810-C-A\n7-43810-C-T\n"
 
 	p := openAnnotate(t, c, sampleData, "human")
 	p.fill("#variants", strings.ReplaceAll(list, "\n", kb.Enter))
@@ -310,7 +311,7 @@ func testAnnotateList(t *testing.T, c *chromium) {
 	p.tabTo("#job-action")
 	p.keys(kb.Enter)
 
-	p.annotated("of 3 variants")
+	p.annotated("of 5 variants")
 	p.shows("#notes-title", "2 variants not annotated")
 	p.until("the results come first, and the notes are folded", `document.querySelector('#job').hidden &&
 		Boolean(document.querySelector('#tiles:first-child + #notes:not([open])'))`)
@@ -402,9 +403,8 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 		"shifted.vcf": shifted(vcf),
 	} {
 		p.upload(name, []byte(other))
-		p.shows("#job", "probably of another assembly than")
+		p.isAsked("of another assembly than")
 		p.shows("#job", "origin load --chain")
-		p.shows("h1", "No variant could be annotated")
 		p.review("lift-unloaded")
 
 		p.upload("empty.vcf", nil)
@@ -461,7 +461,7 @@ func testAnnotateUpstream(t *testing.T, c *chromium) {
 	p.upload("shifted.vcf", []byte(shifted(vcf)))
 	p.shows("#job-action", "Send to")
 	p.click("#job-action")
-	p.shows("#job", "probably of another assembly")
+	p.isAsked("of another assembly")
 
 	p.drop("gwas.csv", "chr,pos,A1,A2\n22,45287423,G,C\n")
 	p.click("#annotate-rows")
@@ -476,7 +476,7 @@ func testAnnotateUpstream(t *testing.T, c *chromium) {
 	p.upload("swapped.vcf", []byte(swapped(vcf)))
 	p.shows("#job-action", "Send to")
 	p.click("#job-action")
-	p.shows("#job", "look swapped")
+	p.isAsked("swapped")
 	if eval[bool](p.page, `document.body.innerText.includes('another assembly')`) {
 		t.Error("swapped alleles are taken for another assembly")
 	}

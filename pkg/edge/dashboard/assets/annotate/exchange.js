@@ -20,6 +20,7 @@ export async function exchange(call, signal) {
       text: await response.text(),
       release: response.headers.get('Ensembl-Release') ?? '',
       sample: response.headers.get('Ensembl-Data') === 'sample',
+      verdict: response.headers.get('Ensembl-Verdict'),
       missing: (response.headers.get('Ensembl-Missing') ?? '').split(/,\s*/),
     };
   } catch (error) {

@@ -1,6 +1,4 @@
 // Shows what surrounds the results of the page Annotate: the heading, the state of the job, and the form.
-import {isLiftable} from './assembly.js';
-import {genomeOf} from './view.js';
 import {$, button, count} from '../shared/base.js';
 
 const action = $('job-action');
@@ -69,24 +67,6 @@ export function showMenu() {
 export function focusMenu() {
   showMenu();
   $('assembly').focus();
-}
-
-// doubtAbout says why the results so far look like those of another genome, or of a misread input. Otherwise it
-// returns ''.
-export function doubtAbout(results) {
-  const {species, ofOtherAssembly, swapped, annotated, liftedFrom, input} = results;
-  const genome = liftedFrom || genomeOf(species);
-  if (ofOtherAssembly > 0) {
-    const which = count(ofOtherAssembly, 'variant');
-    return `Not annotated: ${which}, probably of another assembly than ${genome}. The consequences would be wrong.`;
-  }
-  if (annotated > 0 || swapped > 0) return '';
-
-  if (liftedFrom && !input.variants.some(isLiftable)) return 'Variants in this form cannot be lifted.';
-
-  // Wrong columns make all rows fail, just as a wrong genome does.
-  const reading = input.choice ? 'the menu of each column says what it holds' : 'the lines are written correctly';
-  return `Check that these are variants of ${genome}, and that ${reading}.`;
 }
 
 /** acceptDrops calls take with the files that are dropped anywhere on the page. */

@@ -46,8 +46,8 @@ export class AssemblyMenu {
   }
 
   /** load asks a service's server for its mappings. After a failure, the next call asks again. */
-  async load({lifts}) {
-    if (!lifts || this.isLoaded) return;
+  async load({hasGenome}) {
+    if (!hasGenome || this.isLoaded) return;
 
     const {species} = this;
     this.loading ??= request(assemblyCall(species)).catch(() => null);
@@ -103,7 +103,7 @@ async function datasetAdvice(link, {species, own}) {
 }
 
 /** adviseWithoutLift resolves to the nodes of some advice, for variants that the menu cannot help. */
-export async function adviseWithoutLift(menu, {lifts, lacksGenome}, variants) {
+export async function adviseWithoutLift(menu, {hasGenome}, variants) {
   const links = [...document.querySelectorAll('.datasets a:not([aria-current])')];
   const datasets = await Promise.all(links.map((link) => datasetAdvice(link, menu).catch(() => [])));
   if (datasets.flat().length > 0) return datasets.flat();
@@ -113,8 +113,7 @@ export async function adviseWithoutLift(menu, {lifts, lacksGenome}, variants) {
   }
 
   const mustDo = (...task) => ['To lift them, this server’s operator must ', ...task, '.'];
-  if (lacksGenome) return mustDo('load the species with ', el('code', {}, 'origin load'));
-  if (!lifts) return mustDo('upgrade the origin');
+  if (!hasGenome) return mustDo('load the species with ', el('code', {}, 'origin load'));
   if (!menu.isLoaded) return ['Choose the species or dataset of their assembly.'];
   return mustDo('get a chain file from Ensembl or UCSC, and add it with ', el('code', {}, 'origin load --chain'));
 }

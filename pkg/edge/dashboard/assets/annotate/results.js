@@ -2,7 +2,6 @@
 //
 // There can be millions of rows, so a row is only an index. Its cells stay one string until it is shown or saved. The
 // filters read objects that many rows share: the row's result, its effect and its feature.
-import {isOfOtherAssembly} from './verdict.js';
 import {plainly} from '../shared/causes.js';
 import {impactRank, orderOf, ordinary, preferenceOf, rankOf, terms} from '../shared/consequence-terms.js';
 import {hasFailed} from './line.js';
@@ -38,8 +37,7 @@ export class Results {
   annotated = 0; // those of them with consequences
   skipped = 0; // those in which the server saw no variant
   failed = 0; // those with nothing but errors
-  swapped = 0; // those that have failed because their alleles look swapped
-  ofOtherAssembly = 0; // those that have failed as variants of another assembly
+  remarks = []; // on how the positions and alleles were read
   failedCalls = 0; // those whose FILTER names a fault
   list = []; // results in input order: {variant, site, sequence, start, codes, warnings, error, firstRow, endRow}
   entries = []; // one for all results of a variant: {firstRow, endRow, mainRow, worstRow, outcome, problems}
@@ -67,7 +65,7 @@ export class Results {
     return this.done === this.input.variants.length;
   }
 
-  /** add takes the response to the next variants of the input. */
+  /** @param {import('./service.js').Batch} batch the response to the next variants of the input */
   add({fields, release, sample, source, answers}) {
     this.source ??= source;
     this.fields ??= fields;
@@ -90,9 +88,6 @@ export class Results {
 
       if (results.some(({error}) => !error)) this.annotated++;
       else if (results.length > 0) this.failed++;
-
-      if (results.some(isOfOtherAssembly)) this.ofOtherAssembly++;
-      else if (results.some(looksSwapped)) this.swapped++;
     }
 
     for (const name of sparseFields) {
@@ -170,7 +165,7 @@ export class Results {
       this.featureOf.push(this.#features.get(feature) ?? this.#newFeature(feature, row));
     }
 
-    const sentences = error ? [errorForPage(error)] : warnings.split(' | ');
+    const sentences = error ? [plainly(error)] : warnings.split(' | ');
     for (const [i, code] of problemsOf(result).entries()) this.#addProblem(code, variant, sentences[i]);
   }
 
@@ -250,17 +245,8 @@ const hasAllelesSwapped = (record, site) => record?.split('\t')[3].toUpperCase()
 // The server only echoes a line whose ALT is its REF.
 const saysSomething = ({rows, codes, error}) => error || codes || rows.some((row) => row.trim());
 
-// Only the words of the server tell that the genome has the alternative allele.
-const looksSwapped = ({error}) => error.includes('may be swapped');
-
 // The codes of a failed line name its cause, which the error has too.
 function problemsOf({error, codes}) {
   if (error) return [errorCode];
   return codes ? codes.split(',') : [];
 }
-
-// The remedies that name a parameter of the API are buttons on this page.
-const remedyOfAPI = /\. (?:If either may be the reference|To lift it over|Convert their positions|Correct or remove).*/;
-
-/** errorForPage returns the error of a result as the page shows it. */
-export const errorForPage = (error) => plainly(error.replace(remedyOfAPI, ''));

@@ -1,6 +1,5 @@
 // Writes results as a table and as VCF, in the forms of origin annotate. The VCF is the input with the INFO field CSQ,
 // so it has the columns that were never sent.
-import {isOfOtherAssembly} from './verdict.js';
 import {lineGroups, pacer} from '../files/file.js';
 import {cutLine, separators, widthOf} from '../files/rows.js';
 import {addedTitles, fileOf, ownFileOf, titleRowsOf} from '../files/saved-table.js';
@@ -9,6 +8,7 @@ import {count} from '../shared/base.js';
 import {commentOf, isBlank} from './input.js';
 import {fixedColumns, recordCells} from './line.js';
 import {inputOf} from './results.js';
+import {isIn} from './verdict.js';
 
 const infoColumn = fixedColumns.length - 1;
 
@@ -279,9 +279,9 @@ export async function vcfFile(results, service) {
   const samples = await countSamples(input);
   const lifted = results.liftedFrom && (await liftedAnnotations(results, service));
 
-  // Only the page has the verdict on the whole list.
+  // Only the page knows which variants the visitor has left out.
   const infoOf = (result) =>
-    lifted && !result.variant.isWithheld && !isOfOtherAssembly(result)
+    lifted && !result.variant.isWithheld && !isIn(result.variant, input.header.omitted)
       ? lifted.get(result.variant)
       : annotation(results, result);
   const generated = (result) => annotatedRecord(generatedCells(result, samples), infoOf(result));

@@ -1,21 +1,40 @@
 // Finds out who annotates the variants of a species, and sends them in batches.
-//
-// A service has batchSize, mostVariants, upstream (the name of another server, or '') and annotate(variants, header,
-// signal). That resolves to {fields, release, sample, answers}. fields names the cells of a consequence. answers has a
-// list of results for each variant: {site, rows, codes, warnings, error}. site holds CHROM to ALT, and a row the
-// cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
-// header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
-// as JSON. ordersAlleles tells that the service reads the roles a1 and a2. annotateRecords(variants, header) resolves
-// to {release, records}, with the server's line of VCF for each variant. lacksGenome tells that this server has no data
-// of its own for the species, and lifts that it can lift variants. judge(variants, header, signal) resolves to {error,
-// warning} for up to judgedVariants variants. Either is set only if they may be of another assembly.
-import {assemblyLines} from './batch.js';
-import {countingLines, streamedText} from './colons.js';
+import {prefix, withMANE} from '../shared/api.js';
+import {streamedText} from './colons.js';
 import {exchange, idPattern, mostSent, options} from './exchange.js';
 import {mostVariants} from './input.js';
 import {fixedColumns} from './line.js';
-import {isOfOtherAssembly, verdictLines} from './verdict.js';
-import {prefix, withMANE} from '../shared/api.js';
+
+/**
+ * @import {Part, Verdict, Vote} from './verdict.js'
+ * @typedef {import('./line.js').Variant} Variant
+ * @typedef {{comments: string[], columns?: string[], counting?: import('./colons.js').Counting,
+ *   isEitherOrder?: boolean, omitted?: Part[]}} Header holds for all variants of a list
+ *
+ * @typedef {{site: string, rows: string[], codes: string, warnings: string, error: string}} Result
+ *   site holds CHROM to ALT, and a row the cells of a consequence. Both are joined by tabs.
+ * @typedef {{fields: string[], answers: Result[][], release?: string, sample?: boolean, source?: string[]}} Batch
+ *   has the names of a row's cells, and the results of each variant. source describes the data in VCF's header.
+ *
+ * @typedef {object} Service
+ * @property {string} upstream the name of another server that gets the variants, or ''
+ * @property {number} batchSize
+ * @property {number} sampleSize
+ * @property {number} mostVariants
+ * @property {boolean} ordersAlleles it can take the genome's allele as REF
+ * @property {Request<Batch>} annotate
+ * @property {Request<{verdict: Verdict, batch?: Batch}>} judge
+ * @property {Request<Vote | undefined>} vote tells how some names with colons count, all with accessions or all without
+ * @property {(text: string) => {endpoint: string, body: object}} callFor annotates one variant as JSON
+ * @property {(variants: Variant[], header: Header) => Promise<{release: string, records: string[]}>} [annotateRecords]
+ * @property {boolean} [hasGenome] this server has its own data for the species, so it may be able to lift
+ * @property {boolean} [knowsIDs]
+ */
+
+/**
+ * @template Answer
+ * @typedef {(variants: Variant[], header: Header, signal: AbortSignal) => Promise<Answer>} Request
+ */
 
 const tsv = 'text/tab-separated-values';
 const cellsBefore = 7; // LINE to ALT
@@ -23,9 +42,6 @@ const cellsAfter = 3; // WARNING_CODES to ERROR
 
 // guards matches the apostrophes that keep cells text in a spreadsheet. A message may begin with a quotation instead.
 const guards = /(?<=\t)'(?= *[-+=@"]|[^'\t]*(?:\t|$))/g;
-
-// verdictEnding tells the warning on a whole list from those of the same code on one name or on a table of scores.
-const verdictEnding = /(?:To end this warning, write input_assembly=.+|[Cc]orrect or remove input_assembly)$/;
 
 function nthTab(line, n) {
   let at = -1;
@@ -72,11 +88,15 @@ function readTable(text, firstLine, count) {
 const fileFormat = '##fileformat=VCFv4.2';
 const vcfHeader = [fileFormat, fixedColumns.join('\t')];
 
-/** streamCall returns the call with which this server annotates some lines itself. */
+/**
+ * streamCall returns the call with which this server annotates some lines itself.
+ * @param {{species: string, liftFrom?: string, isEitherOrder?: boolean}} genome
+ * @param {string} [accept]
+ */
 export function streamCall({species, liftFrom, isEitherOrder}, accept, lines = [], missing = []) {
   const body = [...lines, ''].join('\n');
-  const params = {species, ...options, ...(liftFrom && {input_assembly: liftFrom})};
-  if (isEitherOrder) params.either_order = 1;
+  const reading = {...(liftFrom && {input_assembly: liftFrom}), ...(isEitherOrder && {either_order: 1})};
+  const params = {species, ...options, ...reading};
 
   const call = {endpoint: 'vep_region_post', params, accept, contentType: 'text/plain', body};
 
@@ -85,63 +105,87 @@ export function streamCall({species, liftFrom, isEitherOrder}, accept, lines = [
   return missing.includes('mane') ? call : withMANE(call); // or every variant would get a warning
 }
 
-// checkLifted throws unless the header of a TSV or VCF response has a field such as GRCh38_variant. An older origin
-// ignores the lift, and any request may reach one.
-function checkLifted({liftFrom}, text) {
-  if (!liftFrom) return;
+/** @type {(header: Header, variants: Variant[]) => string[]} These lines tell the server of the file's assembly. */
+function assemblyLines({comments, columns}, variants) {
+  const mostContigs = 20;
+  const sequences = new Set(variants.map(({sent}) => sent.split('\t', 1)[0]));
+  const samples = columns?.slice(fixedColumns.length + 1) ?? [];
+  const contigs = [];
+  let reference = '';
 
-  const [fields = ''] = /^(?:LINE\t|##INFO=<ID=CSQ,).*/m.exec(text) ?? [];
-  if (/_variant\b/.test(fields)) return;
-  throw new Error(`This server ignored the request to lift from ${liftFrom}. Its operator must upgrade the origin.`);
+  for (const comment of comments) {
+    if (comment.startsWith('##reference=')) reference = comment.split(/[=/\\]/).at(-1);
+    if (!comment.startsWith('##contig=<')) continue;
+
+    const name = /[<,]ID=([^,>]+)/.exec(comment)?.[1];
+    const length = /[<,]length=(\d+)/.exec(comment)?.[1];
+    if (length && sequences.has(name)) contigs.push(`##contig=<ID=${name},length=${length}>`);
+  }
+
+  const namesSample = samples.some((sample) => sample && reference.includes(sample));
+  return [`##reference=${namesSample ? '' : reference}`, ...contigs.slice(0, mostContigs)];
 }
 
-// streams returns the service of this server, given its response to a file without variants.
-function streams(genome, {text: emptyVCF, missing}, {params}) {
+/** @type {(text: string | null) => Verdict} A response without a verdict must not count as one without a doubt. */
+function readVerdict(text) {
+  if (text) return JSON.parse(text);
+  throw new Error(
+    'The server has not told whether your variants fit the genome. Its operator must upgrade the origin.',
+  );
+}
+
+/**
+ * streams returns the service of this server, given its response to a file without variants.
+ * @param {{species: string, liftFrom: string}} genome
+ * @param {{text: string, missing: string[]}} empty
+ * @returns {Service}
+ */
+function streams(genome, {text: emptyVCF, missing}) {
   const source = emptyVCF.split('\n').filter((line) => line.startsWith('##VEP'));
 
-  async function annotate(variants, header, signal) {
-    // A list that fits into one request is judged there. Any other has its verdict already.
-    const verdict = header.verdict ? verdictLines(header) : ['##assembly-verdict=whole'];
-    const comments = [fileFormat, ...verdict, ...assemblyLines(header, variants), ...countingLines(header, variants)];
+  /** @type {(judging: 'whole' | 'none', ...list: Parameters<Request<Batch>>) => Promise<Batch & {verdict: string}>} */
+  async function post(judging, variants, header, signal) {
+    const {counting, isEitherOrder} = header;
+    const comments = [fileFormat, `##assembly-verdict=${judging}`, ...assemblyLines(header, variants)];
+    if (counting?.plain) comments.push(`##counts-from=${counting.plain}`);
     if (variants[0]?.isUnordered) comments.push('chr\tpos\ta1\ta2');
 
-    const lines = variants.map((variant) => streamedText(header, variant));
-    const call = streamCall({...genome, isEitherOrder: header.isEitherOrder}, tsv, [...comments, ...lines], missing);
+    const lines = variants.map((variant) => (counting ? streamedText(variant, counting) : variant.sent));
+    const call = streamCall({...genome, isEitherOrder}, tsv, [...comments, ...lines], missing);
     const {text, ...data} = await exchange(call, signal);
-    const table = readTable(text, comments.length + 1, variants.length);
-
-    checkLifted(genome, text);
-    return {...data, source, ...table};
+    return {...data, source, ...readTable(text, comments.length + 1, variants.length)};
   }
 
-  async function judge(variants, header, signal) {
-    const {answers} = await annotate(variants, {...header, verdict: null}, signal);
-    const results = answers.flat();
-    const refused = results.filter(isOfOtherAssembly);
+  return {
+    upstream: '',
+    batchSize: 2000,
+    sampleSize: 500,
+    mostVariants,
+    ordersAlleles: true,
+    callFor: (text) => ({endpoint: 'vep_region_post', body: {variants: [text]}}),
+    annotate: (...list) => post('none', ...list),
 
-    // A line that cannot be read has that reason before the verdict.
-    const [error] = refused.map(({error}) => error).sort((a, b) => a.length - b.length);
-    const warning = results.flatMap(({warnings}) => warnings.split(' | ')).find((text) => verdictEnding.test(text));
-    return {error, warning};
-  }
+    async judge(...list) {
+      const {verdict, ...batch} = await post('whole', ...list);
+      return {verdict: readVerdict(verdict), batch};
+    },
 
-  async function annotateRecords(variants, header) {
-    const lines = [fileFormat, ...verdictLines(header), vcfHeader[1], ...variants.map(({sent}) => sent)];
-    const call = streamCall({...genome, isEitherOrder: header.isEitherOrder}, 'text/x-vcf', lines, missing);
-    const {text, release} = await exchange(call, new AbortController().signal);
-    checkLifted(genome, text);
+    async vote(variants, header, signal) {
+      const {verdict} = await post('whole', variants, {...header, counting: undefined}, signal);
+      const {plain, accessions} = readVerdict(verdict);
+      return plain ?? accessions;
+    },
 
-    const records = text.split('\n').filter((line) => /^[^#\t]+\t\S/.test(line));
-    if (records.length !== variants.length) throw new Error("The server's response is incomplete.");
-    return {release, records};
-  }
+    async annotateRecords(variants, {isEitherOrder}) {
+      const lines = [fileFormat, '##assembly-verdict=none', vcfHeader[1], ...variants.map(({sent}) => sent)];
+      const call = streamCall({...genome, isEitherOrder}, 'text/x-vcf', lines, missing);
+      const {text, release} = await exchange(call, new AbortController().signal);
 
-  const callFor = (text) => ({endpoint: 'vep_region_post', body: {variants: [text]}});
-  const ordersAlleles = params.some(({name}) => name === 'input_columns');
-  const takesEitherOrder = params.some(({name}) => name === 'either_order');
-
-  const limits = {batchSize: 2000, judgedVariants: 500, mostVariants};
-  return {...limits, upstream: '', ordersAlleles, takesEitherOrder, annotate, judge, annotateRecords, callFor};
+      const records = text.split('\n').filter((line) => /^[^#\t]+\t\S/.test(line));
+      if (records.length !== variants.length) throw new Error("The server's response is incomplete.");
+      return {release, records};
+    },
+  };
 }
 
 async function readCatalogue(signal) {
@@ -152,9 +196,17 @@ async function readCatalogue(signal) {
   return response.json();
 }
 
+/** @param {Variant} variant */
 const isID = ({sent, isWithheld}) => !isWithheld && idPattern.test(sent.trim());
 
-/** findService returns the service for a species, and for some variants if they are known. It sends none of them. */
+/**
+ * findService returns the service for a species, and for some variants if they are known. It sends none of them.
+ * @param {string} species
+ * @param {AbortSignal} signal
+ * @param {Variant[]} variants
+ * @param {{liftFrom?: string}} job
+ * @returns {Promise<Service>}
+ */
 export async function findService(species, signal, variants = [], {liftFrom} = {}) {
   const genome = {species, liftFrom};
   const {endpoints, upstream, offline} = await readCatalogue(signal);
@@ -162,20 +214,18 @@ export async function findService(species, signal, variants = [], {liftFrom} = {
   if (!endpoint) throw new Error('This server does not annotate variants.');
 
   const forbidden = upstream?.no_forward?.includes('vep');
-  const knowsLift = endpoint.params.some(({name}) => name === 'input_assembly');
-  let lacksGenome = true;
+  let hasGenome = false;
 
   if (endpoint.formats.includes(tsv)) {
     try {
       const empty = await exchange(streamCall(genome, 'text/x-vcf', vcfHeader), signal);
-      checkLifted(genome, empty.text);
-      lacksGenome = false;
+      hasGenome = true;
 
       // A stream stays on this server, which may not know the IDs. Only a stream can be lifted.
       const maySend = upstream && !forbidden && !liftFrom && variants.length <= mostSent;
       const forwardsIDs = empty.missing.includes('variation') && maySend && variants.some(isID);
       const knowsIDs = !empty.missing.includes('variation') || Boolean(maySend);
-      if (!forwardsIDs) return {...streams(genome, empty, endpoint), lifts: knowsLift, knowsIDs};
+      if (!forwardsIDs) return {...streams(genome, empty), hasGenome, knowsIDs};
     } catch (error) {
       const needsUpstream = error.status === 503 && upstream && !forbidden;
       if (!needsUpstream) throw error;
@@ -190,10 +240,5 @@ export async function findService(species, signal, variants = [], {liftFrom} = {
   signal.throwIfAborted();
 
   const host = upstream?.host ?? 'an unnamed upstream server';
-  return {
-    ...batches(species, host, Math.min(endpoint.body.max_items, 200)),
-    lacksGenome,
-    knowsIDs: true,
-    lifts: knowsLift && !lacksGenome,
-  };
+  return {...batches(species, host, Math.min(endpoint.body.max_items, 200)), hasGenome, knowsIDs: true};
 }

@@ -1,9 +1,10 @@
 // Shows the rows of an annotated file in the table of consequences.js.
 import {standalone} from './colons.js';
 import {hasFailed} from './line.js';
-import {altOf, errorForPage, inputOf, rolesIn} from './results.js';
+import {altOf, inputOf, rolesIn} from './results.js';
 import {pageLink} from '../shared/api.js';
 import {count, el} from '../shared/base.js';
+import {plainly} from '../shared/causes.js';
 import {breakable, columns, consequenceTable, shorten, sortedBy} from '../shared/consequences.js';
 import {ownVariantLink} from '../shared/own-text.js';
 
@@ -23,7 +24,7 @@ function lineOf(results, row) {
   const cells = results.cells(row);
   const name = nameOf(result, cells.Allele);
   const geneLink = cells.Gene && pageLink({gene: cells.Gene, species: results.species.name});
-  const variant = result.error ? {error: errorForPage(result.error)} : {};
+  const variant = result.error ? {error: plainly(result.error)} : {};
   const consequence = {
     gene_symbol: cells.SYMBOL,
     gene_id: cells.Gene,

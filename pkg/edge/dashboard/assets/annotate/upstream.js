@@ -1,9 +1,17 @@
 // Sends variants to an upstream server, as JSON batches. Most servers have none, so this module is loaded on demand.
-import {basesOf, colonName, dashed, fittingReadings} from './colons.js';
+import {request, withMANE} from '../shared/api.js';
+import {colonName, dashed} from './colons.js';
 import {exchange, idPattern, mostSent, options} from './exchange.js';
 import {fields, resultOf} from './json.js';
-import {conventionOf} from './vote.js';
-import {withMANE} from '../shared/api.js';
+import {findingOf} from './score.js';
+import {partOf, parts, spread} from './verdict.js';
+
+/**
+ * @import {Counting, Name} from './colons.js'
+ * @import {Service, Variant} from './service.js'
+ */
+
+const mostRegions = 50;
 
 // The Perl server reads each kind of notation only at its own endpoint. The first pattern that fits decides.
 const notations = [
@@ -20,29 +28,66 @@ function spelling(text) {
   return short ? `${short[1]} ${short[2]} . ${short[3]} ${short[4]} . . .` : text.trim().split(/\s+/).join(' ');
 }
 
-// withoutColons returns {sent, error} for each variant that goes to an upstream server, which has no vote.
-async function withoutColons(species, variants, {counting}, signal) {
+/** @type {(species: string, regions: string[], signal: AbortSignal) => Promise<Map<string, string>>} */
+async function basesOf(species, regions, signal) {
+  const distinct = [...new Set(regions)];
+  const bases = new Map();
+
+  for (let at = 0; at < distinct.length; at += mostRegions) {
+    const body = {regions: distinct.slice(at, at + mostRegions)};
+    try {
+      const found = await request({endpoint: 'sequence_region_post', params: {species}, body}, {signal});
+      for (const {query, seq} of found) bases.set(query, seq);
+    } catch (error) {
+      if (error.status !== 400) throw error; // otherwise the annotation tells what is wrong with the positions
+    }
+  }
+  return bases;
+}
+
+/**
+ * fittingCountings resolves to the countings by which each name has the genome's bases as its REF. A name may be null.
+ * @type {(species: string, names: Name[], signal: AbortSignal) => Promise<string[][]>}
+ */
+async function fittingCountings(species, names, signal) {
+  const regions = names.map((name) => name && `${name.sequence}:${name.position}..${name.position + name.ref.length}`);
+  const bases = await basesOf(species, regions.filter(Boolean), signal);
+
+  return names.map((name, i) => {
+    const found = bases.get(regions[i]);
+    return [found?.endsWith(name.ref) && '0', found?.startsWith(name.ref) && '1'].filter(Boolean);
+  });
+}
+
+/** @type {(name: Name, counting: Counting) => string} */
+const countingOf = ({isAccession}, {plain, accessions}) => (isAccession && accessions) || plain;
+
+/**
+ * withoutColons resolves to the text of each variant for an upstream server, which reads all colons as SPDI.
+ * @type {(species: string, variants: Variant[], counting: Counting, signal: AbortSignal) =>
+ *   Promise<{sent: string, error?: string}[]>}
+ */
+async function withoutColons(species, variants, counting, signal) {
   const names = variants.map(colonName);
-  const readings = await fittingReadings(species, names, {}, signal);
+  const fits = await fittingCountings(species, names, signal);
 
   return variants.map(({sent}, i) => {
-    const [name, fitting] = [names[i], readings[i].ref];
+    const [name, fitting] = [names[i], fits[i]];
+    if (fitting.length === 0) return {sent}; // the server refuses a name that fits nowhere
 
-    // The server refuses a name that fits nowhere, and one without ALT can only be SPDI.
-    if (fitting.length === 0 || !name.alt) return {sent};
+    // Below ##counts-from=1, an accession that fits twice may still be SPDI.
+    const ofList = countingOf(name, counting);
+    const mayBeSPDI = ofList === '1' && name.isAccession && !counting.accessions;
+    const isOpen = !/^[01]$/.test(ofList);
 
-    // Below ##counts-from=1, an accession without a vote may still be SPDI.
-    const withoutVote = counting.plain === 1 ? 'disputed' : counting.plain;
-    const ofList = name.isAccession ? (counting.accessions ?? withoutVote) : counting.plain;
-
-    const onlyFit = fitting.length === 1 ? fitting[0] : undefined;
-    const disputed = onlyFit === undefined ? undefined : 1;
-    const from = {unknown: conventionOf(name) ?? onlyFit, both: onlyFit, disputed, 0: 0, 1: 1}[ofList];
-    if (fitting.includes(from)) return {sent: name.isAccession && from === 0 ? sent : dashed(name, from)};
+    const from = isOpen ? fitting[0] : ofList;
+    const isGuess = fitting.length === 2 && (isOpen || mayBeSPDI);
+    if (fitting.includes(from) && !isGuess) return {sent: name.isAccession && from === '0' ? sent : dashed(name, from)};
 
     // The Perl server does not check REF, so the error must come from here.
-    const cause = from === undefined ? 'fits two positions' : `does not fit the genome if it counts from ${from}`;
-    return {sent, error: `'${sent}' ${cause}. Check its alleles, and write ${dashed(name, 1)} or ${dashed(name, 0)}`};
+    const cause = isGuess ? 'fits two positions' : `does not fit the genome if it counts from ${from}`;
+    const remedy = `Check its alleles, and write ${dashed(name, '1')} or ${dashed(name, '0')}`;
+    return {sent, error: `'${sent}' ${cause}. ${remedy}`};
   });
 }
 
@@ -54,33 +99,37 @@ const sitePatterns = [
   /^([\w.]+)[-_:\s](\d+)[-_:\s]([ACGT])[ACGT]*[-_:\s>/]([ACGT,]+)$/i,
 ];
 
-// referencesDiffer reports whether the reference alleles of some variants suggest another assembly. The Perl server does
-// not check them. Most of the first bases must differ, and more of them than swapped alleles would explain.
-async function referencesDiffer(species, variants, settled, signal) {
-  const stated = new Map();
+/** @type {(variant: Variant, counting: Counting) => string} textOf places a name that withoutColons has left. */
+function textOf(variant, counting) {
+  const name = colonName(variant);
+  if (!name) return variant.sent;
 
-  for (const [i, {sent}] of settled.entries()) {
-    const match = sitePatterns.map((pattern) => pattern.exec(sent)).find(Boolean);
-    if (!match) continue;
-
-    const [, sequence, start, ref, alt] = match;
-    const [first, ...alts] = [ref, ...alt.split(',')].map((allele) => allele[0]?.toUpperCase());
-    stated.set(`${sequence}:${start}..${start}`, {ref: first, alts, hadColons: sent !== variants[i].sent});
-  }
-  if (stated.size === 0) return false;
-
-  const found = await basesOf(species, [...stated.keys()], signal);
-
-  const checked = found.filter(({query, seq}) => /^[ACGT]{2}$/.test(seq + stated.get(query)?.ref));
-  const differing = checked.filter(({query, seq}) => seq !== stated.get(query).ref);
-  const foreign = differing.filter(({query, seq}) => !stated.get(query).alts.includes(seq));
-  if (differing.length < 3 || 3 * foreign.length < differing.length) return false;
-
-  const lucky = checked.filter(({query}) => stated.get(query).hadColons);
-  return 2 * differing.length > 2 * (checked.length - differing.length) - lucky.length;
+  const isSPDI = name.isAccession ? countingOf(name, counting) !== '1' : counting.plain === '0';
+  return dashed(name, isSPDI ? '0' : '1');
 }
 
-/** batches returns the service of an upstream server. */
+/**
+ * compare resolves to the finding on some texts, by the first bases of their alleles.
+ * @type {(species: string, texts: string[], signal: AbortSignal) => Promise<import('./verdict.js').Finding>}
+ */
+async function compare(species, texts, signal) {
+  const matches = texts.map((text) => sitePatterns.map((pattern) => pattern.exec(text)).find(Boolean)).filter(Boolean);
+  const regions = matches.map(([, sequence, start]) => `${sequence}:${start}..${start}`);
+  const bases = await basesOf(species, regions, signal);
+  const counts = {fits: 0, swapped: 0, neither: 0};
+
+  for (const [i, [, , , ref, alt]] of matches.entries()) {
+    const found = bases.get(regions[i]);
+    if (!/^[ACGT]$/.test(found)) continue; // an N of the genome contradicts nothing
+
+    if (found === ref.toUpperCase()) counts.fits++;
+    else if (alt.toUpperCase().split(',').includes(found)) counts.swapped++;
+    else counts.neither++;
+  }
+  return findingOf(counts);
+}
+
+/** @type {(species: string, upstream: string, batchSize: number) => Service} batches serves an upstream server. */
 export function batches(species, upstream, batchSize) {
   // annotateKind returns the results of some texts in one notation, by text.
   async function annotateKind({endpoint, list}, texts, data, signal) {
@@ -96,15 +145,38 @@ export function batches(species, upstream, batchSize) {
     }
   }
 
-  async function judge(variants, header, signal) {
-    const settled = await withoutColons(species, variants, header, signal);
-    const differ = await referencesDiffer(species, variants, settled, signal);
-    const error = 'Most reference alleles of this input differ from the genome, so it is probably of another assembly';
-    return differ ? {error} : {};
+  /** @type {Service['vote']} Names count as they are written if none fits only otherwise. Else the visitor decides. */
+  async function vote(variants, header, signal) {
+    const names = spread(variants, mostRegions).map(colonName);
+    const fits = await fittingCountings(species, names, signal);
+    const votes = fits.filter((fitting) => fitting.length === 1).flat();
+
+    const [from, other] = names[0].isAccession ? '01' : '10';
+    const asWritten = {from, votes: votes.length, voters: votes.length};
+    if (votes.includes(other) && votes.includes(from)) return {...asWritten, from: 'both', unclear: 'split'};
+    if (votes.includes(other)) return {...asWritten, from: other, unclear: 'few'};
+
+    // Only chr and an accession have a convention.
+    const isBare = ({sequence, isAccession}) => !isAccession && !/^chr/i.test(sequence);
+    const isOpen = votes.length === 0 && names.some((name, i) => isBare(name) && fits[i].length === 2);
+    return isOpen ? {...asWritten, unclear: 'open'} : asWritten;
   }
 
-  async function annotate(variants, header, signal) {
-    const settled = await withoutColons(species, variants, header, signal);
+  /** @type {Service['judge']} */
+  async function judge(variants, {counting}, signal) {
+    const settled = await withoutColons(species, variants, counting, signal);
+    const verdict = {};
+
+    for (const part of parts) {
+      const texts = settled.filter((variant) => partOf(variant) === part).map((variant) => textOf(variant, counting));
+      verdict[part] = await compare(species, texts, signal);
+    }
+    return {verdict};
+  }
+
+  /** @type {Service['annotate']} */
+  async function annotate(variants, {counting}, signal) {
+    const settled = await withoutColons(species, variants, counting, signal);
     const found = new Map(settled.filter(({error}) => !error).map(({sent}) => [spelling(sent), []]));
     const data = {};
 
@@ -128,5 +200,6 @@ export function batches(species, upstream, batchSize) {
     return {endpoint, body: {[list]: [spelling(text)]}};
   }
 
-  return {batchSize, judgedVariants: 50, mostVariants: mostSent, upstream, annotate, judge, callFor};
+  const limits = {batchSize, sampleSize: mostRegions, mostVariants: mostSent};
+  return {...limits, upstream, ordersAlleles: false, annotate, judge, vote, callFor};
 }

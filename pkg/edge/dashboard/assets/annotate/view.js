@@ -44,14 +44,12 @@ export function describeSource({species, release, liftedFrom}, upstream) {
 }
 
 // remarksOn says how an input was read, if that is not evident, and what the server's data lacks.
-function remarksOn({species, fields, filled, isComplete, skipped, input}) {
-  const {choice, variants, header, headings} = input;
+function remarksOn({species, fields, filled, isComplete, skipped, input, remarks}) {
+  const {choice, variants, headings} = input;
   const sentences = choice ? [describeChoice(choice), idNote(variants)] : [];
   const without = skipped + input.referenceRecords;
 
-  sentences.push(header.counting.sentence);
-  if (header.isEitherOrder)
-    sentences.push('In each variant, the allele that the genome has was taken as the reference.');
+  sentences.push(...remarks);
   if (without) sentences.push(`Skipped ${count(without, 'line')} without an alternative allele.`);
   if (headings.length > 0) sentences.push(skippedNote(headings));
 

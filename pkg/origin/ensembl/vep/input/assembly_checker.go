@@ -3,11 +3,11 @@ package input
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"mirrornet/pkg/genome/reader/annotation/database"
+	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/vep/source"
 	"mirrornet/pkg/origin/ensembl/vep/variant"
@@ -25,29 +25,22 @@ const (
 )
 
 // The page Annotate sends a long list in parts. With these header lines, it asks for one verdict on all lines of a
-// request, or for none.
+// request, with its [Report], or for none.
 const (
 	judgeWholeLine = "##assembly-verdict=whole"
 	judgeNotLine   = "##assembly-verdict=none"
 )
 
-// If a sample of the list got a warning, the page passes that on beside judgeNotLine. Its text follows the prefix.
-var warningPrefixes = [...]string{chromosomes: "##assembly-warning=", mitochondrion: "##mitochondrion-warning="}
+// AsksForReport reports whether the comments of a header ask for a [Report].
+func AsksForReport(comments []string) bool { return hasLine(comments, judgeWholeLine) }
 
-// longestWarning limits the characters of such a text, because each result repeats it.
-const longestWarning = 1000
+// IsFromPage reports whether the comments of a header are those of the page Annotate.
+func IsFromPage(comments []string) bool {
+	return hasLine(comments, judgeWholeLine) || hasLine(comments, judgeNotLine)
+}
 
-// passedVerdict returns the warnings that some comments pass on.
-func passedVerdict(comments []string) (verdict Verdict) {
-	for _, comment := range comments {
-		for part, prefix := range warningPrefixes {
-			if text, ok := strings.CutPrefix(comment, prefix); ok {
-				text = strings.Join(strings.Fields(text), " ")
-				verdict[part] = Finding{level: warned, passed: fmt.Sprintf("%.*s", longestWarning, text)}
-			}
-		}
-	}
-	return verdict
+func hasLine(comments []string, line string) bool {
+	return slices.ContainsFunc(comments, func(comment string) bool { return strings.TrimSpace(comment) == line })
 }
 
 // runningTally is a tally whose sums can be bounded.
@@ -100,6 +93,9 @@ type AssemblyChecker struct {
 	parts     [2]runningTally
 	verdict   Verdict
 	isSettled bool
+
+	stated    *StatedAssembly               // may be nil
+	sequences map[string]*assembly.Sequence // those of the samples, by name; nil unless a [Report] is asked for
 }
 
 // NewAssemblyChecker returns a checker that reads lines as the workers of a request do.
@@ -122,13 +118,12 @@ func (checker *AssemblyChecker) JudgeTogether(alleles int) {
 
 // ReadHeader follows the comments that say how to judge. It reports whether the input is judged at all.
 func (checker *AssemblyChecker) ReadHeader(comments []string) (isJudged bool) {
-	for _, comment := range comments {
-		switch strings.TrimSpace(comment) {
-		case judgeWholeLine:
-			checker.JudgeTogether(WholeList)
-		case judgeNotLine:
-			checker.Settle(passedVerdict(comments))
-		}
+	if AsksForReport(comments) {
+		checker.JudgeTogether(WholeList)
+		checker.sequences = map[string]*assembly.Sequence{}
+	}
+	if hasLine(comments, judgeNotLine) {
+		checker.Settle(Verdict{})
 	}
 
 	if checker.isSettled {
@@ -139,6 +134,7 @@ func (checker *AssemblyChecker) ReadHeader(comments []string) (isJudged bool) {
 
 // Follow takes the options as the header has left them, and counts that header's claims. stated may be nil.
 func (checker *AssemblyChecker) Follow(options Options, stated *StatedAssembly) {
+	checker.stated = stated
 	checker.sampler.Options.SharesMitochondrion = options.SharesMitochondrion
 	checker.parts[chromosomes].contradict(stated.againstChromosomes())
 	checker.parts[mitochondrion].contradict(stated.againstMitochondrion())
@@ -280,6 +276,8 @@ func (checker *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (ge
 	if len(r.All) == 0 {
 		return chromosomes, variant.NoEvidence, err
 	}
+
+	checker.noteSequence(r.All[0])
 	return partOf(r.All[0]), r.All[0].Evidence, err
 }
 

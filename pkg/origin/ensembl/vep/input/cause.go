@@ -14,18 +14,21 @@ import (
 
 // cause is a fault of an input on the right assembly.
 type cause struct {
+	name   string           // in a [Report]
 	clue   variant.Evidence // which each of its misfits has
 	clause string           // with a place for "probably"
 	remedy string
 }
 
+const swappedCause = "swapped"
+
 // causes lists the faults. The first wins if several explain as many misfits.
 var causes = [...]cause{
-	{variant.RefIsSwapped, "its alleles are %s swapped", swapRemedy},
-	{variant.FitsOtherCounting, "its names with colons %s count otherwise than they were read",
+	{swappedCause, variant.RefIsSwapped, "its alleles are %s swapped", swapRemedy},
+	{"counting", variant.FitsOtherCounting, "its names with colons %s count otherwise than they were read",
 		"Begin it with ##counts-from=0 if they are SPDI, or with ##counts-from=1 if they count as VCF does"},
-	{variant.FitsOneLater, "its positions %s count from 0", "Add 1 to each position"},
-	{variant.FitsOtherStrand, "it %s mixes both strands", "Write all alleles as those of the forward strand"},
+	{"from_zero", variant.FitsOneLater, "its positions %s count from 0", "Add 1 to each position"},
+	{"strand", variant.FitsOtherStrand, "it %s mixes both strands", "Write all alleles as those of the forward strand"},
 }
 
 // convincingMisfits is the number of misfits that another assembly would hardly give the same clue.
@@ -108,8 +111,6 @@ type Finding struct {
 	cause *cause // nil if only another assembly explains the misfits
 
 	isOwnAssembly bool // the cause rules another assembly out
-
-	passed string // the whole warning, if it comes from another request; see [passedVerdict]
 }
 
 // explain adds the reason to a level.
@@ -175,9 +176,6 @@ func (f Finding) sentence(data *source.Data, part genomePart) string {
 
 // warning returns the text for a variant that keeps its consequences.
 func (f Finding) warning(data *source.Data, part genomePart) string {
-	if f.passed != "" {
-		return f.passed
-	}
 	return f.sentence(data, part) + ". " + f.advice(data, part)
 }
 
@@ -197,8 +195,7 @@ func (f Finding) conclusion(other string) string {
 	return fmt.Sprintf(f.cause.clause, "perhaps") + ", unless " + strings.Replace(other, " %s", "", 1)
 }
 
-// advice returns the remedy of each cause that the sentence names, and the way to overrule the verdict. The page
-// Annotate knows the verdict's warning by these last words.
+// advice returns the remedy of each cause that the sentence names, and the way to overrule the verdict.
 func (f Finding) advice(data *source.Data, part genomePart) string {
 	remedies := ""
 	if f.cause != nil {

@@ -2,7 +2,7 @@ package input
 
 import "strings"
 
-// This file decides how a list counts in NAME:POSITION:REF:ALT. annotate/colons.js of the dashboard has the same rules.
+// This file decides how a list counts in NAME:POSITION:REF:ALT.
 //
 // A swapped or mistyped name fits the neighbouring position one time in four. So a few votes against the others are
 // taken for such faults, and their names get errors. Only votes that faults cannot explain show two joined lists.

@@ -144,7 +144,7 @@ func lengthsProveOther(version string, differing []statedLength, equal int) bool
 	return equal == 0 && longer && shorter
 }
 
-// againstChromosomes returns the sentence that proves another assembly, or "". s may be nil, as in the next two.
+// againstChromosomes returns the sentence that proves another assembly, or "". s may be nil, as in the next three.
 func (s *StatedAssembly) againstChromosomes() string {
 	if s == nil || !s.Proven {
 		return ""
@@ -161,9 +161,17 @@ func (s *StatedAssembly) againstMitochondrion() string {
 
 // warnOfLength warns a variant whose sequence has another length in the header, although that proves nothing.
 func (s *StatedAssembly) warnOfLength(v *variant.Variant) {
-	if s != nil && v.On != nil && s.bySequence[v.On.Name] != "" {
-		v.Warn(variant.OtherAssembly, "%s", s.bySequence[v.On.Name])
+	if v.On != nil && s.otherLength(v.On.Name) != "" {
+		v.Warn(variant.OtherAssembly, "%s", s.otherLength(v.On.Name))
 	}
+}
+
+// otherLength returns the sentence on a sequence that has another length in the header, or "".
+func (s *StatedAssembly) otherLength(sequence string) string {
+	if s == nil {
+		return ""
+	}
+	return s.bySequence[sequence]
 }
 
 // chromosomeLengths lists the lengths of the chromosomes 1 to 22, X and Y.

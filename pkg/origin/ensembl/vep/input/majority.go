@@ -57,6 +57,9 @@ type electorate struct {
 	// byConvention holds the votes of each spelling: with chr, with an accession, and with neither.
 	byConvention [3]votes
 
+	hasAlleles  bool // some name has two alleles, so it can count from 1
+	hasOpenName bool // one of those fits both positions, and its spelling has no convention
+
 	// dissent has a bit for each of the latest votes after the outcome, which is set if that contradicts it.
 	dissent uint8
 	// endsAt is the line from which the list seems to count otherwise, or 0.
@@ -139,7 +142,14 @@ func (m *Majority) countName(fit readings) {
 	e.ballot.add(fit.ref, fit.alt, m.reader.Options.EitherOrder)
 	e.byConvention[fit.convention()].add(cmp.Or(fit.ref.only(), fit.ref.or(fit.alt).only()))
 
-	m.isWaiting = m.isWaiting || fit.hasAlleles()
+	if !fit.hasAlleles() {
+		return
+	}
+
+	m.isWaiting, e.hasAlleles = true, true
+	if fit.convention() == unknownCounting && m.reader.positionsOf(fit).both() {
+		e.hasOpenName = true
+	}
 }
 
 func (m *Majority) electorateOf(fit readings) *electorate {

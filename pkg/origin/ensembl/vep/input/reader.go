@@ -279,6 +279,7 @@ type Options struct {
 	OwnAssembly   bool      // the request names the genome's assembly, so no verdict is given
 	Majority      *Majority // nil for an input that stands alone
 
+	OnPage              bool // the user has the buttons of the page Annotate, and no parameters
 	SharesMitochondrion bool // in a lift, the mitochondrion's positions stay as they are
 }
 

@@ -11,6 +11,8 @@ package input
 //	ALT                      +3          -1
 //	one, if either may be    -1          -1
 //	neither                  +4          +4
+//
+// Before a server that checks no alleles, the page Annotate computes the score itself. testdata/scores.json tests both.
 
 const (
 	warnFrom   = 1
@@ -31,6 +33,9 @@ func (c counts) plus(d counts) counts {
 }
 
 func (c counts) total() int { return c.fits + c.swapped + c.either + c.neither }
+
+// mixesOrders reports whether more alleles are swapped than slips would explain.
+func (c counts) mixesOrders() bool { return c.swapped >= 3 && 10*c.swapped >= c.total() }
 
 // score returns the score of a whole input.
 func score(c counts, isContradicted bool) int {

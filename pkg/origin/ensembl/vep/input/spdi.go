@@ -115,7 +115,7 @@ func (r *Reader) addAsSPDI(ctx context.Context, text string, fit readings) {
 
 	reason := fit.wrong
 	if !fit.alt.neither() {
-		reason += ". The genome has the alternative allele, so the two may be swapped. " + swapRemedy
+		reason += ". The genome has the alternative allele, so the two may be swapped. " + r.swapRemedy()
 	}
 
 	genomedb.TraceOf(ctx).Miss(text)

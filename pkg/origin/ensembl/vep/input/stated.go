@@ -234,11 +234,11 @@ func (r *Reader) rejectRef(ctx context.Context, v *variant.Variant) error {
 		v.Evidence |= variant.FitsOtherCounting
 		remedy = v.OtherCounting
 		if looksSwapped {
-			remedy += ". Otherwise its alleles may be swapped. " + swapRemedy
+			remedy += ". Otherwise its alleles may be swapped. " + r.swapRemedy()
 		}
 	case looksSwapped:
 		cause += ". The genome has the alternative allele, so the two may be swapped"
-		remedy = swapRemedy
+		remedy = r.swapRemedy()
 	case v.Evidence.Has(variant.FitsOtherStrand):
 		cause += ". The alleles may be those of the other strand"
 	}

@@ -18,6 +18,22 @@ const EitherOrderParam = "either_order"
 
 const swapRemedy = "If either may be the reference allele, add " + EitherOrderParam + "=1, or the flag --either-order"
 
+// swapRemedy returns the remedy for swapped alleles that the user has at hand.
+func (r *Reader) swapRemedy() string {
+	if r.Options.OnPage {
+		return "If either may be the reference allele, read the alleles in either order"
+	}
+	return swapRemedy
+}
+
+// bothFitRemedy is like swapRemedy for a variant that has no order, because the genome has both alleles.
+func (r *Reader) bothFitRemedy() string {
+	if r.Options.OnPage {
+		return "read the alleles as written"
+	}
+	return "send the variant without " + EitherOrderParam
+}
+
 var (
 	errBothFit = ensembl.BadRequest("Both alleles fit the genome, so either may be the reference allele. " +
 		"If the table tells which, choose its columns as ref and alt")
@@ -105,8 +121,8 @@ func (r *Reader) order(ctx context.Context, v *variant.Variant) (ok bool, _ erro
 	case err != nil || !hasAlt:
 		return true, err
 	case hasRef:
-		r.refuse(v, "both alleles fit the genome, so either may be the reference allele. If the first is, send the "+
-			"variant without %s", EitherOrderParam)
+		r.refuse(v, "both alleles fit the genome, so either may be the reference allele. If the first is, %s",
+			r.bothFitRemedy())
 		return false, nil
 	}
 
