@@ -34,7 +34,7 @@ const (
 	geneRole, transcriptRole role = "gene", "transcript"
 )
 
-// vocabulary is shared with annotate/titles.js of the dashboard, whose functions have the names of those here.
+// vocabulary is shared with annotate/titles.js of the dashboard.
 var vocabulary = columntitles.Read()
 
 var (
