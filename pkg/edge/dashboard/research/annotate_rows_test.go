@@ -71,7 +71,7 @@ func TestTitlesAndMarkedRows(t *testing.T) {
 func TestPositionsAreProposedIfTheServerHasNoIDs(t *testing.T) {
 	const propose = `async (knowsIDs) => {
 		const {previewOf} = await import('../assets/annotate/preview.js');
-		const {proposeRoles} = await import('../assets/annotate/titles.js');
+		const {proposeRoles} = await import('../assets/annotate/roles.js');
 		const {table} = await previewOf(new Blob(['SNP,CHR,BP,A1,A2\nrs1,7,100,A,C']));
 		return proposeRoles(table, knowsIDs).join();
 	}`

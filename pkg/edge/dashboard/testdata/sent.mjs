@@ -2,7 +2,7 @@
 import {Choice} from '../assets/annotate/choice.js';
 import {readInput} from '../assets/annotate/input.js';
 import {previewOf} from '../assets/annotate/preview.js';
-import {proposeRoles} from '../assets/annotate/titles.js';
+import {proposeRoles} from '../assets/annotate/roles.js';
 import {StrayQuotes} from '../assets/files/rows.js';
 
 /** inputOf resolves to the Input of a Blob or a sheet, or to the page's question. */

@@ -91,7 +91,7 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 		got := eval[string](p.page, fmt.Sprintf(`(async () => {
 			const load = (name) => import(new URL('../annotate/' + name + '.js', document.querySelector('script[src]').src));
 			const [{readInput}, {previewOf}, {Choice}, {proposeRoles}] =
-				await Promise.all(['input', 'preview', 'choice', 'titles'].map(load));
+				await Promise.all(['input', 'preview', 'choice', 'roles'].map(load));
 			const file = new File([Uint8Array.from(atob(%q), (c) => c.charCodeAt(0))], 'file');
 
 			return previewOf(file).then((preview) => {

@@ -30,7 +30,7 @@ func TestPagesLoad(t *testing.T) {
 		{"interval", c.url(europe, "/?interval=7:1-150000"+ofHuman), func(p *page) { p.shows("#genes", "BRAF") }},
 		{"annotate", c.url(europe, "/?page=annotate"+ofHuman), func(p *page) {
 			annotateFile(p)
-			p.importRemaining("annotate/consent.js", loaded) // it needs this page
+			p.importRemaining("annotate/*.js", loaded) // some need this page
 		}},
 		{"tables", c.url(europe, "/?page=tables"+ofHuman), convertSymbol},
 		{"api", c.url(europe, "/?page=api"), filterEndpoints},

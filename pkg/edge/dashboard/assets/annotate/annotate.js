@@ -1,10 +1,7 @@
 // The page that annotates a file or a pasted list. This module prepares the job, and run.js sends it.
 import {assembliesIn, otherAssemblyIn, titleOfInput} from './assembly.js';
-import {Choice} from './choice.js';
-import {showChooser} from './chooser.js';
 import {writeCommands} from './commands.js';
 import {NotUnicode, TooLarge} from '../files/file.js';
-import {layoutControl, quoteQuestion} from '../files/layout-control.js';
 import {StrayQuotes} from '../files/rows.js';
 import {acceptDrops, focusMenu, show, showForm, showMenu, showProgress} from './frame.js';
 import {readInput} from './input.js';
@@ -12,7 +9,6 @@ import {adviseWithoutLift, AssemblyMenu, titleNote} from './lift.js';
 import {previewOf} from './preview.js';
 import {Run} from './run.js';
 import {findService} from './service.js';
-import {proposeRoles} from './titles.js';
 import {describeSource, genomeOf, ResultsView} from './view.js';
 import {$, button, count, el} from '../shared/base.js';
 import {moveFocus, offerHiddenRows, sheetsOf, showSheets} from '../files/sheets.js';
@@ -28,6 +24,7 @@ let job;
 let latestJob; // unlike job, it stays while the visitor chooses columns
 let destinationCheck;
 let destination; // resolves to the service for the species, or to nothing
+let columns; // the module columns.js, which only a table needs
 let annotatesItself = false; // the server is known to annotate the species without an upstream server
 
 function showCommands() {
@@ -88,6 +85,14 @@ class Job {
     this.isOwnAssembly = Boolean(stated) && !this.liftFrom;
   }
 
+  get isLatest() {
+    return latestJob === this;
+  }
+
+  get destination() {
+    return destination;
+  }
+
   get results() {
     return this.run?.results;
   }
@@ -118,10 +123,8 @@ class Job {
     if (this.choice && this.run?.seemsMisread) this.offerColumns();
   }
 
-  // offerColumns shows the chooser in place of the results, but below the errors if there is nothing else.
+  // offerColumns shows the chooser in place of the results.
   offerColumns(roles = this.choice.roles) {
-    const layout = layoutControl(this.preview.table, (part) => this.changeLayout(part));
-    $('results').replaceChildren(this.results?.annotated === 0 ? $('warnings') : '');
     this.view = null;
     this.describe(
       el('span', {id: 'genome'}, genomeOf(species)),
@@ -129,62 +132,15 @@ class Job {
     );
 
     showForm(false);
-
-    // The button does what it says, even if the menu is changed for another input meanwhile.
-    let offered;
-    this.updateChooser = showChooser(this.preview, roles, {
-      layout,
-      accept: (choice) => this.restart({choice, awaitsSheet: false, consent: {}, ...offered}),
-      liftOf(choice, variants) {
-        const mayLift = menu.proposeFor(choice, variants);
-        if (mayLift) $('genome-fields').hidden = false;
-
-        offered = {stated: menu.stated, proposed: menu.proposed};
-        return menu.liftFrom;
-      },
-    });
-  }
-
-  // proposedRoles waits for the server only if the proposal depends on its rsIDs.
-  async proposedRoles() {
-    const [withIDs, withoutIDs] = [true, false].map((knowsIDs) => proposeRoles(this.preview.table, knowsIDs));
-    if (withIDs.join() === withoutIDs.join()) return withIDs;
-
-    const service = await destination;
-    return service && !service.knowsIDs ? withoutIDs : withIDs;
-  }
-
-  // readWith previews the table again with a part of its layout that the visitor has set.
-  async readWith(part) {
-    const {separator} = this.preview.table.layout;
-    this.layout = {separator, ...this.layout, ...part};
-    this.preview = {...(await previewOf(this.text, undefined, this.layout)), wasSent: this.preview.wasSent};
-  }
-
-  async changeLayout(part) {
-    await this.readWith(part);
-    const roles = await this.proposedRoles();
-    if (latestJob !== this || !$('chooser')) return;
-
-    Object.assign(this, {choice: undefined, run: null});
-    this.offerColumns(roles);
+    this.updateChooser = columns.offer(this, roles, menu);
   }
 
   askAboutQuotes(row) {
-    const {table, roles} = this.choice;
-    const {titleRow, hasRowNames} = table.layout;
-
-    // The columns keep their roles.
-    const answer = async (part) => {
-      await this.readWith({...part, titleRow, hasRowNames});
-      if (job === this) this.restart({choice: new Choice(this.preview.table, roles)});
-    };
-
     this.question = 'Do these quotes enclose one cell?';
     this.describe(genomeOf(species), '. Nothing has been sent yet.');
     show('asking', '');
     showForm(false);
-    $('results').replaceChildren(quoteQuestion(row, table.layout, answer));
+    columns.askAboutQuotes(this, row);
   }
 
   // offerAssembly shows a button that annotates the input with the assembly in the menu.
@@ -299,7 +255,8 @@ class Job {
     showCommands();
 
     if (this.preview.table && !this.choice) {
-      const roles = await this.proposedRoles();
+      columns ??= await import('./columns.js');
+      const roles = await columns.proposedRoles(this);
       signal.throwIfAborted();
       this.chooseColumns(roles);
       return;

@@ -1,5 +1,5 @@
 // Tells what an input says about its assembly. table_assembly.go of pkg/origin/ensembl/vep/input has the same rules.
-import {valueOf} from './choice.js';
+import {cellOf, clean} from '../files/rows.js';
 import vocabulary from './column-titles.js';
 import {mostExactName} from './outgoing.js';
 
@@ -45,7 +45,7 @@ export function positionTitle(choice) {
   // Of several columns of names, each row uses the most exact.
   const nameOf = (row) => mostExactName(choice.cellsOf(row).variant).name;
   const isInUse = (column) =>
-    table.rows.some((row) => hasPosition(nameOf(row)) && nameOf(row) === valueOf(row, column));
+    table.rows.some((row) => hasPosition(nameOf(row)) && nameOf(row) === clean(cellOf(row, column)));
 
   const columns = [at.pos, at.end, at.chr, ...all.variant.filter(isInUse)];
   return columns.map((column) => table.titles[column]).find((title) => assembliesIn(title).length > 0);

@@ -1,6 +1,7 @@
 // Takes the chosen cells out of a table's row. Only outgoing.js decides what is sent of them.
 import {cellOf, clean, widthOf} from '../files/rows.js';
 import {dateCause, looksLikeDate} from '../files/spreadsheet.js';
+import {knownID} from './line.js';
 import {allele, mostExactName, outgoing, rankOf, ranks, wholeVariant, withheld} from './outgoing.js';
 import {alleleColumnsOf} from './titles.js';
 
@@ -121,15 +122,13 @@ export class Choice {
     const isShort = row.cells.length < width;
     if (!isShort && widthOf(row) <= width) return false;
 
-    if (chosen.variant) {
-      return !isShort && this.at.variant > 0 && !wholeVariant.test(mostExactName(chosen.variant).name);
-    }
+    const areLeading = this.roles.slice(0, lastColumn).every(Boolean);
+    if (chosen.variant) return !isShort && !areLeading && !wholeVariant.test(mostExactName(chosen.variant).name);
 
     // No cell has a tab, and only spaces hide an empty cell.
     if (separator === '\t' || (isShort && separator !== ' ')) return false;
 
     // Bases after the chosen cells may be a second ALT: 7,100,T,C,G
-    const areLeading = this.roles.slice(0, lastColumn).every(Boolean);
     return !areLeading || /^[ACGTN]+$/i.test(valueOf(row, lastColumn + 1));
   }
 
@@ -148,4 +147,17 @@ export class Choice {
     const others = this.alleleColumns.others.flatMap(allelesIn).join('/');
     return ref.length === 1 && others ? `${ref[0]}>${others}` : others;
   }
+}
+
+/** idNote returns a sentence if some variants of a table are read by their IDs, and otherwise ''. */
+export function idNote(variants) {
+  const ofIDs = variants.filter((variant) => knownID.test(variant.sent));
+  if (ofIDs.some(({alleles}) => alleles)) return 'Each ID stands only for the alleles in its row, which are not sent.';
+  return ofIDs.length > 0 ? 'Each ID stands for all its known alleles. Your alleles and genotypes were not read.' : '';
+}
+
+/** describeChoice names the columns that were read. */
+export function describeChoice({table, roles}) {
+  const names = roles.flatMap((role, column) => (role ? table.titles[column] || String(column + 1) : []));
+  return `Read from the column${names.length > 1 ? 's' : ''} ${new Intl.ListFormat('en-GB').format(names)}.`;
 }

@@ -4,8 +4,7 @@ import {widthOf} from '../files/rows.js';
 import {moveFocus} from '../files/sheets.js';
 import {isMarked} from '../files/table.js';
 import {$, count, el, setText} from '../shared/base.js';
-import {Choice, valueOf} from './choice.js';
-import {knownID} from './line.js';
+import {Choice, idNote, valueOf} from './choice.js';
 import {RowReader} from './rows.js';
 
 /** @import {Reading} from './rows.js' */
@@ -36,31 +35,18 @@ const orderNote =
   'The genome tells which allele is REF, but not for most indels. If one column is always REF, choose REF and ALT.';
 const strandNote = 'Is the strand that of the alleles? If it is that of a gene, set its column to “Not sent”.';
 
-/** idNote returns a sentence if some variants of a table are read by their IDs, and otherwise ''. */
-export function idNote(variants) {
-  const ofIDs = variants.filter((variant) => knownID.test(variant.sent));
-  if (ofIDs.some(({alleles}) => alleles)) return 'Each ID stands only for the alleles in its row, which are not sent.';
-  return ofIDs.length > 0 ? 'Each ID stands for all its known alleles. Your alleles and genotypes were not read.' : '';
-}
-
-/** describeChoice names the columns that were read. */
-export function describeChoice({table, roles}) {
-  const names = roles.flatMap((role, column) => (role ? table.titles[column] || String(column + 1) : []));
-  return `Read from the column${names.length > 1 ? 's' : ''} ${new Intl.ListFormat('en-GB').format(names)}.`;
-}
-
 const notSent = {
-  reference: 'This row has no ALT allele',
-  comment: 'This row is a comment',
-  remark: 'This row is a comment, or has further titles',
+  reference: 'it has no ALT allele',
+  comment: 'it is a comment',
+  remark: 'it is a comment, or has titles',
 };
 
 /** @type {(reading: Reading) => HTMLElement} */
 function sentCell({kind, variant}) {
   const cell = (title, isWarned) => el('span', {class: isWarned && 'warned', title}, title);
 
-  if (!variant) return cell(`Nothing. ${notSent[kind]}`, true);
-  if (variant.isWithheld) return cell(`Nothing. ${variant.fault ?? 'This row has no variant'}`, true);
+  if (!variant) return cell(`Not sent: ${notSent[kind]}`, true);
+  if (variant.isWithheld) return cell(variant.fault ?? 'Not sent: this is no variant', true);
   return variant.laterTitles ? cell(`Only if you agree: ${variant.sent}`, true) : cell(variant.sent);
 }
 

@@ -1,5 +1,5 @@
 // Asks before the page sends what may not be a variant. A VCF file has none of it, so this module is loaded on demand.
-import {$, count} from '../shared/base.js';
+import {$} from '../shared/base.js';
 import {show} from './frame.js';
 import {needsConsent} from './notation.js';
 
@@ -46,8 +46,8 @@ const questions = [
       );
 
       return (
-        `${titles} may be the titles of another table. Of ${count(variants.length, 'row')} below, the page would send ` +
-        `${rows}. Do not send the names or data of persons.`
+        `${titles} may be the titles of another table. Below them, the page would send ${rows}. ` +
+        'Do not send the names or data of persons.'
       );
     },
   },

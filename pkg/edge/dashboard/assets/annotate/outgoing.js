@@ -76,7 +76,7 @@ const geneOrTranscript = /^\S+(?: \S+){0,2}$/;
  */
 export function withheld(chosen, reason) {
   const sent = Object.values(chosen).flat().filter(Boolean).join(' ');
-  return {sent, isWithheld: true, fault: `The row cannot be read: ${reason}`};
+  return {sent, isWithheld: true, fault: `Not sent: ${reason}`};
 }
 
 /**

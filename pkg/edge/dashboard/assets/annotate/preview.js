@@ -8,7 +8,8 @@ import {areMost} from '../files/values.js';
 import {Choice} from './choice.js';
 import {ListInput} from './input.js';
 import {isTableRow, locusAfterName, recordCells, rolesByValues} from './line.js';
-import {countParts, nameSite, proposeRoles, roleOf, variantWords} from './titles.js';
+import {proposeRoles} from './roles.js';
+import {countParts, nameSite, roleOf, variantWords} from './titles.js';
 
 /** @import {Sample} from '../files/file.js' */
 /** @import {Layout, Row} from '../files/rows.js' */

@@ -140,7 +140,7 @@ export class RowReader {
     if (kind === 'remark' || /\s\p{L}[\p{Ll}\p{Lo}]/u.test(label)) return kind;
 
     if (variant && !variant.isWithheld) {
-      Object.assign(variant, {isWithheld: true, fault: 'The row may be a comment. Remove its #, and it is read'});
+      Object.assign(variant, {isWithheld: true, fault: 'Not sent: it may be a comment. If it is none, remove its #'});
     }
     return '';
   }
@@ -166,7 +166,7 @@ export class RowReader {
     if (order) return {row: written, kind: 'remark', areTitles: true};
 
     // The row may be a faulty variant after all, which must not vanish.
-    const fault = 'The row seems to have the titles of another table';
+    const fault = 'Not sent: these seem to be the titles of another table';
     return {row: written, kind: 'variant', areTitles: true, variant: {...variant, isWithheld: true, fault}};
   }
 

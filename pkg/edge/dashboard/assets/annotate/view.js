@@ -1,5 +1,5 @@
 // Shows the results of a file: a tile for each impact, the notes, the filters, the table and the downloads.
-import {describeChoice, idNote} from './chooser.js';
+import {describeChoice, idNote} from './choice.js';
 import {stemOf} from '../files/file.js';
 import {errorCode} from './results.js';
 import {Selection} from './selection.js';

@@ -14,7 +14,7 @@ import (
 )
 
 // This file reads the VCF lines of structural variants. Each ALT allele is read on its own, and INFO only adds what
-// the allele does not say. The dashboard sends only the keys of INFO that its annotate/input.js lists.
+// the allele does not say. The dashboard sends only the keys of INFO that its annotate/line.js lists.
 // The lines of Manta, Delly, Sniffles, GRIDSS, CNVkit and ExpansionHunter need no change.
 
 // structuralLine holds the columns from which structural alleles are read.

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/util/textfile"
 )
 
-// This file finds a table with titles in a stream. The dashboard's annotate/titles.js follows the same rules, because
+// This file finds a table with titles in a stream. The dashboard's annotate/roles.js proposes columns itself, because
 // the page sends only a variant's own columns. Both pass testdata/tables.json.
 
 const (
