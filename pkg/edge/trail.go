@@ -57,8 +57,8 @@ func (ex *exchange) nameOrigin(url string) string {
 // explainWait adds the request's tries to the response header that is about to be sent. Every store and alias has its
 // copy of the header by then, so no other client gets them.
 func (dp *dispatcher) explainWait(ex *exchange, h http.Header) {
-	// The response is a hit or a redirect, and has waited at most for a tier.
-	if ex.reusable {
+	// A hit or a redirect has waited at most for a tier, unless the region that was to serve it has failed first.
+	if ex.reusable && ex.trail.IsEmpty() {
 		ex.waited = ex.fetched
 		return
 	}

@@ -80,6 +80,13 @@ func (t *Trail) recorded() (tries []*Try, omitted int) {
 	return slices.Clone(t.tries), t.omitted
 }
 
+// IsEmpty reports whether t has no try. t must not be nil.
+func (t *Trail) IsEmpty() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.tries) == 0
+}
+
 // Adopt adds the tries of other work, for which the request has waited since a time. Either trail may be nil.
 func (t *Trail) Adopt(other *Trail, since time.Time) {
 	if t == nil {

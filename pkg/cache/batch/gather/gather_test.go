@@ -25,6 +25,7 @@ import (
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/transport/trail"
 	"mirrornet/pkg/util/limit/budget"
 )
 
@@ -212,6 +213,37 @@ func TestOverlappingBatchesFetchEachElementOnce(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestWaitingBatchListsTheOthersTries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t, memory.New(memory.Config{}))
+		r.delay = 2 * time.Second
+
+		from := gather.Source{Deadline: time.Now().Add(time.Hour)}
+		from.Fetch = func(ctx context.Context, results *gather.Results, wanted []int) error {
+			try := trail.Of(ctx).Start(trail.Source{Name: "parent", IsNode: true})
+			defer try.Respond(http.StatusOK, nil)
+			return r.fetch(ctx, results, wanted)
+		}
+
+		var clients sync.WaitGroup
+		for _, ids := range [][]string{someIDs(0, 3), someIDs(1, 3)} {
+			clients.Go(func() {
+				var own trail.Trail
+				results := r.job(ids...).Read(t.Context())
+				defer results.Close()
+				err := results.Complete(trail.With(t.Context(), &own), from)
+
+				const want = "edge asked parent: 200 after 2000 ms"
+				if got := own.List("edge", nil).String(); got != want || err != nil {
+					t.Errorf("%v: got %q and %v, want %q", ids, got, err, want)
+				}
+			})
+			time.Sleep(time.Second)
+		}
+		clients.Wait()
+	})
 }
 
 func TestWhichStoredResponseAnElementGets(t *testing.T) {

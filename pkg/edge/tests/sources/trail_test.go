@@ -84,6 +84,39 @@ func TestOwnErrorNamesItsSources(t *testing.T) {
 	}
 }
 
+func TestHitAfterAnotherRegionsFailureNamesThatRegion(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("origin", rig.Echo)
+		n.Peer("asia-1", rig.After(100*time.Millisecond, rig.Respond(http.StatusServiceUnavailable, "")))
+		e := n.Edge("europe-1")
+		e.Get("/thing/x")
+
+		const want = "europe-1 asked asia-1: 503 after 100 ms"
+		if got := e.Get("/thing/x", "Host", "asia.test"); !got.IsHit() || triesOf(got) != want {
+			t.Errorf("%s: got %q, want a hit after %q", got.CacheStatus(), triesOf(got), want)
+		}
+	})
+}
+
+// A stale response is revalidated in the background. A client for whom it has become too old joins that work.
+func TestRequestThatJoinsARevalidationNamesItsSource(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("origin", rig.After(3*time.Second, rig.Respond(http.StatusOK, "x",
+			"Cache-Control", "max-age=10, stale-while-revalidate=3")))
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		e.Get("/page")
+
+		time.Sleep(9 * time.Second)
+		e.Get("/page")
+		time.Sleep(2 * time.Second)
+
+		const want = "europe-1 asked origin-1: 200 after 3000 ms"
+		if got := e.Get("/page"); !strings.Contains(got.CacheStatus(), "collapsed") || triesOf(got) != want {
+			t.Errorf("%s: got %q, want a collapsed request with %q", got.CacheStatus(), triesOf(got), want)
+		}
+	})
+}
+
 func TestRefusedResponseSaysWhy(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Origin("origin", rig.Respond(http.StatusNotModified, ""))
