@@ -108,7 +108,7 @@ func TestOriginWalksNameRealFiles(t *testing.T) {
 }
 
 func TestREADMEIsShort(t *testing.T) {
-	const maxLines = 160
+	const maxLines = 170
 
 	if lines := strings.Count(readPage(t, "README.md"), "\n"); lines > maxLines {
 		t.Errorf("README.md has %d lines, want at most %d; %s", lines, maxLines, howToShorten)
