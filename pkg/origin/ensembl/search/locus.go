@@ -126,6 +126,12 @@ func (f *findings) addInterval(l locus, sequence string, length int64) {
 		end = length
 	}
 
+	// Columns between tabs are often a row of BED, whose start counts from 0.
+	mayBeBED := strings.Count(f.typed, "\t") >= 2 && l.start > 0
+	if mayBeBED {
+		f.note("Positions count from 1 here. If this is a row of BED, write %d as its start.", start+1)
+	}
+
 	location := formatLocation(sequence, start, end)
 	r := searchResult{Type: intervalType, ID: location, Location: location,
 		Matched: byLocation, MatchedText: f.text, Exact: true}

@@ -127,6 +127,7 @@ var wholeNames = []searchCase{
 	{"7:1000..2000:-1", "interval 7:1000-2000 location!", ""},
 	{"7-1000-2000", "interval 7:1000-2000 location!", ""},
 	{"chr7\t0\t2000", "interval 7:1-2000 location!", ""},
+	{"chr7\t999\t2000", "interval 7:999-2000 location!", "BED, write 1000"},
 	{"x:1.5kb-1M", "interval X:1500-1000000 location!", ""},
 	{"7:140-141kb", "interval 7:140000-141000 location!", ""},
 	{"x:0.5kb-1M", "interval X:500-1000000 location!", ""},
