@@ -90,7 +90,8 @@ func readGenotypes(ctx context.Context, r *cohort.Reader, ref *reference) (*geno
 	g.leftOut = all - len(g.samples)
 	if len(g.samples) == 0 {
 		return nil, ensembl.BadRequest("The haplotypes of %s are unknown, because each sample has a missing call there, "+
-			"or heterozygous calls that are not phased together. Serve phased genotypes", ref.StableID)
+			"heterozygous calls that are not phased together, or a variant across the border of a coding exon. "+
+			"Serve phased genotypes", ref.StableID)
 	}
 
 	if err := r.Variation.DB.CheckHeld(ctx); err != nil {
@@ -132,10 +133,21 @@ func (g *genotypes) addSamples(ctx context.Context, r *cohort.Reader, c *vcf.Col
 	return columns, err
 }
 
+// longestIndel is the usual limit between an indel and a structural variant. A search for all records that overlap an
+// exon would read the genotypes of 16 kb.
+const longestIndel = 50
+
 func (g *genotypes) readPart(ctx context.Context, r *cohort.Reader, source cohort.Source, part codingPart,
 	columns []*sample) error {
 	var known cohort.Known
-	return source.File.EachFrom(ctx, source.Sequence, int(part.Start)-1, int(part.End), func(rec *vcf.Record) (err error) {
+	from := max(int(part.Start)-longestIndel, 1)
+
+	return source.File.EachFrom(ctx, source.Sequence, from, int(part.End), func(rec *vcf.Record) (err error) {
+		// An insertion at the part's first base is written on the base before it.
+		if int64(rec.Position+len(rec.Ref)) < part.Start {
+			return nil
+		}
+
 		if known == nil {
 			if known, err = r.Known(ctx, part.Slice); err != nil {
 				return err
@@ -143,6 +155,7 @@ func (g *genotypes) readPart(ctx context.Context, r *cohort.Reader, source cohor
 		}
 
 		edits := make([]*edit, 1+len(rec.Alts)) // by allele index
+		var crossing []int                      // the alleles that change bases on both sides of a border
 		trusted := false
 		for i := range rec.Alts {
 			// Each allele may belong to another known variant.
@@ -158,21 +171,24 @@ func (g *genotypes) readPart(ctx context.Context, r *cohort.Reader, source cohor
 			}
 
 			trusted = true
+			if part.isCrossedBy(rec, rec.Alts[i]) {
+				crossing = append(crossing, 1+i)
+			}
 			if e := g.ref.newEdit(part, v, cohort.Alleles(v, &single)[0]); e != nil {
 				edits[1+i], g.variants[change{e.from + 1, g.ref.cds[e.from:e.to], e.bases}.String()] = e, v
 			}
 		}
 
 		if trusted {
-			g.addCalls(rec, edits, columns)
+			g.addCalls(rec, edits, crossing, columns)
 		}
 		return nil
 	})
 }
 
 // addCalls adds a record's alleles to the samples.
-func (g *genotypes) addCalls(rec *vcf.Record, edits []*edit, columns []*sample) {
-	changesCDS := slices.ContainsFunc(edits, func(e *edit) bool { return e != nil })
+func (g *genotypes) addCalls(rec *vcf.Record, edits []*edit, crossing []int, columns []*sample) {
+	changesCDS := len(crossing) > 0 || slices.ContainsFunc(edits, func(e *edit) bool { return e != nil })
 
 	var alleles []int
 	var isPhased bool
@@ -185,6 +201,12 @@ func (g *genotypes) addCalls(rec *vcf.Record, edits []*edit, columns []*sample) 
 		// A missing call may hide any of the alleles.
 		if len(alleles) == 0 || slices.Contains(alleles, vcf.Missing) {
 			s.isUnknown = s.isUnknown || changesCDS
+			continue
+		}
+
+		// The coding sequence is not the reference's, and nothing tells how it is spliced or where it ends.
+		if slices.ContainsFunc(alleles, func(allele int) bool { return slices.Contains(crossing, allele) }) {
+			s.isUnknown = true
 			continue
 		}
 

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/genome/reader/feature"
 	"mirrornet/pkg/genome/reader/variation"
+	"mirrornet/pkg/genome/reader/vcf"
 	"mirrornet/pkg/origin/ensembl"
 )
 
@@ -90,6 +91,29 @@ func codingParts(t *feature.Transcript) (parts []codingPart) {
 		}
 	}
 	return parts
+}
+
+// isCrossedBy reports whether an allele replaces bases both inside and outside the part. The bases that it shares with
+// REF at either end do not count.
+func (p codingPart) isCrossedBy(rec *vcf.Record, allele string) bool {
+	ref, alt := strings.ToUpper(rec.Ref), strings.ToUpper(allele)
+	if strings.Trim(alt, "ACGTN") != "" {
+		return false
+	}
+
+	start := int64(rec.Position)
+	for ref != "" && alt != "" && ref[len(ref)-1] == alt[len(alt)-1] {
+		ref, alt = ref[:len(ref)-1], alt[:len(alt)-1]
+	}
+	for ref != "" && alt != "" && ref[0] == alt[0] {
+		ref, alt = ref[1:], alt[1:]
+		start++
+	}
+	end := start + int64(len(ref)) - 1
+
+	crossesStart := start < p.Start && end >= p.Start
+	crossesEnd := start <= p.End && end > p.End
+	return crossesStart || crossesEnd
 }
 
 // newEdit maps a forward-strand allele of v to the coding sequence. It returns nil if the allele is not plain DNA or if

@@ -17,7 +17,7 @@ type transcriptHaplotypes struct {
 	Transcript       string         `json:"transcript_id"`
 	Count            int            `json:"total_haplotype_count"`
 	PopulationCounts map[string]int `json:"total_population_counts"`
-	LeftOut          int            `json:"samples_left_out,omitempty"` // for missing or unphased calls
+	LeftOut          int            `json:"samples_left_out,omitempty"` // whose haplotypes are unknown
 	CDS              []*haplotype   `json:"cds_haplotypes"`
 	Proteins         []*haplotype   `json:"protein_haplotypes"`
 }

@@ -73,6 +73,10 @@ func TestSampleCohort(t *testing.T) {
 
 // startCodon returns the position of the A of BRAF's start codon, which is CAT on the forward strand.
 func startCodon(t *testing.T, genome *genomedb.Registry) int64 {
+	return brafTranscript(t, genome).Translation.GenomicEnd()
+}
+
+func brafTranscript(t *testing.T, genome *genomedb.Registry) *feature.Transcript {
 	core, err := (&feature.Finder{Genome: genome}).Reader(t.Context(), "human", "core")
 	if err != nil {
 		t.Fatal(err)
@@ -81,7 +85,7 @@ func startCodon(t *testing.T, genome *genomedb.Registry) int64 {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return found["ENST00000288602"].Translation.GenomicEnd()
+	return found["ENST00000288602"]
 }
 
 func TestUnknownPhaseMakesNoHaplotype(t *testing.T) {
@@ -97,6 +101,33 @@ func TestUnknownPhaseMakesNoHaplotype(t *testing.T) {
 
 		if got := goldentest.Get(h, braf); got.Code != want {
 			t.Errorf("%v: %d %.200s, want %d", calls, got.Code, got.Body, want)
+		}
+	}
+}
+
+// The start codon is the highest of the coding bases, so the bases above it are in the UTR.
+func TestCarriersOfAVariantAcrossABorderAreLeftOut(t *testing.T) {
+	genome := goldentest.SampleGenome(t)
+	transcript := brafTranscript(t, genome)
+	highest, lowest := transcript.Translation.GenomicEnd(), transcript.Translation.GenomicStart()
+
+	for _, c := range []struct {
+		name      string
+		at        int64
+		alleles   string
+		leavesOut int
+	}{
+		{"from the coding bases outwards", highest - 1, "ATGG A", 1},
+		{"into the coding bases", lowest - 10, "ACCCCCCCCCCC A", 1},
+		{"beside the coding bases", highest, "TGG T", 0},
+		{"before the coding bases", lowest - 3, "ACC A", 0},
+		{"within the coding bases", highest - 2, "CAT C", 0},
+		{"a substitution in the UTR with shared bases", highest, "TGG TGA", 0},
+	} {
+		record := fmt.Sprint("7 ", c.at, " . ", c.alleles, " 0|1 0|0")
+		r := get(t, goldentest.WithRecords(t, haplotypes.Module(), genome, `"use_as_source": 1`, record), braf)
+		if r.LeftOut != c.leavesOut {
+			t.Errorf("%s: %d samples are left out, want %d", c.name, r.LeftOut, c.leavesOut)
 		}
 	}
 }
