@@ -2,6 +2,7 @@ package genetable
 
 import (
 	"context"
+	"database/sql"
 	"maps"
 	"slices"
 	"strings"
@@ -67,7 +68,7 @@ func (s nameSearch) spellings(ctx context.Context, db *genomedb.Database, ids []
 
 	err := genomedb.EachOf(ctx, db, s.queries[0], nil, ids, func(scan scanFunc) error {
 		var h hit
-		var version *string
+		var version sql.NullString
 		err := scan(&h.name, &version, &h.gene, &h.transcript, &h.exon, &h.sequence)
 
 		found[h.name] = h.name

@@ -3,6 +3,7 @@ package genetable
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"maps"
 	"slices"
 	"strings"
@@ -152,7 +153,7 @@ func Choose(ctx context.Context, db *genomedb.Database, by By, source string, na
 		wanted[name] = i
 	}
 
-	var version *string
+	var version sql.NullString
 	var h hit
 	add := func(scan scanFunc) error {
 		err := scan(&h.name, &version, &h.gene, &h.transcript, &h.exon, &h.sequence)

@@ -59,7 +59,12 @@ func (p *page) readTranscripts(ctx context.Context) error {
 		condition += " GROUP BY " + strings.Fields(p.scope)[0] + ", t.transcript_id" // the order of the scope's index
 	}
 
-	all := make([]Transcript, 0, usualTranscripts*len(p.genes))
+	expected := usualTranscripts * len(p.genes)
+	if p.scope == listedTranscripts {
+		expected = len(p.keys)
+	}
+
+	all := make([]Transcript, 0, expected)
 	err := s.each(ctx, p.DB, condition, nil, p.keys, func() { all = append(all, t) })
 	if err != nil {
 		return err
@@ -145,12 +150,19 @@ func (p *page) readAttributes(ctx context.Context) error {
 	var key, kind int64
 	var value string
 	s := statement{from: "{transcript} t CROSS JOIN {transcript_attrib} a ON a.transcript_id = t.transcript_id"}
-	s.add("t.transcript_id", &key)
+
+	// The keys of transcripts need no second look into their table.
+	scope := p.scope
+	if scope == listedTranscripts {
+		s.from, scope = "{transcript_attrib} a", "a.transcript_id IN (%s)"
+	}
+
+	s.add("a.transcript_id", &key)
 	s.add("a.attrib_type_id", &kind)
 	s.addText("a.value", &value)
 
 	wanted, args := oneOf("a.attrib_type_id", p.attributeCodes)
-	return s.each(ctx, p.DB, wanted+" AND "+p.scope, args, p.keys, func() {
+	return s.each(ctx, p.DB, wanted+" AND "+scope, args, p.keys, func() {
 		t, code := p.transcripts[key], p.attributeCodes[kind]
 		if t == nil {
 			return

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/protocol/idlist/iditem"
 	"mirrornet/pkg/util/lists"
 )
 
@@ -35,7 +36,7 @@ func (r *resolver) numberResolver(ctx context.Context, inputs []string) (*resolv
 	best := slices.MaxFunc(usualFirst, func(a, b string) int { return cmp.Compare(len(known[a]), len(known[b])) })
 
 	// A lab's own genome may have numbers as its IDs and names.
-	n := &resolver{Export: r.Export}
+	n := &resolver{Export: r.Export, prefixes: r.prefixes}
 	n.steps = []step{{byStableID, n.stableIDs, false}, {byStableID, n.aliases, false}, {bySymbol, n.symbols, false},
 		{byExternalID, n.externalIDs, false}, {bySymbol, n.transcriptNames, false}}
 	n.databases, err = databasesNamed(ctx, r.DB, []string{best})
@@ -44,6 +45,8 @@ func (r *resolver) numberResolver(ctx context.Context, inputs []string) (*resolv
 
 // bareNumbers returns the distinct numbers among the readings of some inputs.
 func bareNumbers(inputs []string) (numbers []string) {
+	inputs = slices.DeleteFunc(slices.Clone(inputs), iditem.IsPlain)
+
 	for group := range groupsOf(inputs) {
 		for _, r := range group.all {
 			if isBareNumber(r.text) {

@@ -99,10 +99,17 @@ func (g *readingGroup) add(text string, index int) *reading {
 	return r
 }
 
-func (g *readingGroup) resolve(ctx context.Context, names *resolver) error {
-	texts := make([]string, len(g.all))
-	for i, r := range g.all {
-		texts[i] = r.text
+// resolve gives each reading its result. It looks up those that ahead lacks.
+func (g *readingGroup) resolve(ctx context.Context, names *resolver, ahead *lookahead) error {
+	var open []*reading
+	var texts []string
+
+	for _, r := range g.all {
+		var isKnown bool
+		r.result, isKnown = ahead.resultOf(r)
+		if !isKnown {
+			open, texts = append(open, r), append(texts, r.text)
+		}
 	}
 
 	results, err := names.resolve(ctx, texts)
@@ -110,9 +117,11 @@ func (g *readingGroup) resolve(ctx context.Context, names *resolver) error {
 		return err
 	}
 
-	for i, r := range g.all {
+	for i, r := range open {
 		r.result = results[i]
+	}
 
+	for _, r := range g.all {
 		// R's NA is also a synonym of the human XK, and the fly's na in another case.
 		isExactName := r.isName() && r.typed
 		if iditem.IsMissing(r.text) && !isExactName {

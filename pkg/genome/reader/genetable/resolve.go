@@ -3,6 +3,7 @@ package genetable
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"maps"
 	"slices"
 	"strconv"
@@ -11,7 +12,8 @@ import (
 	"mirrornet/pkg/genome/bio/typedcase"
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/sqltext"
-	"mirrornet/pkg/genome/reader/feature"
+	"mirrornet/pkg/genome/reader/idalias"
+	"mirrornet/pkg/util/lists"
 )
 
 // result is what one input names.
@@ -38,6 +40,7 @@ type resolver struct {
 	steps     []step
 	databases map[int64]string // nil, unless the inputs belong to one external database
 	numbers   *resolver        // if set, it finds the bare numbers
+	prefixes  map[idPrefix]bool
 }
 
 // step is one way to read an input. The first step that finds an input decides, unless it finds a stable ID in another
@@ -50,7 +53,7 @@ type step struct {
 }
 
 func newResolver(ctx context.Context, ex *Export, inputs []string, database string) (_ *resolver, err error) {
-	r := &resolver{Export: ex}
+	r := &resolver{Export: ex, prefixes: map[idPrefix]bool{}}
 
 	if database != "" {
 		r.steps = []step{{byExternalID, r.externalIDs, false}, {byExternalID, r.accessions, true}}
@@ -80,7 +83,7 @@ const longestName = 512
 
 // resolve returns a result for each input. Equal inputs share their selections.
 func (r *resolver) resolve(ctx context.Context, inputs []string) ([]result, error) {
-	names, numbers := map[string]bool{}, map[string]bool{}
+	names, numbers := make(map[string]bool, len(inputs)), map[string]bool{}
 	for _, input := range inputs {
 		switch {
 		case len(input) > longestName:
@@ -91,7 +94,7 @@ func (r *resolver) resolve(ctx context.Context, inputs []string) ([]result, erro
 		}
 	}
 
-	found := map[string]result{}
+	found := make(map[string]result, len(inputs))
 	if err := r.tryAll(ctx, names, found); err != nil {
 		return nil, err
 	}
@@ -119,18 +122,18 @@ func (r *resolver) tryAll(ctx context.Context, open map[string]bool, found map[s
 
 // try moves the inputs that a step finds from open to found.
 func (r *resolver) try(ctx context.Context, s step, open map[string]bool, found map[string]result) error {
-	names := map[string]bool{}
+	names := make([]string, 0, len(open))
 	for input := range open {
 		name, _ := s.read(input)
 		if name != "" {
-			names[name] = true
+			names = append(names, name)
 		}
 	}
 	if len(names) == 0 {
 		return nil
 	}
 
-	hits, err := s.search(ctx, slices.Sorted(maps.Keys(names)))
+	hits, err := s.search(ctx, lists.SortedSet(names))
 	if err == nil && s.match != byStableID {
 		err = r.dropLRGs(ctx, hits)
 	}
@@ -223,7 +226,7 @@ func (r *resolver) selectionsOf(ctx context.Context, hits []hit) ([]selection, e
 			cmp.Compare(a.transcript, b.transcript), cmp.Compare(a.exon, b.exon))
 	})
 
-	var kept []selection
+	kept := list[:0]
 	var previous selection
 	for _, s := range list {
 		if previous.contains(s) {
@@ -246,35 +249,39 @@ func (s selection) contains(other selection) bool {
 func (r *resolver) collect(ctx context.Context, queries []string, args []any,
 	names []string) (map[string][]hit, error) {
 	found := map[string][]hit{}
+	return found, r.collectInto(ctx, found, queries, args, names)
+}
 
+func (r *resolver) collectInto(ctx context.Context, found map[string][]hit, queries []string, args []any,
+	names []string) error {
 	var name string
-	var version *string // text in the xref table
+	var version sql.NullString // text in the xref table
 	var h hit
 	add := func(scan scanFunc) error {
 		err := scan(&name, &version, &h.gene, &h.transcript, &h.exon, &h.sequence)
 		h.version = versionNumber(version)
 		h.name = strings.TrimRight(name, " ")
 		name = sqltext.FoldASCII(h.name)
-		if len(found[name]) <= maxHits {
-			found[name] = append(found[name], h)
+		if earlier := found[name]; len(earlier) <= maxHits {
+			found[name] = append(earlier, h)
 		}
 		return err
 	}
 
 	for _, query := range queries {
 		if err := genomedb.EachOf(ctx, r.DB, query, args, names, add); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return found, nil
+	return nil
 }
 
-func versionNumber(text *string) int64 {
-	if text == nil {
+func versionNumber(text sql.NullString) int64 {
+	if !text.Valid {
 		return None
 	}
 
-	number, err := strconv.ParseInt(*text, 10, 64)
+	number, err := strconv.ParseInt(text.String, 10, 64)
 	if err != nil {
 		return None
 	}
@@ -283,36 +290,16 @@ func versionNumber(text *string) int64 {
 
 // aliases finds the further IDs that an annotation file gave its features.
 func (r *resolver) aliases(ctx context.Context, names []string) (map[string][]hit, error) {
-	if !r.DB.HasTable("stable_id_alias") {
-		return nil, nil
-	}
-	features := feature.Reader{DB: r.DB, Assembly: r.Assembly}
-
-	genes, err := features.GenesByID(ctx, names)
-	if err != nil {
-		return nil, err
-	}
-	transcripts, err := features.TranscriptsByID(ctx, names)
-	if err != nil {
-		return nil, err
-	}
-	proteins, err := features.ProteinsByID(ctx, names)
-	if err != nil {
-		return nil, err
-	}
-
 	stableIDs := map[string]string{} // by name; a gene wins
-	for name, p := range proteins {
-		stableIDs[name] = p.StableID
-	}
-	for name, t := range transcripts {
-		stableIDs[name] = t.StableID
-	}
-	for name, g := range genes {
-		stableIDs[name] = g.StableID
+	for _, objectType := range []string{"Translation", "Transcript", "Gene"} {
+		resolved, err := idalias.Resolve(ctx, r.DB, objectType, names)
+		if err != nil {
+			return nil, err
+		}
+		maps.Copy(stableIDs, resolved)
 	}
 
-	hits, err := r.stableIDs(ctx, slices.Sorted(maps.Values(stableIDs)))
+	hits, err := r.stableIDs(ctx, lists.SortedSet(slices.Collect(maps.Values(stableIDs))))
 	found := map[string][]hit{}
 	for name, id := range stableIDs {
 		if sqltext.FoldASCII(name) == sqltext.FoldASCII(id) { // no alias, but the ID in another case

@@ -15,19 +15,6 @@ const (
 )
 
 const (
-	genesByID = `SELECT g.stable_id, g.version, ` + geneHit + ` FROM {gene} g
-		WHERE g.is_current = 1 AND g.stable_id IN (%s)`
-
-	transcriptsByID = `SELECT t.stable_id, t.version, ` + transcriptHit + ` FROM {transcript} t
-		WHERE t.is_current = 1 AND t.stable_id IN (%s)`
-
-	proteinsByID = `SELECT p.stable_id, p.version, ` + transcriptHit + ` FROM {translation} p
-		CROSS JOIN {transcript} t ON t.transcript_id = p.transcript_id WHERE t.is_current = 1 AND p.stable_id IN (%s)`
-
-	exonsByID = `SELECT e.stable_id, e.version, ` + exonHit + ` FROM {exon} e
-		CROSS JOIN {exon_transcript} l ON l.exon_id = e.exon_id
-		CROSS JOIN {transcript} t ON t.transcript_id = l.transcript_id WHERE t.is_current = 1 AND e.stable_id IN (%s)`
-
 	genesByName = `SELECT x.display_label, NULL, ` + geneHit + ` FROM {xref} x
 		CROSS JOIN {gene} g ON g.display_xref_id = x.xref_id WHERE g.is_current = 1 AND x.display_label IN (%s)`
 
@@ -39,10 +26,6 @@ const (
 
 	xrefsOfSynonyms = "{external_synonym} y CROSS JOIN {xref} x ON x.xref_id = y.xref_id"
 )
-
-func (r *resolver) stableIDs(ctx context.Context, names []string) (map[string][]hit, error) {
-	return r.collect(ctx, []string{genesByID, transcriptsByID, proteinsByID, exonsByID}, nil, names)
-}
 
 func (r *resolver) symbols(ctx context.Context, names []string) (map[string][]hit, error) {
 	return r.collect(ctx, []string{genesByName}, nil, names)

@@ -38,6 +38,7 @@ var rareRequests = []string{
 	"/table/human/exons?limit=1;columns=transcript_name,protein_id,tsl,hgnc_id,uniprot_id",
 	`/table/human/exons?columns=transcript_name,protein_id,tsl,hgnc_id,uniprot_id {"ids": ["ENST00000288602"]}`,
 	"/table/human/sequences?limit=1",
+	`/table/human/transcripts {"ids": [` + strings.Repeat(`"ENST00000288602", `, 40) + `"ENST1"]}`,
 	`/table/human/xrefs {"ids": ["unknown.1"]}`,
 	`/table/human/genes?input_db=HGNC {"ids": ["unknown.1"]}`,
 	"/info/genomes/zea_mays?expand=1",

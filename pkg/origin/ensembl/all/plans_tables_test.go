@@ -68,6 +68,7 @@ var allowedScans = []allowedScan{
 	{query: `^SELECT \w+ FROM \{\w+\} LIMIT \d+$`},
 	{query: `FROM \{gene\} ORDER BY gene_id LIMIT 500\)`, step: ".gene"},
 	{query: `FROM \{variation_feature\} ORDER BY variation_feature_id LIMIT 1$`},
+	{query: `WHERE stable_id >= \? ORDER BY stable_id LIMIT 1$`, step: "(stable_id>?)"},
 	{query: `FROM \{vcf_name\} ORDER BY name_key LIMIT 1$`},
 	{query: `FROM \{vcf_chunk\} WHERE seq_region_id = \? LIMIT 1$`, step: "(seq_region_id=?)"},
 	{query: `^SELECT MIN\(translation_md5_id\) FROM \{translation_md5\}$`, step: "SEARCH"},

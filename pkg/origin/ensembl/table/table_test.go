@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -131,6 +132,7 @@ func TestSampleGenome(t *testing.T) {
 		checkAgainstLookup(t, h, goldentest.Serve(t, lookup.Module(), genome))
 	})
 	t.Run("a list of all IDs gives the whole table", func(t *testing.T) { checkListsOfAll(t, h) })
+	t.Run("a long list gives the rows of its elements", func(t *testing.T) { checkLongLists(t, h) })
 	t.Run("headings", func(t *testing.T) { checkHeadings(t, h) })
 	t.Run("one position", func(t *testing.T) { checkOnePosition(t, h) })
 	t.Run("limits", func(t *testing.T) { checkLimits(t, h) })
@@ -259,6 +261,79 @@ func checkListsOfAll(t *testing.T, h http.Handler) {
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: the list gives %d rows that differ from the table's %d", table, len(got), len(want))
+		}
+	}
+}
+
+// A long list is read in batches and in another order. That must not show in its rows.
+func checkLongLists(t *testing.T, h http.Handler) {
+	transcripts := lines(t, h, "/table/human/transcripts?columns=transcript_id", "")
+	others := []string{"NOSUCH1", "", "BRAF", "FANCD1", "ENSG00000157764", "enst00000288602", "ENST00000288602.99",
+		"ENSP00000288602", "BRAF, NOSUCH2", "673"}
+	for n := range 40 {
+		others = append(others, fmt.Sprint("ENSX", n), fmt.Sprint("ENST", n))
+	}
+
+	random := rand.New(rand.NewPCG(1, 2))
+	var ids []string
+	for i := range 2500 {
+		from := transcripts
+		if i%200 < 20 {
+			from = others
+		}
+		ids = append(ids, from[random.IntN(len(from))])
+	}
+
+	for _, query := range []string{"transcripts?", "transcripts?canonical=1", "genes?columns=gene_id,hgnc_id",
+		"genes?mane=1", "transcripts?columns=exon_count"} {
+		target := "/table/human/" + query
+
+		alone := map[string][]string{"": nil}
+		var want []string
+		for _, id := range ids {
+			if _, wasAsked := alone[id]; !wasAsked {
+				alone[id] = lines(t, h, target, idList([]string{id}))
+			}
+			want = append(want, alone[id]...)
+		}
+
+		for limit, rows := range map[string]int{"": len(want), "300": 300, "7": 7} {
+			got := lines(t, h, target+"&limit="+limit, idList(ids))
+			if !slices.Equal(got, want[:rows]) {
+				t.Errorf("%s, limit %q (-alone +in the list)\n%.1000s", query, limit, cmp.Diff(want[:rows], got))
+			}
+		}
+	}
+}
+
+// The long runs of one prefix are sought only in the tables that have it, in any case and on each kind of database.
+func TestListOfOnePrefix(t *testing.T) {
+	core := readFile(t, "testdata/core.txt")
+
+	for name, genome := range map[string]string{
+		"distinct IDs":                 core,
+		"two transcripts share an ID":  strings.Replace(core, "\n2|2|T2|", "\n2|2|T1|", 1),
+		"a transcript has a gene's ID": strings.Replace(core, "\n2|2|T2|", "\n2|2|G1|", 1),
+	} {
+		t.Run(name, func(t *testing.T) {
+			goldentest.OnTables(t, Module(), map[string]string{"homo_sapiens_core_115_1": genome}, checkListOfOnePrefix)
+		})
+	}
+}
+
+func checkListOfOnePrefix(t *testing.T, h http.Handler) {
+	for _, target := range []string{"/table/human/genes?columns=gene_id", "/table/human/transcripts"} {
+		for _, prefix := range []string{"G", "g", "T", "t", "Z"} {
+			var ids, want []string
+			for n := range 50 {
+				id := fmt.Sprint(prefix, n)
+				ids = append(ids, id)
+				want = append(want, lines(t, h, target, idList([]string{id}))...)
+			}
+
+			if diff := cmp.Diff(want, lines(t, h, target, idList(ids))); diff != "" {
+				t.Errorf("%s, %s (-alone +in the list)\n%s", target, prefix, diff)
+			}
 		}
 	}
 }

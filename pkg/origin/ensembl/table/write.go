@@ -53,17 +53,18 @@ func (r *request) write(ctx context.Context, w io.Writer) (err error) {
 	}
 
 	sequences := genetable.NewSequences(r.export.DB, r.export.Assembly)
-	count := 0
-	emit := func(row *genetable.Row) error {
+	encode := func(b []byte, row *genetable.Row) ([]byte, error) {
 		for _, cell := range r.sequences {
 			if err := cell.fill(ctx, sequences, row); err != nil {
-				return err
+				return b, err
 			}
 		}
+		return format.appendRow(b, row), nil
+	}
 
-		b = format.appendRow(b, row)
+	count := 0
+	endRow := func() error {
 		count++
-
 		if count == r.limit {
 			return errLimit
 		}
@@ -76,10 +77,22 @@ func (r *request) write(ctx context.Context, w io.Writer) (err error) {
 	switch {
 	case r.limit == 0:
 	case r.inputs != nil:
-		err = r.export.ForInputs(ctx, r.inputs, r.inputDatabase, emit)
+		list := genetable.List{Inputs: r.inputs, Database: r.inputDatabase, Limit: max(r.limit, 0)}
+		write := func(row []byte) error {
+			b = append(b, row...)
+			return endRow()
+		}
+		err = r.export.ForInputs(ctx, list, genetable.Output{Encode: encode, Write: write, HasLongRows: r.sequences != nil})
 	default:
+		emit := func(row *genetable.Row) (err error) {
+			if b, err = encode(b, row); err != nil {
+				return err
+			}
+			return endRow()
+		}
 		err = r.export.All(ctx, emit, flush)
 	}
+
 	if err != nil && !errors.Is(err, errLimit) {
 		return err
 	}

@@ -23,6 +23,9 @@ var pandasInteger = regexp.MustCompile(`^\d+\.0$`)
 
 // Clean undoes what programs do to an ID: typographic characters, quotes, and the apostrophe that keeps a cell as text.
 func Clean(item string) string {
+	if IsPlain(item) {
+		return item
+	}
 	item = Trim(strings.Map(toASCII, item))
 
 	for _, quote := range []string{`"`, "'"} {
@@ -39,6 +42,21 @@ func Clean(item string) string {
 		return strings.TrimSuffix(item, ".0")
 	}
 	return item
+}
+
+// IsPlain reports whether an item begins with a letter, and has only the characters of usual IDs. Such an item has no other
+// reading.
+func IsPlain(item string) bool {
+	for at := range len(item) {
+		c := item[at]
+		isLetter := ('A' <= c && c <= 'Z') || ('a' <= c && c <= 'z')
+		mayFollow := ('0' <= c && c <= '9') || c == '.' || c == '_' || c == '-'
+
+		if !isLetter && (at == 0 || !mayFollow) {
+			return false
+		}
+	}
+	return item != ""
 }
 
 func toASCII(r rune) rune {
@@ -84,7 +102,12 @@ func plain(mark byte) separator {
 
 // Parts returns the next reading of an item: its clean form, or else its parts between the strongest separators. It
 // returns nil if there is no other reading.
-func Parts(item string) []string { return partsAt(item, separators) }
+func Parts(item string) []string {
+	if IsPlain(item) {
+		return nil
+	}
+	return partsAt(item, separators)
+}
 
 func partsAt(item string, levels []separator) []string {
 	clean := Clean(item)
@@ -120,6 +143,10 @@ func split(item string, isSeparator separator) (parts []string) {
 
 // Count returns the most IDs that an item can hold.
 func Count(item string) (n int) {
+	if IsPlain(item) {
+		return 1
+	}
+
 	isMark := func(r rune) bool { return strings.ContainsRune(marks, r) }
 	for range strings.FieldsFuncSeq(Clean(item), isMark) {
 		n++

@@ -50,6 +50,7 @@ var rows = []row{
 	{"search", (*bench).search},
 	{"search-variants", (*bench).searchVariants},
 	{"tables", (*bench).tables},
+	{"convert", (*bench).convert},
 	{"long-gene", (*bench).longGene},
 	{"mart", (*bench).mart},
 	{"first-answer", (*bench).firstAnswer},

@@ -39,6 +39,7 @@ func TestTinyRun(t *testing.T) {
 	selected := strings.Replace(rowNames(), "many-species,", "", 1)
 	wanted := []string{"scattered variants", "against bcftools", "HGVS and known", "two cores", "ready with 3 species",
 		"idle memory", "unknown ID", "memory under all", "a suggestion", "table of transcripts",
+		"conversion of IDs",
 		"IDs through the mart", "transcripts through the mart", "uniqueRows", "a long gene", "new keys", "disk for",
 		"request, against its bytes", "Entrez IDs, against the baseline",
 		"whole core, elapsed", "all exons, elapsed", "eight clients"}

@@ -45,9 +45,16 @@ func (e export) cells(name string) []string {
 	return []string{name, count(e.rows()), fileSize(float64(len(e.text))), duration(e.cpu), mebibytes(e.peak)}
 }
 
-func (b *bench) tables(ctx context.Context) error {
+func checkShell() error {
 	if _, err := exec.LookPath("sqlite3"); err != nil {
 		return fmt.Errorf("install the sqlite3 shell (Debian, Ubuntu: apt-get install sqlite3): %w", err)
+	}
+	return nil
+}
+
+func (b *bench) tables(ctx context.Context) error {
+	if err := checkShell(); err != nil {
+		return err
 	}
 	g, l, err := b.release(ctx, withGenes)
 	if err != nil {
@@ -58,6 +65,7 @@ func (b *bench) tables(ctx context.Context) error {
 		r := request{path: "/table/human/" + path}
 		return func() (export, error) { return b.exportFromOrigin(ctx, l.dir, r) }
 	}
+	fromShell := func() (export, error) { return b.exportFromShell(ctx, l.dir, transcriptsInSQL) }
 	shell := &export{}
 	whole := &export{}
 	tenth := &export{}
@@ -70,7 +78,7 @@ func (b *bench) tables(ctx context.Context) error {
 		run    func() (export, error)
 		result *export
 	}{
-		{"transcripts, `sqlite3` shell", b.starts, func() (export, error) { return b.exportFromShell(ctx, l.dir) }, shell},
+		{"transcripts, `sqlite3` shell", b.starts, fromShell, shell},
 		{"transcripts", b.starts, fromOrigin("transcripts"), whole},
 		{"a tenth of the transcripts", b.starts, fromOrigin(fmt.Sprint("transcripts?limit=", g.Transcripts/10)), tenth},
 		{"genes", 1, fromOrigin("genes"), &export{}},
@@ -131,8 +139,9 @@ func (b *bench) exportFromOrigin(ctx context.Context, dir string, r request) (ex
 	return export{a.CPU, u.Peak, a.body}, err
 }
 
-// exportFromShell reads the folder's file of the human core database. Like the origin, the shell maps it into memory.
-func (b *bench) exportFromShell(ctx context.Context, dir string) (export, error) {
+// exportFromShell runs commands on the folder's file of the human core database. Like the origin, the shell maps it
+// into memory.
+func (b *bench) exportFromShell(ctx context.Context, dir string, commands ...string) (export, error) {
 	snapshot, err := folder.Open(dir)
 	if err != nil {
 		return export{}, err
@@ -148,9 +157,12 @@ func (b *bench) exportFromShell(ctx context.Context, dir string) (export, error)
 		return export{}, fmt.Errorf("%s has no human core database", dir)
 	}
 
-	query := strings.NewReplacer("{", `"`+databases[i].Name+".", "}", `"`).Replace(transcriptsInSQL)
+	names := strings.NewReplacer("{", `"`+databases[i].Name+".", "}", `"`)
 	args := []string{"sqlite3", "-readonly", "-mmap", "8589934592", "-header", "-separator", "\t",
-		snapshot.Path(databases[i].File), query}
+		snapshot.Path(databases[i].File)}
+	for _, command := range commands {
+		args = append(args, names.Replace(command))
+	}
 
 	var text bytes.Buffer
 	u, _, err := b.run(ctx, command{label: "sqlite3", cores: []int{b.core}, args: args, stdout: &text})
