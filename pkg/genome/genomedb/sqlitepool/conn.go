@@ -40,6 +40,7 @@ type (
 		driver.StmtQueryContext
 	}
 	sqliteRows interface {
+		driver.RowsColumnScanner
 		driver.RowsColumnTypeDatabaseTypeName
 		driver.RowsColumnTypeLength
 		driver.RowsColumnTypeNullable

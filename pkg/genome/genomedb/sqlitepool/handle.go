@@ -48,8 +48,11 @@ type rows struct {
 	conn *conn
 }
 
-func (r *rows) Next(values []driver.Value) error {
-	return r.conn.guard(func() error { return r.sqliteRows.Next(values) })
+// NextRow and ScanColumn take the place of Next, which would allocate each value.
+func (r *rows) NextRow() error { return r.conn.guard(r.sqliteRows.NextRow) }
+
+func (r *rows) ScanColumn(scan driver.ScanContext, index int, dest any) error {
+	return r.conn.guard(func() error { return r.sqliteRows.ScanColumn(scan, index, dest) })
 }
 
 func (r *rows) Close() (err error) {
