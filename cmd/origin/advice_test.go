@@ -170,6 +170,8 @@ var adviceCases = []adviceCase{
 		then: loadGTF + " --db new/"},
 	{name: "unknown name", covers: "List", before: loadGTF + " --db 'my data/'",
 		fails: "origin data remove unicorn --db 'my data'", then: "true", gives: "homo_sapiens"},
+	{name: "unknown serial", covers: "History", before: loadGTF + " --db 'my data/'",
+		fails: "origin data remove 17 --db 'my data'", then: "true", gives: "unpublished"},
 	{name: "collection", covers: "LoadFiles", fails: loadVibrio,
 		before: "cp $FILES/genes.gtf Vibrio_b.B1.62.gff3.gz && cp $FILES/genome.fa Vibrio_b.B1_.dna.toplevel.fa.gz",
 		then:   "origin data list --db 'my data/'", gives: "vibrio_b"},
