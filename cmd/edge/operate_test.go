@@ -162,7 +162,8 @@ func TestOnlyOperatorsLearnThatANodeHasNoToken(t *testing.T) {
 	n.expectOutput(problem, "members")
 	n.shows("/network", problem)
 
-	if public := n.get(n.config.HTTP, "/-/network") + n.get(n.config.HTTP, "/-/status.json"); strings.Contains(public, "token") {
+	public := n.get(n.config.HTTP, "/-/network") + n.get(n.config.HTTP, "/-/status.json")
+	if strings.Contains(public, "token") {
 		t.Errorf("a public page speaks of the token:\n%s", public)
 	}
 }

@@ -39,7 +39,8 @@ func TestDatasetsAndHoldings(t *testing.T) {
 	page := body(t, networkPage(withDatasets()))
 
 	for _, want := range []string{
-		"Origin 1 of europe-1 for the dataset e110 is down.", "all but asia and useast", "<code>http://e110.example.org</code>",
+		"Origin 1 of europe-1 for the dataset e110 is down.",
+		"all but asia and useast", "<code>http://e110.example.org</code>",
 		"homo_sapiens, mus_musculus (core)<small>6 of 40 databases", "everything<small>40 databases",
 		"serial 8: 45% of 2.0 GB", `<a href="http://e110.example.org/network">e110 <small>Release 110`,
 	} {

@@ -7,7 +7,8 @@ import (
 )
 
 // ForeignAdvice is the advice for an origin or a node in whose place another program answers.
-const ForeignAdvice = "Check its address, and the proxy in front of it. It gets its requests back when it answers again."
+const ForeignAdvice = "Check its address, and the proxy in front of it. " +
+	"It gets its requests back when it answers again."
 
 // ForeignNodes returns a warning for each node in whose place another program answers.
 func ForeignNodes(report status.Report) (warnings []string) {

@@ -124,7 +124,8 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 	return faults
 }
 
-// OtherAssemblyAdvice is the advice for a standby with another assembly. A promotion would make clients' positions wrong.
+// OtherAssemblyAdvice is the advice for a standby with another assembly. A promotion would make clients' positions
+// wrong.
 const OtherAssemblyAdvice = "It cannot stand in for that species. Load the leading origin's assembly there, " +
 	"or serve it as a dataset of its own."
 

@@ -177,7 +177,8 @@ func TestStandbyWithAnotherAssemblyIsNotOfferedForPromotion(t *testing.T) {
 func TestCheckPrintsTheProblemsOfOtherNodes(t *testing.T) {
 	c := newChecker()
 	c.peers = func() []peer {
-		own := status.Node{Name: "asia-1", Figures: &status.Figures{Origins: []status.Origin{{Order: 1, State: "unreachable"}}}}
+		down := []status.Origin{{Order: 1, State: "unreachable"}}
+		own := status.Node{Name: "asia-1", Figures: &status.Figures{Origins: down}}
 		return []peer{{Name: "asia-1", report: status.Report{Nodes: []status.Node{own}}}}
 	}
 	expect(t, c.checkProblems(t.Context())[0], Warning, "Origin 1 of asia-1 is down")

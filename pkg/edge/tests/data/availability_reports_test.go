@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"sync"
+	"testing"
 	"time"
 
 	"mirrornet/pkg/edge/dashboard/network"
@@ -130,4 +132,30 @@ func (q *trial) hasHiddenFault() bool {
 		hasLostUnprobedClass := o.lostClass == "biomart" && q.kind.form == martQuery
 		return isSlowOnlyForClients || hasLostUnprobedClass
 	})
+}
+
+func TestStandbyWithAnotherAssemblyIsReported(t *testing.T) {
+	for name, tt := range map[string]struct {
+		standby genomes
+		want    bool
+	}{
+		"the same data":    {firstGenomes, false},
+		"a correction":     {genomes{3, 2, ""}, false},
+		"another assembly": {genomes{2, 2, maize}, true},
+		"a later release":  {genomes{4, 2, human}, false},
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			m := &faultyNetwork{t: t, n: n, random: rand.New(rand.NewPCG(0, 0)), origins: map[string]*faultyOrigin{}}
+			leading := m.drawOrigin("europe-a", []genomes{firstGenomes})
+			standby := m.drawOrigin("europe-b", []genomes{tt.standby})
+
+			n.Publish(nil)
+			e := n.Edge("europe-1", rig.Probing, rig.Origins(leading, standby))
+			time.Sleep(faultsSettle)
+
+			if got := e.Status().Origins[1]; got.OtherAssembly != tt.want {
+				t.Errorf("got %+v, want another assembly: %t", got, tt.want)
+			}
+		})
+	}
 }

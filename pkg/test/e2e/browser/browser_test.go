@@ -49,7 +49,7 @@ func TestBrowser(t *testing.T) {
 	for _, v := range views {
 		for _, s := range []step{{"places", testPlaces}, {"note", testNote}, {"choice", testChoice},
 			{"copied", testCopied}, {"keyboard", testKeyboard}, {"network", testNetwork}, {"hidden", testHidden},
-			{"admin", testAdmin}, {"purge", testPurge},
+			{"admin", testAdmin}, {"purge", testPurge}, {"compare drained", testCompareDrained},
 			{"loading", testLoading}, {"in pieces", testLoadingInPieces}, {"killed", testKilled}} {
 			t.Run(v.name+"/"+s.name, func(t *testing.T) { s.test(t, c, v) })
 		}

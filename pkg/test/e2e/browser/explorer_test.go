@@ -152,6 +152,19 @@ func testCopied(t *testing.T, c *chromium, v view) {
 	}
 }
 
+// testCompareDrained checks that a region which passes the request on is not taken for the one that has answered.
+func testCompareDrained(t *testing.T, c *chromium, v view) {
+	p := c.open(t, v, "")
+	p.visit(c.url(europe, "/?endpoint=lookup_id&id=ENSG00000157764"))
+
+	p.operate("useast", "drain", "useast", "--for", "1h")
+	defer p.operate("useast", "resume", "useast")
+
+	p.click("#compare")
+	p.shows("#compared", "useast passed the request on")
+	p.shows("#compare-table tr[data-region=useast]", "answered")
+}
+
 // testCompare checks that the comparison contacts every region and finds identical responses.
 func testCompare(t *testing.T, c *chromium, v view) {
 	p := c.open(t, v, "")
