@@ -37,7 +37,7 @@ func (h *Handler) servePublishedFile(w http.ResponseWriter, r *http.Request) {
 	rec := &recorder{ResponseWriter: w}
 	defer h.observe(rec, r, offerID, time.Now())
 
-	rec.Header().Set("Cache-Control", "no-store, no-transform") // for errors and signatures
+	rec.Header().Set("Cache-Control", "no-store, no-transform") // for failures and signatures
 
 	address, edge := h.limiter.client(r)
 	if !h.limiter.admit(rec, r, address, edge) {
@@ -50,6 +50,10 @@ func (h *Handler) servePublishedFile(w http.ResponseWriter, r *http.Request) {
 		rec.Header().Set("Retry-After", "5")
 		writeOwnError(rec, r, errManyDownloads)
 	case errors.Is(err, fs.ErrNotExist):
+		// An edge stores this in place of a withdrawn file. It would otherwise send that file again in the next outage.
+		if !isSignature(r.URL.Path) {
+			rec.Header().Set("Cache-Control", publishedCacheControl)
+		}
 		writeOwnError(rec, r, ensembl.NotFound("No such file is published here. To copy the data, give origin pull "+
 			"the URL that ends in %s", offerPrefix))
 	case err != nil:
@@ -90,7 +94,7 @@ func (h *Handler) sendPublishedFile(
 	head.Set("Content-Type", "application/octet-stream")
 	head.Set("X-Content-Type-Options", "nosniff")
 
-	if strings.HasSuffix(path, manifest.SignatureSuffix) {
+	if isSignature(path) {
 		head.Set("ETag", fmt.Sprintf(`"%x-%x"`, info.ModTime().UnixNano(), info.Size()))
 	} else {
 		// The name holds the hash of the content. So any origin can confirm an edge's copy, and need not send it again.
@@ -103,6 +107,8 @@ func (h *Handler) sendPublishedFile(
 	http.ServeContent(deadlineWriter{w, http.NewResponseController(w)}, r, "", time.Time{}, f)
 	return nil
 }
+
+func isSignature(path string) bool { return strings.HasSuffix(path, manifest.SignatureSuffix) }
 
 // markUnpublished sets the header that tells an edge of unpublished changes. Other clients have no use for it.
 func (h *Handler) markUnpublished(head http.Header, r *http.Request) {

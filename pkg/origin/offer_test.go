@@ -54,7 +54,8 @@ func TestPublishedFilesAreFreshForSeconds(t *testing.T) {
 	h := offering(t, map[string]int{file: 100, signature: 100, manifest.SignatureName: 100})
 
 	for path, isStored := range map[string]bool{
-		file: true, signature: false, manifest.SignatureName: false, "published/ffffffffffffffff.zst": false,
+		file: true, signature: false, manifest.SignatureName: false, "published/ffffffffffffffff.zst": true,
+		"published/manifest.ffffffffffffffff.json.minisig": false,
 	} {
 		got := request(h, http.MethodGet, offerPrefix+path, "").Header().Get("Cache-Control")
 		if strings.Contains(got, "max-age=5,") != isStored || strings.Contains(got, "no-store") == isStored {
