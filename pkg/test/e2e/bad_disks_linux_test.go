@@ -42,6 +42,7 @@ var diskUses = []struct {
 	{"a mirror's answers", mirrorKeepsItsAnswers},
 	{"an edge's state", edgeKeepsItsFiles},
 	{"a data folder", folderStaysWhole},
+	{"a folder's history", folderGoesBack},
 	{"the result of annotate", annotateKeepsTheOldResult},
 }
 
@@ -129,6 +130,27 @@ func folderStaysWhole(s *diskScene, day diskDay) {
 	isRemoved := removeErr == nil && !strings.Contains(list, "ape_core")
 	if isRemoved != day.isFull || !strings.Contains(list, "yeti_core") {
 		s.Errorf("the removal gives %v, and leaves:\n%s", removeErr, list)
+	}
+}
+
+func folderGoesBack(s *diskScene, day diskDay) {
+	db := s.disk + "/data/"
+	signed := []string{"--db", db, "--key-file", s.TempDir() + "/key"}
+	for _, species := range []string{"ape", "yeti"} {
+		s.must(s.load(db, species))
+		s.must(testproc.Do(s.Context(), append([]string{"origin", "publish"}, signed...)...))
+	}
+
+	day.begin(s)
+	rollbackErr := testproc.Do(s.Context(), append([]string{"origin", "data", "rollback"}, signed...)...)
+	day.end(s)
+
+	s.must(testproc.Do(s.Context(), "origin", "data", "verify", "--db", db))
+	_, history, err := testproc.Run(s.Context(), testproc.Command{Args: []string{"origin", "data", "history", "--db", db}})
+	s.must(err)
+
+	if (rollbackErr == nil) != day.isFull || strings.Contains(history, "withdrawn") != day.isFull {
+		s.Errorf("the rollback gives %v, and leaves:\n%s", rollbackErr, history)
 	}
 }
 

@@ -38,14 +38,14 @@ func TestRolloutUnderLoad(t *testing.T) {
 
 	clients := startRolloutClients(t, edges)
 	defer clients.stop()
-	f.expectReplicasInUse(replicas)
+	f.expectReplicasInUse()
 
 	f.loadGene("newA", 2)
 	f.expect("edge regions", "publish")
 	published := time.Now()
 	f.run("origin publish --db data/ --key-file publish.key")
 	f.expectGene("newA", slices.Concat(edges, replicas)...)
-	f.expectReplicasInUse(replicas)
+	f.expectReplicasInUse()
 
 	file := f.publishedFileOf("my_species")
 	clients.download(file)
@@ -59,7 +59,7 @@ func TestRolloutUnderLoad(t *testing.T) {
 
 	// The clients go on for as long again as the edges may take.
 	time.Sleep(time.Until(rolledBack.Add(2 * withdrawalTime)))
-	f.expectReplicasInUse(replicas)
+	f.expectReplicasInUse()
 	clients.stop()
 
 	for _, port := range edges {
@@ -85,9 +85,10 @@ func (f folder) startRegionsWithReplicas(edges, replicas []int) {
 	f.expect("edge regions", "All 3 nodes run revision")
 }
 
-// expectReplicasInUse waits until each replica has answered a further miss.
-func (f folder) expectReplicasInUse(ports []int) {
-	for _, port := range ports {
+// expectReplicasInUse waits until each replica has answered a further miss. That of Europe is left out, because it is
+// no nearer than the leading origin, and so is only a standby.
+func (f folder) expectReplicasInUse() {
+	for _, port := range []int{asiaReplicaPort, africaReplicaPort} {
 		count := fmt.Sprintf(`curl -sf http://127.0.0.1:%d/-/status.json | { grep -o '"overlap_region": *[0-9]*' || true; }`,
 			port)
 		f.run(count + " >count")

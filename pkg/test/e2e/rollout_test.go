@@ -160,9 +160,9 @@ func (f folder) loadGene(name string, release int) {
 }
 
 func (f folder) loadFirstRelease() {
+	f.loadGene("oldA", 1)
 	f.putGene("otherA")
 	f.run(`sed -i 's/"g1"/"g9"/; s/"t1"/"t9"/' genes.gtf; ` + loadGenome + "--species other_species --release 1")
-	f.loadGene("oldA", 1)
 }
 
 func (f folder) expectGene(name string, ports ...int) {
