@@ -166,7 +166,7 @@ type trial struct {
 	seen        sight
 	files       map[manifest.File]bool // all that any manifest has had
 	goneSerials map[int64]bool
-	hasReserve  bool // a command has ended on a disk with room since the last fault
+	hasReserve  bool // no kill or full disk can have cost the reserve
 	counts      map[string]int
 
 	switched chan dataSet // by the origin
@@ -360,7 +360,9 @@ func (tr *trial) execute(c command) (err error) {
 		tr.Errorf("the command has failed")
 	}
 
-	tr.hasReserve = err == nil && !c.IsFull
+	// The usual way to a full disk is a load, so that must leave the reserve.
+	sparesReserve := c.Verb == loads && !errors.Is(err, errKilled)
+	tr.hasReserve = (err == nil && !c.IsFull) || (tr.hasReserve && sparesReserve)
 	return err
 }
 

@@ -56,7 +56,7 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 	if err != nil {
 		return PublishReport{}, err
 	}
-	defer func() { err = errors.Join(err, w.Close()) }()
+	defer func() { err = errors.Join(err, unlockPublisher(w)) }()
 
 	if cores := load.IncompleteIn(ctx, c.Dir); len(cores) > 0 {
 		return PublishReport{}, fmt.Errorf("%s cannot be published while %s", c.Dir, cores[0])
@@ -123,7 +123,6 @@ func tidy(ctx context.Context, w *folder.Writer, c PublishConfig) {
 	if _, err := w.Clean(ctx, readerWait); err != nil {
 		c.Note("the publication is complete, but old files are left: %v", err)
 	}
-	w.KeepReserve()
 }
 
 // checkNoSamples refuses a folder whose publication would hand out the names and genotypes of samples.
@@ -185,6 +184,13 @@ func lockPublisher(c PublishConfig) (*folder.Writer, error) {
 			"origin load writes", c.Dir)
 	}
 	return folder.Lock(c.Dir)
+}
+
+// unlockPublisher first renews the reserve. A publication that has failed on a full disk may have used it, and the
+// operator's next command may be a rollback or a removal.
+func unlockPublisher(w *folder.Writer) error {
+	w.KeepReserve()
+	return w.Close()
 }
 
 // completeManifest adds the SHA-256 of linked files that were loaded without one.

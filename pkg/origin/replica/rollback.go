@@ -38,7 +38,7 @@ func Rollback(ctx context.Context, c RollbackConfig) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, w.Close()) }()
+	defer func() { err = errors.Join(err, unlockPublisher(w)) }()
 
 	before := w.History()
 	target, err := chooseRelease(before, w.Manifest(), c)
@@ -68,6 +68,8 @@ func Rollback(ctx context.Context, c RollbackConfig) (err error) {
 	c.Done(RollbackReport{Serial: m.Serial, Restored: target.Serial, Withdrawn: newlyWithdrawn(before, w.History())})
 
 	tidy(ctx, w, c.PublishConfig)
+	w.KeepReserve() // the compressed copies must not take its room
+
 	if _, err := compressAll(ctx, w, m, c.Progress); err != nil {
 		c.Note("the rollback is complete, but replicas fetch uncompressed files until you run origin publish: %v", err)
 	}
