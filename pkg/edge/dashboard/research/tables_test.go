@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -126,6 +127,27 @@ func TestFirstRow(t *testing.T) {
 			`Promise.all([readIDs(input[0]).ids[0], savedText(readIDs(input[0]))])`, []string{text})
 		if saved := savedRows(t, got[1]); got[0] != want || saved[1][0] != want {
 			t.Errorf("%q: the first ID is %q and the file is %q, want %q in both", text, got[0], saved, want)
+		}
+	}
+}
+
+// Only the IDs above a second table are sent unasked. Rows without a number, or below a gap, are no such table.
+func TestSecondTables(t *testing.T) {
+	tests := map[string]string{
+		"BRAF\nTP53\n\nPatient,Born\nMiller,1984\n":                      "BRAF TP53",
+		"Gene,call\nBRAF,up\nTP53,up\n\nFamily,Place\nMiller,Bonn\n":     "BRAF TP53",
+		"Gene,lfc\nBRAF,1.5\n\nDown\nGene,lfc\nTP53,-2.5\n":              "BRAF Down TP53",
+		"Gene,Chr\nBraf,6\nTrp53,11\n\nXist,X\nActb,5\n":                 "Braf Trp53 Xist Actb",
+		"Gene,lfc\nBRAF,1.5\nKRAS,2.5\n\nTP53,failed\nMYC,0.5\n":         "BRAF KRAS TP53 MYC",
+		"Gene,note\nTrp53,new\nCd4\nActb,control\nIl6,old\n":             "Trp53 Cd4 Actb Il6",
+		"ORF,Gene\nYFL039C,ACT1\nYML085C,TUB1\n\ntA(UGC)A,tA(UGC)A\n":    "YFL039C YML085C tA(UGC)A",
+		"Gene,type\nBRAF,protein\nXIST,RNA\n\nTP53,protein\nMYC,other\n": "BRAF XIST TP53 MYC",
+	}
+
+	texts := slices.Sorted(maps.Keys(tests))
+	for i, got := range runTablesScript[[]string](t, `input.map((text) => readIDs(text).ids.join(' '))`, texts) {
+		if want := tests[texts[i]]; got != want {
+			t.Errorf("%q: the page sends %q, want %q", texts[i], got, want)
 		}
 	}
 }

@@ -133,16 +133,17 @@ function listReader(reading) {
 
   return (row) => {
     const line = cellOf(row, 0);
-    const parts = line.split(/ *[\t,;] */, 20).filter(Boolean);
+    const parts = /[\t,;]/.test(line) ? line.split(/ *[\t,;] */, 20).filter(Boolean) : [];
 
     // Below a single column and a gap, several words are the titles of a table.
-    const areTitles = parts.length > 1 && parts.every((part) => isWord(part) && !isCode(part));
-    if (areTitles && isOneColumn && last > 0 && row.number > last + 1) reading.laterRow = row.number;
+    const followsColumn = isOneColumn && last > 0 && row.number > last + 1;
+    const areTitles = followsColumn && parts.length > 1 && parts.every((part) => isWord(part) && !isCode(part));
+    if (areTitles) reading.laterRow = row.number;
     isOneColumn &&= parts.length < 2;
     last = row.number;
 
-    const items = quotedList.test(line) ? [...line.matchAll(/"([^"]*)"/g)].map(([, item]) => trim(item)) : [line];
-    return items.filter(Boolean).map((item) => ({number: row.number, id: idOf(item)}));
+    const cell = (item) => ({number: row.number, id: idOf(item)});
+    return quotedList.test(line) ? line.match(/"[^"]*"/g).map((item) => cell(trim(item.slice(1, -1)))) : [cell(line)];
   };
 }
 

@@ -36,12 +36,13 @@ export function titleFinder({layout, header, rows, width}) {
 
     if (isTitle(cell)) return hasNumbers || hasCapitals ? 2 : 1;
 
+    // The row has a name like the others. X and MT may stand among the numbers of chromosomes.
+    const isName = isCode(cell) || !/\p{Ll}{2}/u.test(cell);
+    if (isName) return hasCapitals && !hasNumbers ? -1 : 0;
+
     // A note in place of a number is mostly in lower case.
     if (hasNumbers) return /^\p{Lu}/u.test(cell) ? 2 : 1;
-
-    // The row has a symbol like the others, or a word in its place.
-    if (hasCapitals) return isCode(cell) ? -1 : 1;
-    return 0;
+    return hasCapitals ? 1 : 0;
   }
 
   let lastFull = rows[0]?.number - 1;
