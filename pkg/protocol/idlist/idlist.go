@@ -9,9 +9,9 @@
 // Where two readings are likely, the text is refused. The numbers of rows are also IDs of NCBI Gene, so a wrong guess
 // would give other genes.
 //
-// The dashboard's scripts tables-*.js have the same rules under the same names, so that a table's other columns can
-// stay in the browser. Both pass testdata/cases.json, and both take their titles from package idtitles.
-// Only the page holds back a cell that may be the text of a comment.
+// The dashboard's page Tables finds the column itself, so that a table's other columns can stay in the browser. It
+// takes the same IDs from each text of testdata/cases.json, or asks its visitor. Both take their titles from
+// package idtitles.
 package idlist
 
 import (

@@ -168,7 +168,7 @@ func TestCellsWithSeveralIDs(t *testing.T) {
 		{"Gene names", "lfc", "ensembl_input", "ensembl_match", "ensembl_gene_id"},
 		{"ACT1;NOPE1", "1.5", "ACT1", "partly_found", "YFL039C"},
 		{"ARG5,6;ACT1", "2.5", "ARG5,6|ACT1", "several", "YER069W|YFL039C"},
-		{"", "0.5", "", "", ""},
+		{"", "0.5", "", "not_found", ""},
 		{"CDC28;YBR160W", "0.3", "CDC28", "symbol", "YBR160W"},
 		{"NO1;NO2", "0.1", "", "not_found", ""},
 	}

@@ -84,7 +84,7 @@ func convertOwnTable(tab *page) {
 		"SECRET001\tBRAF"+wide+"\t+1+1\nSECRET002\tBRAF, BRCA2"+wide+"\t-1.5\nSECRET003\t\n"))
 	p.shows("#answer", "Is this the column of the IDs?")
 	p.focusOn("#input_column")
-	p.keys(kb.ArrowDown + kb.ArrowDown + kb.ArrowUp + kb.Tab + kb.Enter) // past a private column
+	p.keys(kb.ArrowUp + kb.ArrowDown + kb.Tab + kb.Enter) // past a private column
 	p.shows("#answer", "Found 2 of 2")
 
 	save := func() []string { return p.downloadTable("#download-list", "homo_sapiens.genes.tsv") }

@@ -1,5 +1,5 @@
 // Joins the rows of /table to the visitor's own table. This module does not use the DOM.
-import {eachRow} from '../files/rows.js';
+import {cellOf, eachRow} from '../files/rows.js';
 import {addedTitles, fileOf, ownFileOf, titleRowsOf} from '../files/saved-table.js';
 import {isRemark} from '../files/table.js';
 import {linesOf} from './response.js';
@@ -65,7 +65,8 @@ export function plainWorkbook(response, options) {
  * @param {AsyncIterable<Result> | Result[]} answer.rows
  * @param {object} options those of saved-table.js
  */
-export async function appendedFile({sample, table, ids: sent, numbers, width}, {ids, columns, rows}, options) {
+export async function appendedFile(reading, {ids, columns, rows}, options) {
+  const {sample, table, column, ids: sent, numbers, width} = reading;
   const names = ['input', 'match', ...columns];
 
   // A repeated cell has the same rows again.
@@ -87,7 +88,9 @@ export async function appendedFile({sample, table, ids: sent, numbers, width}, {
       const {number, cells} = row;
       if (number <= table.layout.titleRow || isRemark(row, table.layout)) continue;
 
-      const result = number === numbers[next] ? resultOfCell(byCell.get(sent[next++]) ?? [], names) : {};
+      // An empty cell is not found, but a withheld one has no result.
+      const answer = number === numbers[next] ? (byCell.get(sent[next++]) ?? []) : null;
+      const result = answer || !cellOf(row, column - 1) ? resultOfCell(answer ?? [], names) : {};
       yield {number, own: cells, added: names.map((name) => cellText(result[name]))};
     }
   }
