@@ -34,6 +34,7 @@ func TestCellsMustFitTheirRoles(t *testing.T) {
 		{interval + "7\t2\t9\tdeletion\t.\n7\t2\t2\tC->T\treverse", "7 1 1 A/C +|7 2 9 deletion +|7 2 2 C->T -"},
 		{interval + "7\t2\t9\tdelirium\t+\n7\t2\tMiller\tA/C\t+", "7 1 1 A/C +|!|!"},
 		{"Gene,HGVSc\nAPP exon 17,c.4G>A\nas in the mother of Ann,c.4G>A", "APP exon 17 c.4G>A|!"},
+		{"Variant,Note\nrs1,x\n7-100-A-C Miller", "rs1|!"},
 		{"Variant,Note\n7:g.1A>C,x\n7:g.1,000A>C", "7:g.1A>C|!"},
 	})
 }
@@ -63,6 +64,9 @@ func TestTitlesAndMarkedRows(t *testing.T) {
 		{"n,chr,pos,ref,alt,note\n#1,7,1,A,C,x\n#2,7,2,A,C\n# by Ann, in May", "7 1 A C|7 2 A C"},
 		{"Project,Lung\nDate,2021-03-04\nOperator,Ann\n\nchr,pos,alt,ref\n7,1,C,A", "7 1 A C"},
 		{"chr pos alt ref\n7\t1\tC\tA\n7\t2\tC\tA", "7 1 A C|7 2 A C"},
+		{"Table 2. Variants, by gene\nFamily Variant VAF\nP2 7:g.1A>C 0.4\nP3 7:g.2A>C 0.3", "7:g.1A>C|7:g.2A>C"},
+		{"Table 2. Variants, by gene\n\"beta\" \"rsid\"\n\"1\" 0.1 \"rs1\"\n\"2\" 0.2 \"rs2\"", "rs1|rs2"},
+		{"\"#CHROM\"\t\"POS\"\t\"REF\"\t\"ALT\"\n\"1\"\t7\t100\t\"A\"\t\"C\"", "7 100 A C"},
 		{"Probe;Variante\nA;rs1\nB;rs2", "rs1|rs2"},
 		{"Table S1\n7\t1\tA\tC\tEve\n7\t2\tA\tC\tBob", "7 1 A C|7 2 A C"},
 	})

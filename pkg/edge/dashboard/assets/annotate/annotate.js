@@ -6,7 +6,6 @@ import {StrayQuotes} from '../files/rows.js';
 import {acceptDrops, focusMenu, show, showForm, showMenu, showProgress} from './frame.js';
 import {readInput} from './input.js';
 import {adviseWithoutLift, AssemblyMenu, titleNote} from './lift.js';
-import {previewOf} from './preview.js';
 import {Run} from './run.js';
 import {findService} from './service.js';
 import {describeSource, genomeOf, ResultsView} from './view.js';
@@ -18,6 +17,9 @@ const fileField = $('file');
 const textField = $('variants');
 const heading = $('heading');
 const menu = new AssemblyMenu();
+
+// The form need not wait for this, which loads while the visitor chooses a file.
+const previewer = import('./preview.js');
 
 let species;
 let job;
@@ -245,6 +247,7 @@ class Job {
     signal.throwIfAborted();
     offerHiddenRows(this.text, (readsHidden) => begin({file, sheet, stated: this.stated, awaitsSheet, readsHidden}));
 
+    const {previewOf} = await previewer;
     this.preview ??= await previewOf(this.text, signal);
   }
 

@@ -1,7 +1,7 @@
 // Takes the chosen cells out of a table's row. Only outgoing.js decides what is sent of them.
 import {cellOf, clean, widthOf} from '../files/rows.js';
 import {dateCause, looksLikeDate} from '../files/spreadsheet.js';
-import {knownID} from './line.js';
+import {fromLine, knownID} from './line.js';
 import {allele, mostExactName, outgoing, rankOf, ranks, wholeVariant, withheld} from './outgoing.js';
 import {alleleColumnsOf} from './titles.js';
 
@@ -87,8 +87,12 @@ export class Choice {
    */
   variantOf(row) {
     const chosen = this.cellsOf(row);
-    const variant = this.#mayBeShifted(row, chosen) ? withheld(chosen, shiftFault) : outgoing(chosen);
+    let variant = this.#mayBeShifted(row, chosen) ? withheld(chosen, shiftFault) : outgoing(chosen);
     if (!variant) return null;
+
+    // A row with another separator has all its cells in the first: 7-100-A-C Miller
+    const isUndivided = row.cells.length === 1 && this.width > 1 && !variant.isWithheld;
+    if (isUndivided && fromLine(variant.sent)?.isWithheld) variant = withheld(chosen, shiftFault);
 
     variant.line = row.number;
     if (this.filterColumn >= 0) variant.filter = cellOf(row, this.filterColumn);

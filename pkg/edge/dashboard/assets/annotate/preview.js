@@ -1,13 +1,14 @@
 // Tells a table from VCF and from a list, by the first lines of a file.
 import {firstLines} from '../files/file.js';
 import {hasDividedTitles, isDivided, proposeLayout} from '../files/layout.js';
-import {cutLine, rowsIn, separators, trim, widthOf} from '../files/rows.js';
+import {cellOf, cutLine, rowsIn, separators, trim, widthOf} from '../files/rows.js';
 import {quoted} from '../files/spreadsheet.js';
-import {firstRows, isMarked, tableOf} from '../files/table.js';
+import {firstRows, isMarked, tableOf, titleCells} from '../files/table.js';
 import {areMost} from '../files/values.js';
 import {Choice} from './choice.js';
 import {ListInput} from './input.js';
 import {isTableRow, locusAfterName, recordCells, rolesByValues} from './line.js';
+import {wholeVariant} from './outgoing.js';
 import {proposeRoles} from './roles.js';
 import {countParts, nameSite, roleOf, variantWords} from './titles.js';
 
@@ -39,14 +40,44 @@ function hasVCFHeader({header: {columns, titles, comments}}) {
   return vcfTitles.test(titles) && !/^[^\t]*[,;]/.test(titles);
 }
 
+/** @param {Sample} sample */
+const separatorsOf = ({sheet}) => (sheet?.width > 1 ? '\t' : separators);
+
 /** @param {Row} row */
 const hasVariant = (row) => !isMarked(row) && rolesByValues(row.cells.map(trim)).length > 0;
 
-/** @param {Table} table */
-function holdsVariants(table) {
+/**
+ * trialOf reads the first rows with the proposed roles. It counts those that have a variant, and the others.
+ * @param {Table} table
+ */
+function trialOf(table) {
   const choice = new Choice(table, proposeRoles(table));
-  return !choice.lacking() && table.rows.some((row) => choice.variantOf(row)?.isWithheld !== true);
+  const read = choice.lacking() ? [] : table.rows.filter((row) => !choice.variantOf(row)?.isWithheld);
+
+  const usesTitle = choice.roles.some((role, column) => role && variantWords.isTitle(table.titles[column]));
+  return {table, usesTitle, read: read.length, unread: table.rows.length - read.length};
 }
+
+/** @param {Table} table */
+const holdsVariants = (table) => trialOf(table).read > 0;
+
+/**
+ * otherLayouts yields each reading in which one of the first rows has some usual title.
+ * @type {(sample: Sample) => Generator<Partial<Layout>>}
+ */
+const otherLayouts = function* (sample) {
+  for (const separator of separatorsOf(sample)) {
+    const rows = firstRows(sample, {separator}).filter((row) => !row.cells[0].startsWith('##'));
+
+    for (const [i, row] of rows.slice(0, -1).slice(0, mostRowsAbove).entries()) {
+      if (hasVariant(row)) break;
+      if (!isDivided(row) || !titleCells(row, separator).some(variantWords.isTitle)) continue;
+
+      yield {separator, titleRow: row.number, hasRowNames: false};
+      if (rows[i + 1].cells.length > widthOf(row)) yield {separator, titleRow: row.number, hasRowNames: true};
+    }
+  }
+};
 
 /**
  * isTable reports whether the visitor must choose columns. lines are those that a list would take for variants.
@@ -58,13 +89,18 @@ function isTable(table, lines) {
 
   // A variant above the supposed titles would be lost.
   if (rows.length === 0 || above.some(hasVariant)) return false;
-  if (layout.hasRowNames) return areMost(rows, isDivided);
+
+  // The separator may occur only in a caption. But rows may lack their notes: Variant,Note / rs699
+  const dividesRows = 2 * rows.filter(isDivided).length >= rows.length;
+  if (!dividesRows && (layout.hasRowNames || !variantWords.isTitle(titles[0]))) return false;
+  if (layout.hasRowNames) return true;
 
   // A comment has the width of the rows by chance: # format: chr pos ref alt
   const isComment = header && isMarked(header) && (hasSpaces ? !holdsVariants(table) : !titles.some(roleOf));
 
   // Spaces also divide the one title of a list, and its variants: Variant ID / APP V717I
-  const mayBeOneTitle = hasSpaces && !header?.isQuoted && countParts(titles) < 2;
+  const headsNames = (title, column) => column > 0 && roleOf(title) && wholeVariant.test(cellOf(rows[0], column));
+  const mayBeOneTitle = hasSpaces && !header?.isQuoted && countParts(titles) < 2 && !titles.some(headsNames);
   if (hasDividedTitles(table) && !isComment && !mayBeOneTitle) return true;
 
   const isProse = hasSpaces && !/\d/.test(lines[0]);
@@ -76,8 +112,8 @@ function isTable(table, lines) {
  * @type {(sample: Sample) => Partial<Layout>}
  */
 function siteTitlesIn(sample) {
-  for (const separator of sample.sheet?.width > 1 ? '\t' : separators) {
-    const rows = firstRows(sample, {separator}).filter((row) => !isMarked(row));
+  for (const separator of separatorsOf(sample)) {
+    const rows = firstRows(sample, {separator}).filter((row) => !isMarked(row) || row.startsQuoted); // R's "#CHROM"
     const top = rows.slice(0, -1).slice(0, mostRowsAbove + 1);
     const header = top.find((row) => hasVariant(row) || nameSite(row.cells.map(trim)));
     if (!header || hasVariant(header)) continue;
@@ -104,19 +140,23 @@ function proposeTable(sample, list, chosen = {}) {
 
   const known = siteTitlesIn(sample);
   let table = tableBy((chosen.separator ?? known.separator) === known.separator ? known : {});
-  const {separator, titleRow, hasRowNames, width} = table.layout;
+  const isList = !table.layout.separator && chosen.separator === undefined;
+
+  // The variants show which row has their titles, and under which of these they stand.
+  let best = isList ? {table, read: 0, unread: Infinity} : trialOf(table);
+  for (const parts of best.unread > 0 ? otherLayouts(sample) : []) {
+    const trial = trialOf(tableBy(parts));
+    const readsMore = trial.read > best.read || (trial.read === best.read && trial.unread < best.unread);
+    if (readsMore && trial.read > 0 && trial.usesTitle && isTable(trial.table, lines)) best = trial;
+  }
+  table = best.table;
+
+  const {separator} = table.layout;
   if (!separator || table.rows.length === 0) return table;
 
   // One cell above wide rows is a caption, and no title of R's vector.
-  const isCaption = table.header && !hasDividedTitles(table) && (width > 2 || table.width > 2);
-  if (isCaption && !holdsVariants(table)) table = tableBy({separator, titleRow: 0});
-
-  // The variants show under which titles they stand.
-  if (table.header && !holdsVariants(table)) {
-    const moved = tableBy({separator, titleRow, hasRowNames: !hasRowNames});
-    const isLonger = (row) => widthOf(row) > widthOf(table.header);
-    if ((hasRowNames || table.rows.some(isLonger)) && holdsVariants(moved)) return moved;
-  }
+  const isCaption = table.header && !hasDividedTitles(table) && table.width > 2;
+  if (isCaption && best.read === 0) table = tableBy({separator, titleRow: 0});
   if (table.header || 'titleRow' in chosen) return table;
 
   // Words above the first variant are titles in any language, or else captions.
