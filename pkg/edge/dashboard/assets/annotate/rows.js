@@ -128,9 +128,9 @@ export class RowReader {
    */
   #asComment(row, variant, isSure) {
     const {choice, layout} = this;
-    const kind = isRemark(row, layout) || widthOf(row) === 1 ? 'remark' : 'comment';
+    const kind = isRemark(row, layout) ? 'remark' : 'comment';
     const label = cellOf(row, 0);
-    if (label.startsWith('##') || !['', 'id'].includes(choice.roles[0])) return kind;
+    if (widthOf(row) === 1 || label.startsWith('##') || !['', 'id'].includes(choice.roles[0])) return kind;
 
     // Spaces divide a sentence into cells: # rs699 failed
     if (kind === 'remark' && layout.separator === ' ' && !/^#\S*\d/.test(label)) return kind;
