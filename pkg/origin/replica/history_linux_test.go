@@ -296,7 +296,8 @@ func (tr *trial) newLoad() command {
 func (tr *trial) draw() command {
 	s := tr.seen
 	some := pick(tr.random, s.history.Releases()...)
-	wanted := pick(tr.random, loads, loads, loads, publishes, publishes, rollsBack, rollsBack, removesSpecies, removesSerial)
+	wanted := pick(tr.random, loads, loads, loads, publishes, publishes, rollsBack, rollsBack,
+		removesSpecies, removesSerial)
 
 	c := command{Verb: wanted}
 	switch {

@@ -134,8 +134,8 @@ func loadSigningKey(ctx context.Context, c PublishConfig) (minisign.PrivateKey, 
 func newlyWithdrawn(before, after folder.History) []int64 {
 	serials := []int64{}
 	for _, r := range after.Withdrawn {
-		wasWithdrawn := slices.ContainsFunc(before.Withdrawn, func(old *folder.Release) bool { return old.Serial == r.Serial })
-		if !wasWithdrawn {
+		isSame := func(old *folder.Release) bool { return old.Serial == r.Serial }
+		if !slices.ContainsFunc(before.Withdrawn, isSame) {
 			serials = append(serials, r.Serial)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/protocol/manifest"
+	"mirrornet/pkg/test/kit/tabixtest"
 )
 
 // loadMouse loads a database of the mouse that has a name for its content.
@@ -196,6 +198,40 @@ func TestRollbackPrecedesTheCompression(t *testing.T) {
 	if sizeOf(filepath.Join(p.dir, good.CompressedPath())) == 0 {
 		t.Error("the rollback has left no compressed copy")
 	}
+}
+
+func TestRollbackOffersALinkedFileFromItsPlace(t *testing.T) {
+	p := newPublisher(t)
+	path := filepath.Join(t.TempDir(), "known.vcf.gz")
+	tabixtest.Write(t, path, "1\t1\n", 1, 2, 2)
+	vcf := read(t, path)
+
+	linked := &manifest.Linked{Relative: "../a", Absolute: path, Size: int64(len(vcf)), Digest: hexSum(vcf),
+		SHA256: hexSum(vcf)}
+	p.load("homo_sapiens_variation", []byte("linked"), func(d *manifest.Database) { d.VCF, d.Linked = "known", linked })
+	p.publish()
+	p.load("homo_sapiens_variation", []byte("copied"))
+	p.publish()
+
+	// Nothing changes while the file is away.
+	must(t, os.Remove(path))
+	wantError(t, p.rollBack(""), "known.vcf.gz: it is missing")
+	must(t, os.WriteFile(path, vcf, 0o644))
+
+	must(t, Rollback(t.Context(), RollbackConfig{PublishConfig: p.config(), Done: func(RollbackReport) {
+		origin, err := folder.OpenPublication(p.dir)
+		must(t, err)
+		defer origin.Close()
+
+		copied, _ := linked.Copy()
+		f, err := origin.OpenPublished(t.Context(), copied.Path)
+		must(t, err)
+		defer f.Close()
+
+		if got, err := io.ReadAll(f); err != nil || !bytes.Equal(got, vcf) {
+			t.Errorf("%s has %d bytes and the error %v, want the %d of the VCF file", copied.Path, len(got), err, len(vcf))
+		}
+	}}))
 }
 
 func TestReplicasAndLabsKeepNoHistory(t *testing.T) {

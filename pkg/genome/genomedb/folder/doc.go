@@ -21,8 +21,8 @@
 // current or locked manifest names it. Readers write nothing, so a folder may be read-only.
 //
 // A history belongs to one signature. A publication or a rollback first stores the history of its coming signature
-// beside the present one, and replaces the signature last. So a kill leaves one of the two whole. A signature of another
-// program, such as minisign, has no history, and thus ends it.
+// beside the present one, and replaces the signature last. So a kill leaves one of the two whole. A signature of
+// another program, such as minisign, has no history, and thus ends it.
 //
 // A kept release has its own copy of the manifest. The removal of a database writes a new copy, so Clean can tell the
 // readers that still need the database from those that do not.

@@ -126,8 +126,8 @@ func (w *Writer) ReleaseWithoutHistory(m *manifest.Manifest, sign Signer) error 
 	return w.commitSigned(release, sign, w.historyBeforeChange(), History{})
 }
 
-// RollBack commits m and publishes it. m has the databases of target, a release of [Writer.History], and a higher serial
-// than the folder. All other releases stay, and so do the folder's unpublished loads.
+// RollBack commits m and publishes it. m has the databases of target, a release of [Writer.History], and a higher
+// serial than the folder. All other releases stay, and so do the folder's unpublished loads.
 func (w *Writer) RollBack(target *Release, m *manifest.Manifest, sign Signer) error {
 	before := w.historyBeforeChange()
 
@@ -156,7 +156,7 @@ func (w *Writer) RollBack(target *Release, m *manifest.Manifest, sign Signer) er
 	return w.commitSigned(release, sign, before, after)
 }
 
-// commitSigned commits and publishes a release. The replacement of the signature switches from one history to the other.
+// commitSigned commits and publishes a release. Its signature switches the folder from one history to the other.
 func (w *Writer) commitSigned(release *Release, sign Signer, before, after History) error {
 	if err := w.checkNext(release.Manifest); err != nil {
 		return err
