@@ -57,6 +57,9 @@ func TestReportOnAlleles(t *testing.T) {
 			Chromosomes: part{Compared: 5, Misfits: 5, Doubt: "strong", Cause: "from_zero"}}},
 		{name: "a header", text: staleHeader + fitsLine, want: input.Report{
 			Chromosomes: part{Compared: 1, Doubt: "strong", Cause: "header", OtherAssembly: true}}},
+		{name: "a header above an ID", text: staleHeader + "rs1\n"},
+		{name: "a header above the mitochondrion", text: staleHeader + "MT 1 . G A\n",
+			want: input.Report{Mitochondrion: part{Compared: 1}, WithoutKnown: []string{"MT"}}},
 		{name: "a length without alleles", text: otherLength + "7 14 . N <DEL> . . END=20\n", want: input.Report{
 			Chromosomes: part{Doubt: "weak", Cause: "header", OtherAssembly: true}}},
 		{name: "a length that alleles outweigh", text: otherLength + fitsLine,

@@ -83,8 +83,8 @@ export function questionAbout(doubts, vote, {assembly, mayReorder, hasOthers, is
   }
 
   // An upstream server may annotate the misfits too.
-  const claim = doubts.some((doubt) => doubt.other_assembly) ? `They are of ${assembly}` : 'They are right';
-  choices.push([`${claim}: annotate ${isUpstream ? 'them as written' : 'those that fit'}`, {isAccepted: true}]);
+  const annotate = doubts.some((doubt) => doubt.other_assembly) ? `They are of ${assembly}: annotate` : 'Annotate';
+  choices.push([`${annotate} ${isUpstream ? 'them as written' : 'those that fit'}`, {isAccepted: true}]);
 
   const isByHeader = doubts.every(({cause}) => cause === 'header');
   const heading = isByHeader ? 'Which assembly are your positions of?' : 'Why do your alleles differ from the genome?';

@@ -162,7 +162,7 @@ export class Run {
     }
 
     this.#swapped = findings.reduce((sum, {swapped}) => sum + swapped, 0);
-    this.#isSampled = !batch;
+    this.#isSampled = !batch && findings.length > 0;
     this.results.remarks = this.#remarks(doubts, verdict.without_known);
 
     // The results of a doubted list have the doubt, which the visitor has overruled.

@@ -68,17 +68,25 @@ func (checker *AssemblyChecker) Report(ctx context.Context, data *source.Data) (
 }
 
 func (checker *AssemblyChecker) reportOn(part genomePart) PartReport {
+	isInPart, hasOtherLength := false, false
+	for name := range checker.sequences {
+		if partNamed(name) == part {
+			isInPart = true
+			hasOtherLength = hasOtherLength || checker.stated.otherLength(name) != ""
+		}
+	}
+
 	f := checker.verdict[part]
 	report := checker.parts[part].report(f)
-	if f.level != undecided {
-		return report
+
+	// A header of GRCh37 casts no doubt on IDs, nor on a file that has only the mitochondrion.
+	if !isInPart && report.Compared == 0 {
+		return PartReport{}
 	}
 
 	// No allele outweighs a length in the header, so the variants of that sequence get its warning.
-	for name := range checker.sequences {
-		if partNamed(name) == part && checker.stated.otherLength(name) != "" {
-			report.Doubt, report.Cause, report.OtherAssembly = "weak", "header", true
-		}
+	if f.level == undecided && hasOtherLength {
+		report.Doubt, report.Cause, report.OtherAssembly = "weak", "header", true
 	}
 	return report
 }
