@@ -222,6 +222,7 @@ type lineWriter struct {
 func (l *lineWriter) copy(q *queue) error {
 	idle := time.NewTimer(headAfter)
 	defer idle.Stop()
+
 	for {
 		select {
 		case chunk, ok := <-q.out:
@@ -245,6 +246,7 @@ func (l *lineWriter) copy(q *queue) error {
 		case <-q.ctx.Done():
 			return context.Cause(q.ctx)
 		}
+
 		if err := l.flush(); err != nil {
 			return err
 		}

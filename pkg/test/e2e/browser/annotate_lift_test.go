@@ -149,7 +149,7 @@ func testLiftedTable(p annotatePage) {
 	p.keys(kb.Tab + kb.Enter)
 
 	p.annotated("of 12 variants")
-	p.notes("[data-code=error]", "Line 14: Not lifted")
+	p.notes("[data-code=error]", "Row 14: Not lifted")
 	p.shows(`#table [data-name=Variant]:has(a[href$="`+sites[0]+`"])`, "50525995")
 	p.says("#local-command", "--input-assembly GRCh37")
 	p.until("no VCF is offered", `document.querySelector('#save-vcf').hidden`)

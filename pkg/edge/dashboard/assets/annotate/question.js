@@ -36,7 +36,7 @@ export function explain(doubt, assembly) {
 
   const found = `The genome lacks the reference allele of ${misfits} of ${count(compared, `checked ${kind}`)}.`;
   const isLikely = doubt.doubt === 'strong' || !doubt.other_assembly;
-  const risk = mayBeSwapped(doubt) ? ' A swapped indel would get the opposite change.' : '';
+  const risk = cause === 'swapped' ? ' A swapped indel would get the opposite change.' : '';
   return `${found} ${isLikely ? 'Probably' : 'Perhaps'} ${likely.join(', or ') || 'they are miswritten'}.${risk}`;
 }
 
@@ -84,7 +84,7 @@ export function questionAbout(doubts, vote, {assembly, mayReorder, hasOthers, is
 
   // An upstream server may annotate the misfits too.
   const annotate = doubts.some((doubt) => doubt.other_assembly) ? `They are of ${assembly}: annotate` : 'Annotate';
-  choices.push([`${annotate} ${isUpstream ? 'them as written' : 'those that fit'}`, {isAccepted: true}]);
+  choices.push([`${annotate} ${isUpstream ? 'them' : 'those that fit'} as written`, {isAccepted: true}]);
 
   const isByHeader = doubts.every(({cause}) => cause === 'header');
   const heading = isByHeader ? 'Which assembly are your positions of?' : 'Why do your alleles differ from the genome?';

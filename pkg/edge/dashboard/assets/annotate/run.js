@@ -203,10 +203,10 @@ export class Run {
     this.doubt = text;
     showForm(false);
     ask(
-      text + example,
+      text,
       choices.map(([label, answer]) => [label, () => this.#answer({...this.answers, ...answer})]),
     );
-    $('job-message').append(' ', ...advice);
+    $('job-message').append(' ', ...advice, example);
     $('to-assembly').hidden = !mayLift;
   }
 

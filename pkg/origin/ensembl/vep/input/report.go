@@ -68,7 +68,7 @@ func (checker *AssemblyChecker) Report(ctx context.Context, data *source.Data) (
 }
 
 func (checker *AssemblyChecker) reportOn(part genomePart) PartReport {
-	isInPart, hasOtherLength := false, false
+	var isInPart, hasOtherLength bool
 	for name := range checker.sequences {
 		if partNamed(name) == part {
 			isInPart = true
@@ -86,7 +86,8 @@ func (checker *AssemblyChecker) reportOn(part genomePart) PartReport {
 
 	// No allele outweighs a length in the header, so the variants of that sequence get its warning.
 	if f.level == undecided && hasOtherLength {
-		report.Doubt, report.Cause, report.OtherAssembly = "weak", "header", true
+		report.Doubt, report.Cause = "weak", "header"
+		report.OtherAssembly = true
 	}
 	return report
 }
