@@ -35,7 +35,7 @@ func (f folder) checkRollout(text string) {
 
 	const (
 		pullToAsia = "origin pull http://127.0.0.1:8000/data/ --db copy/ --public-key publish.pub"
-		difference = "release 1 in asia; release 2 in europe"
+		difference = "regions serve different data"
 	)
 
 	f.loadFirstRelease()
