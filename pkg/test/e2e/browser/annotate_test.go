@@ -334,7 +334,7 @@ func testAnnotateList(t *testing.T, c *chromium) {
 	p.drop("markers.csv", "Marker,SECRET\nrs699,AG\nTotal,SECRET\n")
 	p.click("#annotate-rows")
 	p.notes("#remarks", "Read from the column Marker.")
-	p.shows("[data-code=error]", "Line 3: This line is no variant")
+	p.shows("[data-code=error]", "Row 3: Not sent")
 	if strings.Contains(p.bodies(), "SECRET") {
 		t.Error("the name of a sample was sent")
 	}

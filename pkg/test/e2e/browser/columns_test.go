@@ -203,7 +203,7 @@ func (e exampleTable) marked(chosen map[int]string) []byte {
 
 // setRoles sets each menu, and reports whether the proposal was another.
 func (p annotatePage) setRoles(chosen map[int]string) (differs bool) {
-	const roles = `[...document.querySelectorAll('#chooser select')].map((menu) => menu.value)`
+	const roles = `[...document.querySelectorAll('#chooser .first-rows select')].map((menu) => menu.value)`
 
 	for column, proposed := range eval[[]string](p.page, roles) {
 		differs = differs || proposed != chosen[column]
