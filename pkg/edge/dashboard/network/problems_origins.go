@@ -138,7 +138,12 @@ func (p *problems) checkData(r *status.Report) {
 	}
 	differs := func(o status.Origin) bool { return o.Role.Differs() && !o.BarredSample }
 
+	// Another assembly has its own entry. No wait mends it, and a promotion would make clients' positions wrong.
+	differsInSameAssembly := func(o status.Origin) bool { return differs(o) && !o.OtherAssembly }
+
 	var differing, stranded []string
+	strandedAdvice := "Bring it back, or run edge promote to serve the standby's data."
+
 	for _, n := range r.Nodes {
 		origins := originsAt(r, n)
 		takesClients := n.Self || nodeState(n) == "serving"
@@ -146,17 +151,22 @@ func (p *problems) checkData(r *status.Report) {
 			continue
 		}
 
-		if slices.ContainsFunc(origins, hasData) {
-			differing = append(differing, n.Name)
-		} else {
+		isStranded := !slices.ContainsFunc(origins, hasData)
+		mayPromote := slices.ContainsFunc(origins, differsInSameAssembly)
+
+		switch {
+		case isStranded && mayPromote:
 			stranded = append(stranded, n.Name)
+		case isStranded:
+			stranded, strandedAdvice = append(stranded, n.Name), "Bring it back."
+		case mayPromote:
+			differing = append(differing, n.Name)
 		}
 	}
 
 	if len(stranded) > 0 {
 		const text = "The leading origin of %s is away, and the standby has other data. Some cache misses fail."
-		p.add(ofOrigins, 4, text, listed(stranded)).
-			advise("Bring it back, or run edge promote to serve the standby's data.").heading = "Partly working"
+		p.add(ofOrigins, 4, text, listed(stranded)).advise(strandedAdvice).heading = "Partly working"
 	}
 	if len(differing) > 0 {
 		p.add(ofOrigins, 2, "The origins of %s have different data.", listed(differing)).

@@ -1,6 +1,7 @@
 package network
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -60,6 +61,11 @@ func TestProblemsOfOperators(t *testing.T) {
 			r.Origins[0].Without = []string{"vep"}
 			return nil
 		}, []string{"Origin 1 of europe-1 fails requests below /vep."}},
+		{"another assembly is not taken for data that spreads", func(r *status.Report) []string {
+			r.Origins = []status.Origin{{Order: 1, State: "serving", Role: status.Leading},
+				{Order: 2, State: "serving", Role: status.OtherData, OtherAssembly: true}}
+			return nil
+		}, []string{"Origin 2 of europe-1 has another assembly"}},
 		{"regions serve different releases", func(r *status.Report) []string {
 			r.Nodes[0].Figures.Release, r.Nodes[1].Figures.Release = "114", "115"
 			return nil
@@ -77,6 +83,19 @@ func TestProblemsOfOperators(t *testing.T) {
 			if !strings.HasPrefix(got[i].Text, want) {
 				t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 			}
+		}
+	}
+}
+
+func TestNoAdviceToPromoteAnotherAssembly(t *testing.T) {
+	for _, otherAssembly := range []bool{false, true} {
+		r := healthy()
+		r.Origins = []status.Origin{{Order: 1, State: "unreachable", Role: status.Leading},
+			{Order: 2, State: "serving", Role: status.OtherData, OtherAssembly: otherAssembly}}
+
+		list := fmt.Sprint(Problems(*r, nil))
+		if !strings.Contains(list, "Some cache misses fail") || strings.Contains(list, "edge promote") == otherAssembly {
+			t.Errorf("with another assembly %t: %s", otherAssembly, list)
 		}
 	}
 }
