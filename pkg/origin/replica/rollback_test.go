@@ -83,6 +83,16 @@ func TestStoriesOfAHistory(t *testing.T) {
 		signature := signer(key, 0)(read(p.t, p.dir, manifest.Name))
 		must(p.t, os.WriteFile(filepath.Join(p.dir, manifest.SignatureName), signature, 0o644))
 	}
+	copyLoads := func(p *publisher) { // as rsync does, from the machine that loads
+		loader := &publisher{t: p.t, dir: p.mirror()}
+		files := []string{loader.loadMouse("a").Path}
+
+		m, err := manifest.Decode(read(p.t, loader.dir, manifest.Name))
+		must(p.t, err)
+		for _, name := range append(files, m.Index.Path, manifest.Name) {
+			must(p.t, os.Rename(filepath.Join(loader.dir, name), filepath.Join(p.dir, name)))
+		}
+	}
 
 	for _, c := range []struct {
 		name      string
@@ -91,6 +101,7 @@ func TestStoriesOfAHistory(t *testing.T) {
 		mouseKept int // files on the disk
 	}{
 		{"a load waits", []step{load("a"), load("b")}, "f, waits", 2},
+		{"a copied load waits", []step{copyLoads}, "f, waits", 2},
 		{"one publication stays", []step{load("a"), publish, load("b"), publish}, "b, previous a", 2},
 		{"a repetition displaces nothing", []step{load("a"), publish, publish}, "a, previous f", 2},
 		{"a load of the same data does not wait", []step{load("a"), publish, load("a")}, "a, previous f", 2},

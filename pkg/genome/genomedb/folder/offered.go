@@ -71,8 +71,22 @@ func (r root) openStamped(stamp Stamp) (*Snapshot, error) {
 	h := History{Published: &Release{Manifest: m}, isTrimmed: state.Trimmed}
 	if h.awaitsPublication(current.Manifest) {
 		s.unpublishedSince = state.Changed
+
+		// No Writer has noted the change, because a tool such as rsync has brought the manifest.
+		if state.Changed.IsZero() {
+			s.unpublishedSince = current.modTime()
+		}
 	}
 	return s, nil
+}
+
+// modTime returns the time at which the manifest was written, or the present if that is unknown.
+func (s *Snapshot) modTime() time.Time {
+	info, err := s.lock.Stat()
+	if err != nil {
+		return time.Now()
+	}
+	return info.ModTime()
 }
 
 // UnpublishedSince returns the time of the first load or removal that awaited a publication when [OpenPublication]
