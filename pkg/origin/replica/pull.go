@@ -240,11 +240,25 @@ func (c *change) checkOwnData() error {
 		stays[d.File] = !c.lacks[d.Name]
 	}
 
-	for _, d := range c.writer.Manifest().Databases {
+	isLost := func(d manifest.Database) bool {
 		_, err := c.writer.Stat(d.File)
-		if !stays[d.File] && !errors.Is(err, folder.ErrIncomplete) {
-			return fmt.Errorf("%s is no replica, and the pull would delete its database %s; choose another folder, "+
-				"or run origin pull again with --replace", c.Dir, d.Name)
+		return !stays[d.File] && !errors.Is(err, folder.ErrIncomplete)
+	}
+	refuse := func(what string) error {
+		return fmt.Errorf("%s is no replica, and the pull would delete %s; choose another folder, "+
+			"or run origin pull again with --replace", c.Dir, what)
+	}
+
+	for _, d := range c.writer.Manifest().Databases {
+		if isLost(d) {
+			return refuse("its database " + d.Name)
+		}
+	}
+
+	// A rollback has only set these aside, and they may never have left the folder.
+	for _, r := range c.writer.History().Withdrawn {
+		if i := slices.IndexFunc(r.Databases, isLost); i >= 0 {
+			return refuse(fmt.Sprintf("the database %s of its withdrawn release %d", r.Databases[i].Name, r.Serial))
 		}
 	}
 	return nil

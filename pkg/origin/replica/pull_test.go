@@ -289,6 +289,20 @@ func TestLoadedDataIsNotReplacedUnasked(t *testing.T) {
 	}
 }
 
+func TestWithdrawnDataIsNotReplacedUnasked(t *testing.T) {
+	p, own := newPublisher(t), newPublisher(t)
+	own.loadMouse("a")
+	must(t, own.rollBack("f"))
+
+	c := p.newReplica()
+	c.Dir = own.dir
+	wantRefused(t, c, "would delete the database mus_musculus_core of its withdrawn release")
+
+	c.Replace = true
+	pull(t, c)
+	wantReplicaOf(t, c.Dir, p.dir)
+}
+
 func TestPublisherKeepsWhatAPullDoesNotSelect(t *testing.T) {
 	p := newPublisher(t)
 
