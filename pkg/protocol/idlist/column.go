@@ -15,6 +15,7 @@ import (
 var (
 	// systematicName also matches AT1G01010 and YAL001C.
 	systematicName = regexp.MustCompile(`^\S*\d{3}\S*$`)
+	ensemblID      = regexp.MustCompile(`^ENS[A-Z]+\d{11}`)
 	// otherSubject matches the titles of names that look systematic, but name no genes, as S001 and rs113488022 do.
 	otherSubject = regexp.MustCompile(`(?i)sample|patient|subject|individual|donor|case|barcode|cell|strain|clone|` +
 		`drug|compound|disease|phenotype|pathway|variant|mutation|snp|rsid|chr|position|peak`)
@@ -68,7 +69,10 @@ func (t *table) guess() (int, error) {
 func (t *table) guessBesideTitled(first int, titled []int) (int, error) {
 	values := valuesOf(t.body, first)
 	isSystematic := count(values, systematicName.MatchString) == len(values)
-	hasStableIDs := isSystematic && !otherSubject.MatchString(t.title(first))
+
+	// Ensembl's own IDs are certain even under a title such as "Drug target".
+	namesOthers := otherSubject.MatchString(t.title(first)) && !slices.ContainsFunc(values, ensemblID.MatchString)
+	hasStableIDs := isSystematic && !namesOthers
 
 	// R makes the names of rows unique, so a second CCL2 becomes CCL21. A column that repeats them is the original.
 	isRowNames := t.title(first) == ""

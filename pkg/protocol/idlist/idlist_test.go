@@ -106,6 +106,7 @@ func TestBodies(t *testing.T) {
 		{"", "Drug,Entrez ID\nvemurafenib,673\nolaparib,142\n", "Entrez ID|673|142"},
 		{"", "target,symbol\nYAL001C,TFC3\nYAL002W,NA\n", "YAL001C|YAL002W"},
 		{"", "target,Gene\nENST00000288602,BRAF\n", "ENST00000288602"},
+		{"", "Drug target,Symbol\nENSG00000157764,BRAF1\nENSG00000141510,NA\n", "ENSG00000157764|ENSG00000141510"},
 		{"Hit", "sample,hit\ns1,BRAF\n", "BRAF"},
 		{"gene", "lfc\tgene\n1\t1.5\tBRAF\n", "gene|BRAF"},
 		{"hit", "hit\nCYCB1;2\nCDKA;1\n", "CYCB1;2|CDKA;1"},
