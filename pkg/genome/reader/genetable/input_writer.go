@@ -33,7 +33,11 @@ type inputWriter struct {
 	hasLarge bool   // a waiting part may be more than one short row
 	hasRows  bool   // for the input that is being written
 	encoded  []byte // the buffer of a single row
+	rowBytes int    // the mean length of the rows that were last written in the order of keys
 }
+
+// mostBytesWaiting limits the encoded rows of a batch, whose length depends on the columns and the format.
+const mostBytesWaiting = 16 << 20
 
 // inputPart is one selection of an input. An input without selections has one part with the zero selection.
 type inputPart struct {
@@ -70,7 +74,7 @@ func (w *inputWriter) addPart(ctx context.Context, part inputPart) error {
 	w.waiting = append(w.waiting, part)
 	w.hasLarge = w.hasLarge || isLarge
 
-	room := w.list.batchAfter(w.done)
+	room := min(w.list.batchAfter(w.done), mostBytesWaiting/max(w.rowBytes, 1))
 	if w.hasLarge {
 		room = w.size()
 	}
@@ -145,8 +149,10 @@ func (w *inputWriter) writeInKeyOrder(ctx context.Context) error {
 		}
 	}
 
+	count, size := 0, 0
 	for i, part := range w.waiting {
 		if len(rows[i]) > 0 {
+			count, size = count+1, size+len(rows[i])
 			w.hasRows = true
 			if err := w.out.Write(rows[i]); err != nil {
 				return err
@@ -155,6 +161,10 @@ func (w *inputWriter) writeInKeyOrder(ctx context.Context) error {
 		if err := w.endPart(part); err != nil {
 			return err
 		}
+	}
+
+	if count > 0 {
+		w.rowBytes = size / count
 	}
 	return nil
 }

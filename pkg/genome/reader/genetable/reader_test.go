@@ -87,7 +87,36 @@ func TestHandwrittenGenome(t *testing.T) {
 		t.Run("names", func(t *testing.T) { testNames(t, r) })
 		t.Run("intervals", func(t *testing.T) { testIntervals(t, r) })
 		t.Run("several choices", func(t *testing.T) { testSeveralChoices(t, r) })
+		t.Run("memory of a list", func(t *testing.T) { testMemoryOfList(t, r) })
 	})
+}
+
+// The rows of a list wait to be written in its order. Wide ones must wait in smaller numbers.
+func testMemoryOfList(t *testing.T, r genetable.Reader) {
+	const rows, rowBytes = 12_000, 4096
+
+	encoded, written, mostWaiting := 0, 0, 0
+	out := genetable.Output{
+		Encode: func(b []byte, _ *genetable.Row) ([]byte, error) {
+			encoded++
+			mostWaiting = max(mostWaiting, encoded-written)
+			return append(b, make([]byte, rowBytes)...), nil
+		},
+		Write: func([]byte) error {
+			written++
+			return nil
+		},
+	}
+
+	export := genetable.Export{DB: r.DB, Assembly: r.Assembly, Level: genetable.Genes}
+	list := genetable.List{Inputs: slices.Repeat([]string{read(t, r, nil)[0].ID}, rows)}
+	if err := export.ForInputs(t.Context(), list, out); err != nil {
+		t.Fatal(err)
+	}
+
+	if written != rows || mostWaiting < 2 || mostWaiting*rowBytes > 16<<20 {
+		t.Errorf("%d of %d rows were written, and up to %d waited", written, rows, mostWaiting)
+	}
 }
 
 func testSummary(t *testing.T, r genetable.Reader) {
