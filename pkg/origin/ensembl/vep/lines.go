@@ -389,7 +389,9 @@ func (s *stream) readHeader(ctx context.Context, comments []string, first ensemb
 	// The user's own columns have FILTER already, and the site too, unless a lift or a swap of alleles changes it.
 	mayChangeSite := s.data.Lift != nil || s.input.EitherOrder
 	s.file.Own.OmitsSite = s.repeatsVCF && !mayChangeSite
-	s.file.Own.HasFilter = h.IsOfVCF() && !s.local.Appended
+	if !s.local.Appended {
+		s.file.Own.Filter = h.FilterColumn()
+	}
 
 	header, err := s.file.Header(ctx, h, doubts)
 	if s.local.Appended {

@@ -17,6 +17,8 @@ const (
 	firstSample  = formatColumn + 1
 )
 
+const genotypeSuffix = "_GT"
+
 // reportTitles fixes the number of the user's columns, and tells the command their titles.
 func (r *tableReader) reportTitles(t *table, first idlist.Row) {
 	// A later row may be wider, or be the first to show that the rows have names.
@@ -37,14 +39,30 @@ func (r *tableReader) reportTitles(t *table, first idlist.Row) {
 	}
 
 	if t.isOfVCF() && t.haveSamples() {
-		for _, sample := range t.Cells()[firstSample:] {
-			names = append(names, sample+"_GT")
+		for _, sample := range samplesToSplit(names[firstSample:]) { // t has only the first columns of a cohort
+			names = append(names, strings.TrimSpace(sample)+genotypeSuffix)
 			r.samples++
 		}
 	}
 
 	titles, _ := r.Cells.OfUser(names)
 	r.Titles(titles)
+}
+
+// samplesToSplit returns those of the titles after FORMAT that get a column of genotypes. A table that was annotated
+// before goes on with its results, and may have such columns already.
+func samplesToSplit(titles []string) []string {
+	if results := slices.Index(titles, "vep_LINE"); results >= 0 {
+		titles = titles[:results]
+	}
+	for len(titles) > 0 && strings.TrimSpace(titles[len(titles)-1]) == "" {
+		titles = titles[:len(titles)-1]
+	}
+
+	if len(titles) > 0 && slices.Contains(titles, titles[0]+genotypeSuffix) {
+		return nil
+	}
+	return titles
 }
 
 // isOfVCF reports whether the titles are those of a VCF file. A table may have CHROM to ALT and other columns.

@@ -34,15 +34,19 @@ func chosenVariants(text, choice string) ([]string, error) {
 	return variantsWith(options, text)
 }
 
-func variantsWith(options TableOptions, text string) (variants []string, err error) {
-	lines, number := strings.Split(text, "\n"), 0
-	next := options.ReadTables(func() (ensembl.Line, error) {
+func sourceOf(lines []string) ensembl.NextLine {
+	number := 0
+	return func() (ensembl.Line, error) {
 		if number == len(lines) {
 			return ensembl.Line{}, io.EOF
 		}
 		number++
 		return ensembl.Line{Text: lines[number-1], Number: number}, nil
-	})
+	}
+}
+
+func variantsWith(options TableOptions, text string) (variants []string, err error) {
+	next := options.ReadTables(sourceOf(strings.Split(text, "\n")))
 
 	for {
 		line, err := next()

@@ -17,7 +17,7 @@ type Header struct {
 	meta    []string // the other lines before #CHROM
 	columns []string
 
-	beginsWithCall bool
+	filter int // see FilterColumn
 }
 
 // ReadHeader reads the comments that precede the line first. Without the line #CHROM, first tells the number of
@@ -69,6 +69,10 @@ func (h *Header) readColumns(line string) bool {
 	}
 
 	h.declared, h.columns = true, slices.Concat(columnNames, names[min(len(names), fixedColumns):])
+
+	// PLINK's tables begin like VCF, but go on with other columns, or leave out QUAL.
+	isFilter := func(name string) bool { return strings.EqualFold(strings.TrimSpace(name), filterTitle) }
+	h.filter = max(slices.IndexFunc(names[:min(len(names), fixedColumns)], isFilter), 0)
 	return true
 }
 
@@ -77,7 +81,9 @@ func (h *Header) nameColumns(first string) {
 	h.columns = slices.Clone(columnNames)
 
 	r, _ := h.Parse(first)
-	h.beginsWithCall = r.isCall()
+	if r.isCall() {
+		h.filter = filterColumn
+	}
 
 	samples := strings.Count(r.samples, "\t") - 1
 	if samples > 0 {
@@ -88,8 +94,9 @@ func (h *Header) nameColumns(first string) {
 	}
 }
 
-// IsOfVCF reports whether the input is a VCF file, also one that has lost its header, as by bcftools view -H.
-func (h *Header) IsOfVCF() bool { return h.declared || h.beginsWithCall }
+// FilterColumn returns the column that has the records' FILTER, or 0 if the input has none. A VCF file has one even
+// without its header, as after bcftools view -H.
+func (h *Header) FilterColumn() int { return h.filter }
 
 // Contig is a sequence that a header declares.
 type Contig struct {

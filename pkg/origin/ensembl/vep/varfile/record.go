@@ -194,8 +194,15 @@ func (r Record) column(i int) string {
 
 // isCall tells the record of a variant caller from a variant that is only spelled as in VCF, such as 7 100 . T C.
 func (r Record) isCall() bool {
-	isStated := func(i int) bool { return r.column(i) != "" && r.column(i) != "." }
-	return isStated(qualColumn) || isStated(filterColumn) || r.samples != ""
+	quality, filter := cmp.Or(r.column(qualColumn), "."), cmp.Or(r.column(filterColumn), ".")
+
+	// A list may go on with columns of its own, such as a sample's name, or an effect and its standard error.
+	isQuality := quality == "." || digits[quality[0]]
+	_, err := strconv.ParseFloat(filter, 64)
+	if !isQuality || err == nil {
+		return false
+	}
+	return quality != "." || filter != "." || r.samples != ""
 }
 
 // Site is a variant in the terms of VCF. The zero value stands for an input without a position.
