@@ -18,7 +18,7 @@ func TestOwnFiles(t *testing.T) {
 	t.Run("commands", func(t *testing.T) { testCommandsForTables(annotate(t)) })
 	t.Run("example", func(t *testing.T) { testAnnotateExample(annotate(t)) })
 	t.Run("remarks beside variants", func(t *testing.T) { testRemarksBesideVariants(annotate(t)) })
-	t.Run("second table", func(t *testing.T) { testSecondTable(annotate(t)) })
+	t.Run("second table of variants", func(t *testing.T) { testSecondTable(annotate(t)) })
 	t.Run("quotes and layout", func(t *testing.T) { testQuotesAndLayout(annotate(t)) })
 	t.Run("failed calls", func(t *testing.T) { testFailedCalls(annotate(t)) })
 	t.Run("sheets without a choice", func(t *testing.T) { testSheetsWithoutChoice(annotate(t)) })
