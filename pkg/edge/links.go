@@ -52,7 +52,7 @@ func (e *Edge) keepLinks(ctx context.Context) {
 			running.Go(func() {
 				isNews, err := e.fetcher.KeepLinks(ctx, spares.source, spares.count)
 				if isNews && spares.source.Kind.Edge() {
-					e.noteLink(spares.source.Name, err)
+					e.noteLink(spares.source, err)
 				}
 			})
 		}
@@ -104,7 +104,9 @@ func (e *Edge) wantedLinks() map[string]spareLinks {
 }
 
 // noteLink takes the result of opening links to a node. It logs a lasting failure once.
-func (e *Edge) noteLink(node string, err error) {
+func (e *Edge) noteLink(to fetch.Source, err error) {
+	node, address := to.Name, link.Address(to.URL)
+
 	f := &e.linkFaults
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -117,12 +119,12 @@ func (e *Edge) noteLink(node string, err error) {
 
 	if _, isKnown := f.byNode[node]; !isKnown {
 		e.deps.Logger.Warn("cannot open an encrypted link, so this node sends no requests or purges there", "to", node,
-			"error", err)
+			"address", address, "error", err)
 	}
 	if f.byNode == nil {
 		f.byNode = map[string]string{}
 	}
-	f.byNode[node] = fmt.Sprintf("links: %s gets no requests or purges from this node: %v", node, err)
+	f.byNode[node] = fmt.Sprintf("links: %s at %s gets no requests or purges from this node: %v", node, address, err)
 }
 
 func (f *linkFaults) keepOnly(wanted map[string]spareLinks) {

@@ -80,28 +80,27 @@ func (g *Gossip) pushPull(a netip.AddrPort) error {
 	return nil
 }
 
-const adviceAfterHangUp = "%v hung up: gossip.label must be the same at both, " +
-	"and its gossip.allow must include this node's address"
+const adviceAfterHangUp = "gossip.label must be the same at both, and its gossip.allow must include this node's address"
 
 // joinAdvice tells an operator what to do about the errors of memberlist. The first match applies.
 var joinAdvice = []struct {
 	symptom string // a part of memberlist's error
-	advice  string // a format that takes the other node's address
+	cause   string // a format that takes the other node's address
+	remedy  string
 }{
-	{"no installed keys could decrypt",
-		"this node and %v have no gossip key in common: write the same keys into gossip.key_file at both; " +
-			"after a rotation, edge keys export writes a member's current keys"},
-	{"remote state is encrypted",
-		"%v has gossip keys and this node has none: write the same keys into gossip.key_file here"},
-	{"remote state is not encrypted",
-		"this node has gossip keys and %v has none: write the same keys into gossip.key_file there"},
-	{"EOF", adviceAfterHangUp},
-	{"connection reset", adviceAfterHangUp},
-	{"i/o timeout",
-		"%v does not respond: check that it is the gossip port, and that firewalls let TCP and UDP through"},
+	{"no installed keys could decrypt", "this node and %v have no gossip key in common",
+		"write the same keys into gossip.key_file at both. After a rotation, edge keys export writes a member's keys"},
+	{"remote state is encrypted", "%v has gossip keys and this node has none",
+		"write the same keys into gossip.key_file here"},
+	{"remote state is not encrypted", "this node has gossip keys and %v has none",
+		"write the same keys into gossip.key_file there"},
+	{"EOF", "%v hung up", adviceAfterHangUp},
+	{"connection reset", "%v hung up", adviceAfterHangUp},
+	{"i/o timeout", "%v does not respond", "check that it is the gossip port, and that firewalls let TCP and UDP through"},
+	{"connection refused", "%v refuses the connection", "start that node, or open its gossip port"},
 }
 
-// explainJoin turns a join error into one line with the cause and the remedy.
+// explainJoin turns a join error into one line. A remedy follows the cause after a semicolon.
 func explainJoin(a netip.AddrPort, err error) error {
 	// memberlist wraps the cause in a list of several lines.
 	text := err.Error()
@@ -111,7 +110,7 @@ func explainJoin(a netip.AddrPort, err error) error {
 
 	for _, known := range joinAdvice {
 		if strings.Contains(text, known.symptom) {
-			return fmt.Errorf(known.advice+" (%s)", a, text)
+			return fmt.Errorf(known.cause+" (%s); %s", a, text, known.remedy)
 		}
 	}
 	return errors.New(text)

@@ -22,6 +22,9 @@ import (
 // prepareDownload clears the first two fields if a body is too long for memory and gets no body file. Finally, each
 // waiter decides for itself, in canShare (request.go). None of them gets the cookies; see [Response.Cookies].
 
+// OfOtherData is the detail in Cache-Status of a response that is not stored, because it has other data than expected.
+const OfOtherData = "another release than the catalogue's"
+
 // tooLong is a detail in Cache-Status.
 const tooLong = "too long to store"
 
@@ -55,7 +58,7 @@ func (l *loader) decideStorable(req *Request, lookup Lookup, resp *Response, got
 	// The key belongs to the expected release, so later clients would get the wrong data. Waiters for a catalogue
 	// endpoint share the response, because their own fetches would bring the same.
 	if resp.OtherData {
-		resp.Detail = "another release than the catalogue's"
+		resp.Detail = OfOtherData
 		resp.alwaysShared = req.Endpoint != nil
 		return
 	}

@@ -15,10 +15,12 @@ var nodeFlags = []string{"config", "admin", "admin-listen", "admin-token-file"}
 
 var (
 	commandStart = regexp.MustCompile(`\bedge( [a-z]+)+`)
-	// operands matches a command together with the arguments that a message gives it.
-	operands = regexp.MustCompile(`^edge ((promote|resume|members forget) [\w.-]*\w( --dataset [\w-]+)?|check --live)`)
+	// operands matches a command together with the arguments that a message gives it. Any word counts as a name only
+	// after a command that needs one. After the others, it is the rest of the sentence.
+	operands = regexp.MustCompile(
+		`^edge ((resume|members forget) [\w.-]*\w|promote( \d+)?( --dataset [\w-]+)?|check --live)`)
 	// elsewhere matches the words after a command that is meant for another node.
-	elsewhere = regexp.MustCompile(`^ (there|writes|on another node)\b`)
+	elsewhere = regexp.MustCompile(`^ (there|writes|on another node|in a region)\b`)
 )
 
 // withNodeFlags adds the flags that selected the node to each edge command in a message. Without them, the command

@@ -25,6 +25,9 @@ func TestAdvisedCommandsSelectTheCheckedNode(t *testing.T) {
 		"edge check lists all errors.":                 "edge check CONFIG lists all errors.",
 		"run edge check --live":                        "run edge check --live CONFIG ADMIN",
 		"run on another node: edge members forget a-1": "",
+		"Run edge promote to serve it.":                "Run edge promote CONFIG ADMIN to serve it.",
+		"Run edge promote 2 there.":                    "",
+		"Run edge check --live in a region that lags.": "",
 		"Run edge reload there.":                       "",
 		"A single edge needs no edge init.":            "",
 	} {

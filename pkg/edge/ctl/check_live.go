@@ -206,4 +206,10 @@ func (r liveReport) table(t *tabwriter.Writer) {
 
 	fmt.Fprintf(t, "\n%d ok, %s, %d failed, %d skipped\n", r.count(livecheck.OK),
 		words.Count(r.count(livecheck.Warning), "warning"), r.count(livecheck.Failed), r.count(livecheck.Skipped))
+
+	// The network's problems are only warnings, so the line above may look harmless.
+	worst := slices.IndexFunc(r.Checks, func(result livecheck.Result) bool { return result.HitsClients })
+	if worst >= 0 {
+		fmt.Fprintln(t, "Clients are affected.", r.Checks[worst].Detail)
+	}
 }

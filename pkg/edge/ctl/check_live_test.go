@@ -34,6 +34,7 @@ func TestTableOfALiveCheck(t *testing.T) {
 		}
 	}
 	report.Checks[0].Subject, report.Checks[0].Advice = "subject", "advice"
+	report.Checks[2].Detail, report.Checks[2].HitsClients = "Some requests fail.", true
 
 	var out strings.Builder
 	table := tabwriter.NewWriter(&out, 0, 8, 2, ' ', 0)

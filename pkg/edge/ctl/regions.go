@@ -55,6 +55,10 @@ func regionsCommand() *cobra.Command {
 			if len(r.Regions) != 1 || r.Regions[0].URL != "" { // a single edge serves every country
 				countrySummary(t, countries)
 			}
+
+			// These come last, so that they stay on the screen.
+			printRejectedFiles(t, r)
+			printProblems(t, r)
 		})
 	}
 	c.AddCommand(schemaCommand(), addCommand(), replayCommand(), countriesCommand(),
@@ -87,7 +91,6 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 	}
 
 	dataTable(t, r)
-	printProblems(t, r)
 	revisionsTable(t, r)
 	if absent := absentNodes(r.Nodes); absent != nil {
 		fmt.Fprintf(t, "Absent, and not counted: %s. See edge members.\n", strings.Join(absent, ", "))
@@ -113,6 +116,9 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 			}
 		}
 	}
+}
+
+func printRejectedFiles(t *tabwriter.Writer, r adminapi.Status) {
 	for i, p := range r.Problems {
 		if i == 0 {
 			fmt.Fprintln(t, "\nThe current region files are invalid, so the last valid ones stay in use:")

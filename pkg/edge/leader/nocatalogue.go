@@ -112,7 +112,7 @@ func (o *origin) warning(current *Version) string {
 
 	switch {
 	case o.backoff.interval == 0 && current == nil && isUnexplained:
-		return fmt.Sprintf("origins: %s has sent no endpoint catalogue yet; "+
+		return fmt.Sprintf("origins: %s has not yet told which data and endpoints it serves; "+
 			"check that it runs, and that it has data from --db, --follow or --upstream", o.name)
 	case o.backoff.interval == 0:
 		return ""

@@ -28,8 +28,8 @@ func unpublishedWarnings(report status.Report) (warnings []string) {
 				continue
 			}
 
-			warnings = append(warnings, fmt.Sprintf("Origin %d of %s%s has had unpublished changes since %s; "+
-				"clients and replicas get its new loads only after you run origin publish there",
+			warnings = append(warnings, fmt.Sprintf("Origin %d of %s%s has had unpublished changes since %s, "+
+				"so clients and replicas do not get its new loads; run origin publish there",
 				o.Order, report.Node, ofDataset, display.Moment(report.Time, o.UnpublishedSince)))
 		}
 	}

@@ -96,11 +96,11 @@ func (cl *cluster) warnings(r status.Report) (warnings []string) {
 	case !cl.aloneAmong(members):
 	case len(members) > 0:
 		warnings = append(warnings, fmt.Sprintf("this node is alone: it cannot reach %s, so it may miss purges and "+
-			"revisions%s; check those nodes and the gossip port, or run edge members forget NAME for a node that is gone",
-			abridgedList(roster.AbsentNames(members)), cl.lastJoinTry()))
+			"revisions%s. For a node that is gone, run edge members forget NAME",
+			abridgedList(roster.AbsentNames(members)), cl.joinAdvice()))
 	case cl.gossip.JoinFails():
 		warnings = append(warnings, "this node is alone: it cannot join through gossip.join, so it may miss purges and "+
-			"revisions"+cl.lastJoinTry()+"; remove the cause, or remove gossip.join if no other node is left")
+			"revisions"+cl.joinAdvice()+". If no other node is left, remove gossip.join")
 	default:
 		warnings = append(warnings, "this node is alone: it could not read its list of nodes, so it may miss purges and "+
 			"revisions; start another node or name one in gossip.join, or restart this node if it is the only one")
@@ -127,12 +127,19 @@ func (cl *cluster) joinError() string {
 	return ""
 }
 
-// lastJoinTry returns joinError as the end of a sentence.
-func (cl *cluster) lastJoinTry() string {
-	if cause := cl.joinError(); cause != "" {
-		return "; its last try to join failed: " + cause
+// joinAdvice continues a sentence with joinError, and with a remedy after a semicolon.
+func (cl *cluster) joinAdvice() string {
+	const usualRemedy = "; check the other nodes and the gossip port"
+
+	cause := cl.joinError()
+	if cause == "" {
+		return usualRemedy
 	}
-	return ""
+
+	if hasRemedy := strings.Contains(cause, "; "); !hasRemedy {
+		cause += usualRemedy
+	}
+	return ". Its last try to join failed: " + cause
 }
 
 // unlisted tells why the network may have members that knownPeers lacks, or returns "". It waits for a list of nodes

@@ -129,6 +129,9 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 const OtherAssemblyAdvice = "It cannot stand in for that species. Load the leading origin's assembly there, " +
 	"or serve it as a dataset of its own."
 
+// LostClassAdvice is the advice for an origin that fails some endpoints, or answers them too slowly.
+const LostClassAdvice = "Read its log, and check its database and any proxy in front of it."
+
 // LeaderAdvice returns the advice for a replica whose data differs because of the leading origin, or "".
 func LeaderAdvice(replica status.Origin, origins []status.Origin) string {
 	i := slices.IndexFunc(origins, func(o status.Origin) bool { return o.Role == status.Leading })

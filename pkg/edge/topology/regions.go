@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/util/words"
@@ -134,7 +134,7 @@ func (snap *Snapshot) servingStatus(name region.Name, serving []Member) route.St
 		s.Why += ", " + describeVotes(votes)
 	}
 	if len(s.Without) > 0 {
-		s.Why += ", without " + strings.Join(s.Without, " and ")
+		s.Why += ", failing or too slow " + status.Below(s.Without)
 	}
 	return s
 }

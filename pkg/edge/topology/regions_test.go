@@ -27,7 +27,7 @@ func TestStateOfARegionInTheReport(t *testing.T) {
 		{"both serve", nil, "serving, 10 ms: 2 of its nodes serving"},
 		{"one is dead", membership("europe-1", "dead"), "serving, 20 ms: 1 of its nodes serving"},
 		{"one lacks a class", probing(lacksVEP, both[0]), "serving, 10 ms: 2 of its nodes serving"},
-		{"both lack it", probing(lacksVEP, both...), "serving, 10 ms: 2 of its nodes serving, without vep"},
+		{"both lack it", probing(lacksVEP, both...), "serving, 10 ms: 2 of its nodes serving, failing or too slow below /vep"},
 		{"a recent response", silentFor(3 * time.Second), "serving, 10 ms: 2 of its nodes serving"},
 		{"an old response", silentFor(3100 * ms), "unreachable, 0 ms: europe-2 has not answered for 3 seconds"},
 		{"left and dead", together(membership("europe-1", "left"), membership("europe-2", "dead")),

@@ -1,6 +1,10 @@
 package status
 
-import "mirrornet/pkg/protocol/apispec"
+import (
+	"strings"
+
+	"mirrornet/pkg/protocol/apispec"
+)
 
 // Upstream is what an origin reports about the server that it mirrors.
 type Upstream struct {
@@ -66,3 +70,6 @@ type Promotion struct {
 	// Sample means that To is the made-up sample, which the node would not serve without the order.
 	Sample bool `json:"sample,omitempty"`
 }
+
+// Below names the paths of endpoint classes, as in "below /lookup, /vep".
+func Below(classes []string) string { return "below /" + strings.Join(classes, ", /") }

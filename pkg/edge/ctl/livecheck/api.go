@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/apispec"
@@ -134,7 +135,7 @@ func failedResponse(r response) Result {
 
 	result := failed("the response is %s", r.Status)
 	if body.Error != "" {
-		result = failed("the response is %s: %.300s", r.Status, body.Error)
+		result = failed("the response is %s: %.1000s", r.Status, body.Error)
 	}
 	return result.advise("Read the logs of the node and the origin.")
 }
@@ -204,6 +205,9 @@ func (c *checker) judgeAPI(ctx context.Context, q request, target string) Result
 	case !hit && strings.Contains(cacheStatus, "stale-if-error"):
 		return warning("the cache serves an expired response, because its source fails (Cache-Status: %s)", cacheStatus).
 			advise("The cache needs no change. It renews the response when the source is back.")
+	case !hit && strings.Contains(cacheStatus, httpcache.OfOtherData):
+		return warning("the response is not stored, because its origin has other data than the node serves").
+			advise("The cache needs no change. Bring the leading origin back, or give all origins the same data.")
 	case !hit:
 		return warning("the second response is not from the cache (Cache-Status: %s)", cacheStatus).
 			advise("Check the origin's Cache-Control header, and the node's cache settings.")

@@ -5,12 +5,17 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/cache/httpcache"
 )
 
 func TestFailedResponseQuotesItsError(t *testing.T) {
 	const status = "503 Service Unavailable"
 
+	withCommand := strings.Repeat("A long reason. ", 30) + "origin serve --db data/"
+
 	for body, end := range map[string]string{
+		`{"error":"` + withCommand + `"}`:  withCommand,
 		`{"error":"the upstream is down"}`: "the upstream is down",
 		`{"error":7}`:                      status,
 		`<html>`:                           status,
@@ -26,6 +31,7 @@ func TestFailedResponseQuotesItsError(t *testing.T) {
 func TestExpiredResponseIsNoMiss(t *testing.T) {
 	for cacheStatus, want := range map[string]string{
 		"europe-1; fwd=stale; detail=stale-if-error": "source fails",
+		"europe-1; detail=" + httpcache.OfOtherData:  "same data",
 		"europe-1; fwd=uri-miss":                     "Cache-Control",
 	} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -32,7 +32,7 @@ type State string
 const (
 	OK      State = "ok"
 	Skipped State = "skipped" // the check does not apply, or depends on one that failed
-	Warning State = "warning" // clients are served, but something needs attention
+	Warning State = "warning" // the node works, but something needs attention
 	Failed  State = "failed"
 )
 
@@ -43,6 +43,8 @@ type Result struct {
 	State   State  `json:"state"`
 	Detail  string `json:"detail"`
 	Advice  string `json:"advice,omitempty"` // what to do about a warning or failure
+	// HitsClients is set for a problem of the network that makes requests fail or wait, although this node works.
+	HitsClients bool `json:"clients_affected,omitempty"`
 
 	// Delete and Add hold the DNS records that the advice is about, as lines of a zone file.
 	Delete []string `json:"delete,omitempty"`

@@ -150,6 +150,28 @@ func TestGossipCheckFollowsTheListOfMembers(t *testing.T) {
 	expect(t, c.judgeGossip(t.Context()), Warning, "no response from asia-1")
 }
 
+func TestKnownCauseOfAFailedJoinIsTheAdvice(t *testing.T) {
+	other := httptest.NewServer(http.NotFoundHandler())
+	defer other.Close()
+
+	for name, peers := range map[string][]peer{
+		"it knows no node": nil,
+		"HTTP passes":      {{Name: "asia-1", State: gossip.Dead}},
+		"nothing passes":   {{Name: "asia-1", err: errNoNode}},
+	} {
+		c := newChecker()
+		c.Local, c.setup.Join = true, []string{other.Listener.Addr().String()}
+		c.Node.Alone, c.Node.JoinError = true, "the keys differ; copy the key"
+		c.peers = func() []peer { return peers }
+
+		got := c.judgeGossip(t.Context())
+		if got.State != Failed || !strings.HasSuffix(got.Detail, "the keys differ") ||
+			!strings.HasPrefix(got.Advice, "copy the key") {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
+
 func TestFailedDownloadGetsAdvice(t *testing.T) {
 	c := newChecker()
 	c.Node.Warnings = geoupdate.Status{Source: "dbip", Failures: 1, Error: "no route"}.Warnings()

@@ -30,7 +30,8 @@ func (c *checker) checkState(context.Context) []Result {
 	r := ok("serving in region %s, version %s", n.Region, n.Version)
 	switch {
 	case n.Isolated:
-		r = failed("it reaches no origin and no other region").advise("Check its routes, firewall and resolver.")
+		r = failed("it reaches no origin and no other region").
+			advise("Mend the failures below. If they name no cause, check its routes, firewall and resolver.")
 	case c.region.Name == "":
 		r = warning("the network has no region %s, so the node gets no clients", n.Region).
 			advise("If you have removed the region, run edge members leave on this node. " +
@@ -263,7 +264,14 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 		judged := c.judgeOrigin(group, o, base).of("origin", subject)
 		hasOtherData := o.Unused == status.ReplicaOtherData && o.Role.Differs()
 
+		// An origin that is down has sent nothing, which needs no second line.
 		var found []Result
+		if o.State != string(health.Unreachable) {
+			for _, r := range c.originWarnings(base) {
+				found = append(found, r.of("origin", subject))
+			}
+		}
+
 		for _, fault := range faults {
 			switch {
 			case fault.Order != o.Order:
@@ -329,8 +337,7 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 		return r
 
 	case len(o.Without) > 0:
-		return warning("it fails requests below /%s", strings.Join(o.Without, ", /")).
-			advise("Read the origin's log and check its database.")
+		return warning("it fails or is too slow %s", status.Below(o.Without)).advise(originfault.LostClassAdvice)
 
 	case o.Upstream != nil && o.Upstream.State == apispec.UpstreamDown:
 		return warning("it runs, but its mirrored server is down").advise("The check upstream tells since when.")

@@ -191,3 +191,20 @@ func TestPlainOriginIsOnlyNoted(t *testing.T) {
 	expect(t, c.checkPlainOrigins(t.Context())[0], OK, "plain HTTP")
 	expect(t, c.checkProblems(t.Context())[0], OK, "")
 }
+
+func TestOriginWithoutDataHasOneLine(t *testing.T) {
+	c := newChecker()
+	c.setup.Origins = []adminapi.Origin{{URL: "http://a.test"}, {URL: "http://a.test:8000"}}
+	c.Node.Warnings = []string{"origins: http://a.test:8000 has no data; give it some"}
+
+	for state, want := range map[string]string{"serving": "give it some", "unreachable": "Start the origin"} {
+		group := originGroup{states: []status.Origin{{Order: 1, State: "serving"}, {Order: 2, State: state}}}
+
+		results := c.judgeOrigins(group, c.setup.Origins)
+		if len(results) != 2 || results[0].State != OK {
+			t.Fatalf("%s: got %+v, want one line for each origin, and no fault of the first", state, results)
+		}
+		expect(t, results[1], Warning, want)
+	}
+	expect(t, c.checkProblems(t.Context())[0], OK, "")
+}

@@ -101,12 +101,15 @@ func (c *checker) judgeGossip(ctx context.Context) Result {
 	silent = slices.Compact(slices.Sorted(slices.Values(silent)))
 
 	switch {
+	case len(cut) > 0 && c.Node.JoinError != "":
+		return c.failedJoin("gossip does not pass to or from " + list(cut) + ", although HTTP does")
 	case len(cut) > 0:
 		return failed("gossip does not pass to or from %s, although HTTP does", list(cut)).
-			advise(gossipAdvice, c.Node.gossipAddress().Port())
+			advise("Run this check there, because a node that cannot join knows why. Otherwise: "+gossipAdvice,
+				c.Node.gossipAddress().Port())
 	case c.Node.Alone && c.Node.JoinError != "":
-		return failed("the node is alone: it reaches none of %s; its last try to join failed: %s", list(silent),
-			c.Node.JoinError).advise("Remove that cause. Only if a node is gone for good, run edge members forget NAME.")
+		r := c.failedJoin("the node is alone: it reaches none of " + list(silent))
+		return r.advise("%s Only if a node is gone for good, run edge members forget NAME.", r.Advice)
 	case c.Node.Alone:
 		return failed("the node is alone: it reaches none of %s", list(silent)).
 			advise("Start them, or run edge members forget NAME for each that is gone. If they run: "+gossipAdvice,
@@ -119,6 +122,13 @@ func (c *checker) judgeGossip(ctx context.Context) Result {
 			advise("Run this check there, and check the firewalls. If a node is gone for good, run edge members forget NAME.")
 	}
 	return ok("alive for %s", list(agree))
+}
+
+// failedJoin reports a symptom with the cause and the remedy that the node knows from its last try to join.
+func (c *checker) failedJoin(symptom string) Result {
+	known := nodeWarning(c.Node.JoinError)
+	remedy := strings.TrimSuffix(known.Advice, ".")
+	return failed("%s; its last try to join failed: %s", symptom, known.Detail).advise("%s.", remedy)
 }
 
 // absent returns the nodes that belong to the network but are stopped or unreachable. Gossip may not list them.
@@ -157,6 +167,8 @@ func (c *checker) judgeAlone(ctx context.Context) Result {
 		case err != nil:
 			return failed("the node has joined no other; %s: %s", address, c.cause(err)).
 				advise("Start that node, or open its UDP and TCP port %s. List several nodes in gossip.join.", portOf(address))
+		case reached != own && !viaLoopback && c.Node.JoinError != "":
+			return c.failedJoin("the node has joined no other")
 		case reached != own && !viaLoopback:
 			return failed("the node has joined no other, although %s accepts connections", address).
 				advise(gossipAdvice, own.Port())

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/edge/dashboard/network"
 	"mirrornet/pkg/protocol/status"
 )
@@ -15,12 +16,15 @@ func (c *checker) checkProblems(context.Context) (results []Result) {
 
 	for _, problem := range network.Problems(c.freshReport(), c.Node.Warnings) {
 		switch {
-		case problem.OfOwnOrigin, isGeoWarning(problem.Text), isDiskWarning(problem.Text):
+		case problem.OfOwnOrigin, isGeoWarning(problem.Text), isDiskWarning(problem.Text),
+			c.isOfOwnOrigin(problem.Text):
 			continue
 		case problem.Advice == "":
 			results = append(results, nodeWarning(problem.Text).of(check, ""))
 		default:
-			results = append(results, warning("%s", problem.Text).advise("%s", problem.Advice).of(check, ""))
+			result := warning("%s", problem.Text).advise("%s", problem.Advice).of(check, "")
+			result.HitsClients = problem.HitsClients
+			results = append(results, result)
 		}
 	}
 
@@ -31,6 +35,35 @@ func (c *checker) checkProblems(context.Context) (results []Result) {
 
 	if len(results) == 0 {
 		return []Result{ok("the network has no other problem").of(check, "")}
+	}
+	return results
+}
+
+// cutOrigin returns what a node's warning says of the origin at base, if it is about that origin.
+func cutOrigin(warning, base string) (says string, found bool) {
+	return strings.CutPrefix(warning, "origins: "+base+" ")
+}
+
+// isOfOwnOrigin reports whether checkOrigins prints a node's warning.
+func (c *checker) isOfOwnOrigin(warning string) bool {
+	origins := c.setup.Origins
+	for _, d := range c.setup.Datasets {
+		origins = slices.Concat(origins, d.Origins)
+	}
+
+	return slices.ContainsFunc(origins, func(o adminapi.Origin) bool {
+		_, found := cutOrigin(warning, o.URL)
+		return found
+	})
+}
+
+// originWarnings returns the node's warnings about the origin at base. Such an origin may pass its probes, and yet have
+// no data.
+func (c *checker) originWarnings(base string) (results []Result) {
+	for _, text := range c.Node.Warnings {
+		if says, found := cutOrigin(text, base); found {
+			results = append(results, nodeWarning("it "+says))
+		}
 	}
 	return results
 }

@@ -98,7 +98,7 @@ func (d *detail) facts(r *status.Report) {
 		add("Defined", "by a region file")
 	}
 	if len(d.Without) > 0 {
-		add("Cannot serve", strings.Join(d.Without, ", ")+" (origins failing)")
+		add("Origins", "failing or too slow "+status.Below(d.Without))
 	}
 	if d.NoIPv4 && !d.Closed {
 		add("Unreachable", "over IPv4")

@@ -109,7 +109,7 @@ func TestFoldsNameTheirFaults(t *testing.T) {
 	for want, change := range map[string]func(*status.Report){
 		"": func(*status.Report) {},
 		"regions: Asia Pacific is down. nodes: asia-1 is down.": loseAsia,
-		"regions: Asia Pacific cannot serve vep from its origins.": func(r *status.Report) {
+		"regions: In Asia Pacific, the origins fail or are too slow below /vep.": func(r *status.Report) {
 			r.Regions[0].Without = []string{"vep"}
 		},
 		"nodes: asia-1 is paused.":                func(r *status.Report) { r.Nodes[0].State = "draining" },

@@ -2,6 +2,7 @@ package network
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -17,8 +18,10 @@ import (
 type Problem struct {
 	Text   string `json:"text"`
 	Advice string `json:"advice,omitempty"` // only for operators; empty if Text includes it
-	// OfOwnOrigin is set if the problem is with an origin of the reporting node, and of no other node.
+	// OfOwnOrigin is set if the state of the reporting node's own origins tells all of the problem.
 	OfOwnOrigin bool `json:"-"`
+	// HitsClients is set if requests fail or are slow, and the network has no way around that.
+	HitsClients bool `json:"-"`
 
 	topic   topic
 	weight  int    // higher is worse
@@ -59,6 +62,20 @@ func (p *Problem) advise(advice string) *Problem {
 	return p
 }
 
+// weightOfWarning ranks a node's warning among the other problems.
+func weightOfWarning(text string) int {
+	switch subject, _, _ := strings.Cut(text, ": "); {
+	// Requests fail, or lose a way to their data.
+	case subject == "links", subject == "origins":
+		return 4
+
+	// Clients get their answers, at worst from a farther region.
+	case strings.HasPrefix(subject, "geo."):
+		return 0
+	}
+	return 2
+}
+
 // with returns a copy of the list that includes a node's warnings.
 func (p problems) with(warnings []string) problems {
 	list := slices.Clone(p)
@@ -76,7 +93,7 @@ func (p problems) with(warnings []string) problems {
 			list[same].Text, list[same].Advice = text, ""
 			continue
 		}
-		list = append(list, Problem{Text: text, weight: 2})
+		list = append(list, Problem{Text: text, weight: weightOfWarning(text)})
 	}
 
 	list.sort()
@@ -129,13 +146,40 @@ func (p *problems) checkRegions(v *View) {
 		}
 	}
 
+	p.checkLostClasses(v)
 	for _, g := range regions {
-		title := v.Label(g.Name).Name
-		if g.State == "serving" && len(g.Without) > 0 {
-			p.add(ofRegions, 3, "%s cannot serve %s from its origins.", title, strings.Join(g.Without, ", ")).
-				advise("Read the logs of those origins, and check their databases.")
+		p.checkEntrances(g, v.Label(g.Name).Name)
+	}
+}
+
+// checkLostClasses adds each endpoint class that the origins of serving regions fail, or answer too slowly.
+func (p *problems) checkLostClasses(v *View) {
+	serving := 0
+	titlesOf := map[string][]string{}
+
+	for _, g := range v.visit.Report.Regions {
+		if g.State != "serving" {
+			continue
 		}
-		p.checkEntrances(g, title)
+
+		serving++
+		for _, class := range g.Without {
+			titlesOf[class] = append(titlesOf[class], v.Label(g.Name).Name)
+		}
+	}
+
+	// Classes that the same regions have lost share an entry, because one hung database takes many.
+	classes := slices.Sorted(maps.Keys(titlesOf))
+	for len(classes) > 0 {
+		titles := titlesOf[classes[0]]
+		isAlike := func(class string) bool { return slices.Equal(titlesOf[class], titles) }
+		alike := slices.DeleteFunc(slices.Clone(classes), func(class string) bool { return !isAlike(class) })
+		classes = slices.DeleteFunc(classes, isAlike)
+
+		// A region stays listed for a while after its origin's probes pass again, so no entry may name that origin.
+		const advice = "Repeat such a request with curl -i: Server-Timing names the origin, its time and its result."
+		lost := p.add(ofRegions, 3, "In %s, the origins fail or are too slow %s.", listed(titles), status.Below(alike))
+		lost.advise(advice).HitsClients = len(titles) == serving
 	}
 }
 

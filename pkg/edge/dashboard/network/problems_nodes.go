@@ -46,7 +46,7 @@ func (p *problems) checkNodes(r *status.Report) {
 	}
 
 	if len(silent) > 0 {
-		p.addState(ofNodes, down, silent).advise("Start the edge there, or check the network on the way.")
+		p.addState(ofNodes, down, silent).advise("Start the edge there. If it runs, run edge check --live there.")
 	}
 	if len(draining) > 0 {
 		p.addState(ofNodes, paused, draining).advise("A node pauses while it starts or stops, or if edge drain lists it.")
@@ -104,10 +104,10 @@ func (p *problems) checkFailures(r *status.Report) {
 		}
 	}
 
-	const advice = "The log there names the sources that were tried. If clients get 429, run edge top."
+	const advice = "The log there names the sources that were tried."
 	if len(ongoing) > 0 {
-		p.add(ofNodes, 4, "Most of the latest requests to %s have failed.", listed(ongoing)).
-			advise(advice).heading = "Partly working"
+		failing := p.add(ofNodes, 4, "Most of the latest requests to %s have failed.", listed(ongoing)).advise(advice)
+		failing.heading, failing.HitsClients = "Partly working", true
 	}
 	if len(recent) > 0 {
 		p.add(ofNodes, 2, "In the last minute, %s of %s requests to %s failed.", thousands(failed), thousands(of),

@@ -3,8 +3,8 @@ package network
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
-	"strings"
 
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/region"
@@ -43,34 +43,49 @@ type originProblem struct {
 	weight  int
 	says    string // follows the origin's name, as in " is down"
 	advice  string
+	// isOfData is set if the fault is in what the origin holds, and so is the same on each way to it.
+	isOfData bool
 }
 
 // checkOrigins adds the faults of all nodes' origins.
 func (p *problems) checkOrigins(r *status.Report) {
 	var found []originProblem
 	nodesOf := map[originProblem][]string{}
+	serversOf := map[originProblem][]string{} // by their tags
+
+	note := func(node string, f originProblem, origins []status.Origin) {
+		if nodesOf[f] == nil {
+			found = append(found, f)
+		}
+		nodesOf[f] = append(nodesOf[f], node)
+
+		i := slices.IndexFunc(origins, func(o status.Origin) bool { return o.Order == f.order })
+		serversOf[f] = append(serversOf[f], cmp.Or(origins[i].Tag, node))
+	}
 
 	for _, n := range r.Nodes {
-		faults := findOriginProblems(r.Dataset, originsAt(r, n))
+		origins := originsAt(r, n)
+		for _, f := range findOriginProblems(r.Dataset, origins) {
+			note(n.Name, f, origins)
+		}
+
 		for _, d := range furtherDatasetsAt(r, n) {
 			for _, f := range findOriginProblems(d.Name, d.Origins) {
 				f.dataset = d.Name
-				faults = append(faults, f)
+				note(n.Name, f, d.Origins)
 			}
-		}
-
-		for _, f := range faults {
-			if nodesOf[f] == nil {
-				found = append(found, f)
-			}
-			nodesOf[f] = append(nodesOf[f], n.Name)
 		}
 	}
 
 	for _, f := range found {
 		name := fmt.Sprintf("Origin %d of %s%s", f.order, listed(nodesOf[f]), suffix(" for the dataset ", string(f.dataset)))
+
+		// That other nodes cannot reach a server either is news. That they see the same data there is not.
+		isOneServer := len(slices.Compact(serversOf[f])) == 1
+		othersAddNothing := len(nodesOf[f]) == 1 || (f.isOfData && isOneServer)
+
 		p.add(ofOrigins, f.weight, "%s%s.", name, f.says).
-			advise(f.advice).OfOwnOrigin = slices.Equal(nodesOf[f], []string{r.Node})
+			advise(f.advice).OfOwnOrigin = slices.Contains(nodesOf[f], r.Node) && othersAddNothing
 	}
 
 	p.checkNodesWithoutOrigin(r)
@@ -92,15 +107,16 @@ func findOriginProblems(dataset region.DatasetName, origins []status.Origin) (fo
 		case o.Instead != nil:
 			add(4, " is partly down: "+o.Instead.String(), originfault.ForeignAdvice)
 		case o.State == "unreachable":
-			add(4, " is down", "Start it, and check its database and the way to it. edge check --live there names its URL.")
+			add(4, " is down", "Start it, and check its database and the way to it.")
 		case len(o.Without) > 0:
-			add(3, " fails requests below /"+strings.Join(o.Without, ", /"), "Read its log, and check its database.")
+			add(3, " fails or is too slow "+status.Below(o.Without), originfault.LostClassAdvice)
 		case o.Slow:
 			add(2, " is slow", "Check its load and its database.")
 		}
 
 		if o.OtherAssembly {
 			add(2, " has another assembly than the node serves", originfault.OtherAssemblyAdvice)
+			found[len(found)-1].isOfData = true
 		}
 	}
 
@@ -119,15 +135,17 @@ func (p *problems) checkNodesWithoutOrigin(r *status.Report) {
 	serving := nodesThat(r, func(n status.Node) bool { return nodeState(n) == "serving" })
 	cutOff := nodesThat(r, func(n status.Node) bool { return nodeState(n) == "serving" && n.NoOrigin })
 
+	const advice = "Start an origin, or open the way to one. Until then, cache misses fail."
+
 	switch {
 	case len(cutOff) == 0:
 	case len(cutOff) < len(serving):
 		p.add(ofOrigins, 3, "%s cannot reach an origin.", listed(cutOff)).
-			advise("Cache misses there go through other nodes.")
+			advise("Start an origin, or open the way to one. Until then, cache misses there depend on other nodes.")
 	case len(cutOff) == 1:
-		p.add(ofOrigins, 5, "%s cannot reach an origin.", cutOff[0]).advise("Cache misses fail.")
+		p.add(ofOrigins, 5, "%s cannot reach an origin.", cutOff[0]).advise(advice).HitsClients = true
 	default:
-		p.add(ofOrigins, 5, "No node can reach an origin.").advise("Cache misses fail.")
+		p.add(ofOrigins, 5, "No node can reach an origin.").advise(advice).HitsClients = true
 	}
 }
 
@@ -136,37 +154,30 @@ func (p *problems) checkData(r *status.Report) {
 	hasData := func(o status.Origin) bool {
 		return (o.Role == status.Leading || o.Role == status.SameData) && o.State != "unreachable"
 	}
-	differs := func(o status.Origin) bool { return o.Role.Differs() && !o.BarredSample }
 
-	// Another assembly has its own entry. No wait mends it, and a promotion would make clients' positions wrong.
-	differsInSameAssembly := func(o status.Origin) bool { return differs(o) && !o.OtherAssembly }
+	// Another assembly has its own entry, because no wait mends it.
+	differsInSameAssembly := func(o status.Origin) bool { return hasOtherData(o) && !o.OtherAssembly }
 
-	var differing, stranded []string
-	strandedAdvice := "Bring it back, or run edge promote to serve the standby's data."
-
+	var differing []string
+	stranded := map[int][]string{} // by the standby to promote
 	for _, n := range r.Nodes {
 		origins := originsAt(r, n)
 		takesClients := n.Self || nodeState(n) == "serving"
-		if !takesClients || !slices.ContainsFunc(origins, differs) {
+		if !takesClients || !slices.ContainsFunc(origins, hasOtherData) {
 			continue
 		}
 
-		isStranded := !slices.ContainsFunc(origins, hasData)
-		mayPromote := slices.ContainsFunc(origins, differsInSameAssembly)
-
 		switch {
-		case isStranded && mayPromote:
-			stranded = append(stranded, n.Name)
-		case isStranded:
-			stranded, strandedAdvice = append(stranded, n.Name), "Bring it back."
-		case mayPromote:
+		case !slices.ContainsFunc(origins, hasData):
+			standby := standbyToPromote(origins)
+			stranded[standby] = append(stranded[standby], n.Name)
+		case slices.ContainsFunc(origins, differsInSameAssembly):
 			differing = append(differing, n.Name)
 		}
 	}
 
-	if len(stranded) > 0 {
-		const text = "The leading origin of %s is away, and the standby has other data. Some cache misses fail."
-		p.add(ofOrigins, 4, text, listed(stranded)).advise(strandedAdvice).heading = "Partly working"
+	for _, standby := range slices.Sorted(maps.Keys(stranded)) {
+		p.addStranded(r, stranded[standby], standby)
 	}
 	if len(differing) > 0 {
 		p.add(ofOrigins, 2, "The origins of %s have different data.", listed(differing)).
@@ -175,6 +186,38 @@ func (p *problems) checkData(r *status.Report) {
 	for _, text := range originfault.DifferentData(r.Nodes) {
 		p.add(ofOrigins, 2, "%s", sentence(text)).advise(originfault.DifferentDataAdvice)
 	}
+}
+
+func hasOtherData(o status.Origin) bool { return o.Role.Differs() && !o.BarredSample }
+
+// standbyToPromote returns the number of the first origin that could lead with its other data, or 0. Another assembly
+// would make clients' positions wrong, and a replica would give its data to one region alone.
+func standbyToPromote(origins []status.Origin) int {
+	for _, o := range origins {
+		if hasOtherData(o) && o.State != "unreachable" && !o.OtherAssembly && !o.Replica {
+			return o.Order
+		}
+	}
+	return 0
+}
+
+// addStranded adds the nodes that reach only origins with other data. standby is a result of [standbyToPromote].
+func (p *problems) addStranded(r *status.Report, nodes []string, standby int) {
+	const text = "The leading origin of %s is away, and the standby has other data. Some cache misses fail."
+	stranded := p.add(ofOrigins, 4, text, listed(nodes))
+	stranded.heading, stranded.HitsClients = "Partly working", true
+
+	if standby == 0 {
+		stranded.advise("Bring it back, or give a standby the same data.")
+		return
+	}
+
+	// The number counts in the list of those nodes.
+	command := originfault.Promotion(r.Dataset, status.Origin{Order: standby})
+	if !slices.Contains(nodes, r.Node) {
+		command += " there"
+	}
+	stranded.advise("Bring it back. To serve the standby's data instead, run " + command + ".")
 }
 
 // checkDenials adds the download sites that deliver no file. Often only the shield asks a site, so any node counts.

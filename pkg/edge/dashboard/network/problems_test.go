@@ -1,12 +1,13 @@
 package network
 
 import (
-	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )
 
@@ -32,6 +33,14 @@ func TestProblemsOfOperators(t *testing.T) {
 			loseAsia(r)
 			return []string{link}
 		}, []string{"Asia Pacific is down.", "asia-1 is down.", link}},
+		{"a missing GeoIP database ranks below each fault", func(*status.Report) []string {
+			return []string{"geo.database: none is set", "Origin 1 has unpublished changes", "origins: it is empty", link}
+		}, []string{"origins: ", link, "Origin 1", "geo.database"}},
+		{"regions that have lost the same classes share an entry", func(r *status.Report) []string {
+			r.Regions[0].Without, r.Regions[1].Without = []string{"ld", "lookup", "vep"}, []string{"ld", "vep"}
+			return nil
+		}, []string{"In Asia Pacific and Europe, the origins fail or are too slow below /ld, /vep.",
+			"In Asia Pacific, the origins fail or are too slow below /lookup."}},
 		{"a warning replaces its public form", func(r *status.Report) []string {
 			r.Alone = true
 			return []string{link, "this node is alone: it cannot reach asia-1"}
@@ -60,7 +69,7 @@ func TestProblemsOfOperators(t *testing.T) {
 		{"an origin has lost a class", func(r *status.Report) []string {
 			r.Origins[0].Without = []string{"vep"}
 			return nil
-		}, []string{"Origin 1 of europe-1 fails requests below /vep."}},
+		}, []string{"Origin 1 of europe-1 fails or is too slow below /vep."}},
 		{"another assembly is not taken for data that spreads", func(r *status.Report) []string {
 			r.Origins = []status.Origin{{Order: 1, State: "serving", Role: status.Leading},
 				{Order: 2, State: "serving", Role: status.OtherData, OtherAssembly: true}}
@@ -87,16 +96,86 @@ func TestProblemsOfOperators(t *testing.T) {
 	}
 }
 
-func TestNoAdviceToPromoteAnotherAssembly(t *testing.T) {
-	for _, otherAssembly := range []bool{false, true} {
-		r := healthy()
-		r.Origins = []status.Origin{{Order: 1, State: "unreachable", Role: status.Leading},
-			{Order: 2, State: "serving", Role: status.OtherData, OtherAssembly: otherAssembly}}
+func TestAdviceToPromote(t *testing.T) {
+	away := status.Origin{Order: 1, State: "unreachable", Role: status.Leading}
+	older := status.Origin{Order: 3, State: "unused", Role: status.Excluded}
+	otherAssembly := status.Origin{Order: 2, State: "serving", Role: status.OtherData, OtherAssembly: true}
+	replica := status.Origin{Order: 2, State: "serving", Role: status.OtherData, Replica: true}
+	dead := status.Origin{Order: 2, State: "unreachable", Role: status.OtherData}
 
-		list := fmt.Sprint(Problems(*r, nil))
-		if !strings.Contains(list, "Some cache misses fail") || strings.Contains(list, "edge promote") == otherAssembly {
-			t.Errorf("with another assembly %t: %s", otherAssembly, list)
+	for _, tt := range []struct {
+		name       string
+		own, other []status.Origin
+		dataset    region.DatasetName
+		want       string // what follows the command; empty if none is advised
+	}{
+		{name: "older data", own: []status.Origin{away, otherAssembly, older}, want: "3."},
+		{name: "a dataset", own: []status.Origin{away, older}, dataset: "e110", want: "3 --dataset e110."},
+		{name: "another node", other: []status.Origin{away, older}, want: "3 there."},
+		{name: "another assembly", own: []status.Origin{away, otherAssembly}},
+		{name: "a replica", own: []status.Origin{away, replica}},
+		{name: "a dead standby", own: []status.Origin{away, dead}},
+	} {
+		r := healthy()
+		r.Dataset, r.Origins, r.Nodes[0].Figures.Origins = tt.dataset, tt.own, tt.other
+
+		list := Problems(*r, nil)
+		i := slices.IndexFunc(list, func(p Problem) bool { return p.HitsClients })
+		if i < 0 {
+			t.Fatalf("%s: none of %q hits clients", tt.name, list)
 		}
+		if _, got, _ := strings.Cut(list[i].Advice, "edge promote "); got != tt.want {
+			t.Errorf("%s: got %q, want a promotion of %q", tt.name, list[i].Advice, tt.want)
+		}
+	}
+}
+
+func TestLostClassHitsClientsOnlyIfNoRegionHasIt(t *testing.T) {
+	r := healthy()
+	for i := range r.Regions {
+		r.Regions[i].Without = []string{"vep"}
+
+		isLast := i == len(r.Regions)-1
+		if got := Problems(*r, nil)[0].HitsClients; got != isLast {
+			t.Errorf("%d of %d regions have lost it: got %t", i+1, len(r.Regions), got)
+		}
+	}
+}
+
+func TestOwnOriginTellsAll(t *testing.T) {
+	for _, tt := range []struct {
+		name     string
+		origin   status.Origin
+		otherTag string
+		want     bool
+	}{
+		{"the data of a shared server", status.Origin{State: "serving", OtherAssembly: true}, "a", true},
+		{"the data of two servers", status.Origin{State: "serving", OtherAssembly: true}, "b", false},
+		{"the ways to a shared server", status.Origin{State: "unreachable"}, "a", false},
+	} {
+		own, other := tt.origin, tt.origin
+		own.Tag, other.Tag = "a", tt.otherTag
+
+		r := healthy()
+		r.Origins, r.Nodes[0].Figures.Origins = []status.Origin{own}, []status.Origin{other}
+		if got := Problems(*r, nil)[0]; got.OfOwnOrigin != tt.want {
+			t.Errorf("%s: got %t for %q", tt.name, got.OfOwnOrigin, got)
+		}
+	}
+}
+
+func TestPublicationWithoutAReleaseHasARow(t *testing.T) {
+	r := healthy()
+	r.Catalogue, r.Nodes, r.Regions = nil, r.Nodes[1:2], r.Regions[1:2]
+	r.Nodes[0].Figures.Release = apispec.NoRelease
+	r.Origins = []status.Origin{{Order: 1, State: "serving", Role: status.Leading}}
+	if rows := DataOfRegions(*r); rows != nil {
+		t.Errorf("without a publication, got %+v", rows)
+	}
+
+	r.Origins[0].Published = &status.Published{Serial: 7}
+	if rows := DataOfRegions(*r); len(rows) != 1 || rows[0].Serial != 7 {
+		t.Errorf("got %+v, want a row with the serial 7", rows)
 	}
 }
 

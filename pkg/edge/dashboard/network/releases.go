@@ -32,7 +32,7 @@ type Replica struct {
 	Pull   *apispec.Pull `json:"pull,omitempty"`
 }
 
-// DataOfRegions returns the data of each region that is not retired. It returns nil if no region has a release.
+// DataOfRegions returns the data of each region that is not retired. It returns nil if there is nothing to show.
 func DataOfRegions(report status.Report) (rows []RegionData) {
 	r := &withoutStaleFigures(&status.Visit{Report: report}).Report
 	nodes := nodesByRegion(r)
@@ -53,7 +53,8 @@ func DataOfRegions(report status.Report) (rows []RegionData) {
 		}
 	}
 
-	if !slices.ContainsFunc(rows, func(row RegionData) bool { return row.Release != "" || row.Replicas != nil }) {
+	tellsSomething := func(row RegionData) bool { return row.Release != "" || row.Serial != 0 || row.Replicas != nil }
+	if !slices.ContainsFunc(rows, tellsSomething) {
 		return nil
 	}
 	for i := range rows {
