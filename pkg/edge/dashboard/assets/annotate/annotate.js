@@ -73,10 +73,17 @@ async function checkDestination() {
 class Job {
   controller = new AbortController();
 
-  // Only file is required. text is the Blob of its sheet. stated is the assembly that the visitor has chosen, and
-  // proposed one that they have accepted. awaitsSheet tells that they have not yet confirmed one of several sheets.
-  // consent has their answers about what may not be a variant, and layout the parts of a table's that they have set.
-  // readsHidden tells that they want the sheet's hidden rows too.
+  /** @type {Blob & {name?: string}} */ file;
+  /** @type {import('./preview.js').Preview} */ preview;
+  /** @type {import('./choice.js').Choice} */ choice;
+  /** @type {string} the assembly that the visitor has chosen */ stated;
+  /** @type {string} an assembly that they have accepted */ proposed;
+  /** @type {boolean} they want the sheet's hidden rows too */ readsHidden;
+  text; // the content of the file's sheet
+  input; // the variants in it
+
+  // Only file is required. awaitsSheet tells that the visitor has not yet confirmed one of several sheets. consent has
+  // their answers about what may not be a variant, and layout the parts of a table's layout that they have set.
   constructor(settings) {
     const {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, readsHidden} = settings;
     Object.assign(this, {file, sheet, text, preview, choice, stated, proposed, awaitsSheet, readsHidden});
@@ -327,8 +334,8 @@ class Job {
   // changeLinks returns the buttons that lead back to the choices behind the results.
   changeLinks() {
     const link = (id, label, act) => [' ', button(label, act, {id, class: 'link'})];
-    const links = this.choice ? link('change-columns', 'Change columns', () => this.chooseColumns()) : [];
-    links.push(...this.run.links());
+    const columns = this.choice ? link('change-columns', 'Change columns', () => this.chooseColumns()) : [];
+    const links = [...columns, ...this.run.links()];
 
     const hasAnswered = Object.keys(this.consent).length > 0;
     if (hasAnswered) links.push(...link('change-consent', 'Change what is sent', () => this.restart({consent: {}})));
@@ -345,7 +352,7 @@ class Job {
     return this.titleDoubt && 'Which assembly are your positions of?';
   }
 
-  showResults({keepsTable} = {}) {
+  showResults({keepsTable = false} = {}) {
     if (this.run) showCommands();
 
     const hasResults = this.results?.done > 0;
@@ -463,7 +470,8 @@ function toggleForm() {
   if ($('chooser') && !isOpening) latestJob.updateChooser();
 }
 
-async function tryExample({target: {dataset}}) {
+async function tryExample() {
+  const {dataset} = $('example');
   await speciesChosen;
   const {name} = await currentSpecies(dataset.species);
   if (name !== species.name) {

@@ -46,7 +46,7 @@ export class AssemblyMenu {
   }
 
   /** load asks a service's server for its mappings. After a failure, the next call asks again. */
-  async load({hasGenome}) {
+  async load({hasGenome = false}) {
     if (!hasGenome || this.isLoaded) return;
 
     const {species} = this;
@@ -103,7 +103,7 @@ async function datasetAdvice(link, {species, own}) {
 }
 
 /** adviseWithoutLift resolves to the nodes of some advice, for variants that the menu cannot help. */
-export async function adviseWithoutLift(menu, {hasGenome}, variants) {
+export async function adviseWithoutLift(menu, {hasGenome = false}, variants) {
   const links = [...document.querySelectorAll('.datasets a:not([aria-current])')];
   const datasets = await Promise.all(links.map((link) => datasetAdvice(link, menu).catch(() => [])));
   if (datasets.flat().length > 0) return datasets.flat();

@@ -18,6 +18,7 @@ import {countParts, nameSite, roleOf, variantWords} from './titles.js';
 
 /**
  * @typedef {object} Preview
+ * @property {boolean} [wasSent] some of its variants have left the browser
  * @property {Table} [table] unless the file is VCF or a list. Only a table has the other fields.
  * @property {Row[]} [rows] those of the first lines, below the titles
  * @property {boolean} [isWhole] the file has no further rows

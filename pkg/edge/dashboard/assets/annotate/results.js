@@ -33,6 +33,7 @@ export function altOf(ref, alts, allele) {
 export const inputOf = ({variant}) => (variant.site ?? variant.sent).replaceAll('\t', ' ');
 
 export class Results {
+  release; // of the first batch
   done = 0; // variants of the input that were answered
   annotated = 0; // those of them with consequences
   skipped = 0; // those in which the server saw no variant
