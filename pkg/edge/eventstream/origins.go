@@ -42,6 +42,7 @@ func boundedOrigins(origins []status.Origin) []status.Origin {
 		o.Tag = printable(o.Tag)
 		o.Role = status.Role(printable(string(o.Role)))
 		o.Without, o.OtherLimits = printableWords(o.Without, maxWithout), printableWords(o.OtherLimits, maxLimits)
+		o.SlowClasses = printableWords(o.SlowClasses, maxWithout)
 		o.Published, o.Upstream = boundedPublished(o.Published), boundedUpstream(o.Upstream)
 
 		if o.Instead != nil {

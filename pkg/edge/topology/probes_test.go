@@ -199,6 +199,12 @@ func TestReplicasAfterTheOrigin(t *testing.T) {
 		{"a class is back", probing(back, vepProbe), "near http://c http://b; origin 1 is serving, without []"},
 	})
 
+	slowClasses := func(s *scene) string { return fmt.Sprint(s.snapshot().DescribeOrigins()[0].SlowClasses) }
+	checkVariations(t, start, slowClasses, []variation{
+		{"no slow class", nil, "[]"},
+		{"one slow class", probing(slowly, vepProbe), "[vep]"},
+	})
+
 	checkVariations(t, start, func(s *scene) string { return s.snapshot().ProbeAnswer().Release }, []variation{
 		{"the release of the first", nil, "115"},
 		{"of the first that responds", lostOrigins, "116"},

@@ -106,6 +106,9 @@ func (snap *Snapshot) DescribeOrigins() (origins []status.Origin) {
 		os := status.Origin{Order: i + 1, State: stateName(o.state), Release: t.Release, Without: o.failing, Slow: o.slow}
 		os.Instead = o.instead
 		os.Near = snap.IsLocalOrigin(o.source.Name)
+		if !o.slow {
+			os.SlowClasses = o.slowClasses
+		}
 		if o.replica {
 			os.Replica = true
 			os.Unused = o.unused

@@ -218,6 +218,8 @@ type Origin struct {
 	LastOK  *time.Time `json:"last_ok,omitempty"`
 	Without []string   `json:"without,omitempty"` // endpoint classes that fail while others work
 	Slow    bool       `json:"slow,omitempty"`    // it serves, but too slowly for its health checks
+	// SlowClasses has the endpoint classes that it serves too slowly, while it is quick with others.
+	SlowClasses []string `json:"slow_classes,omitempty"`
 	// Role is empty for a standby whose catalogue is unknown.
 	Role Role `json:"role,omitempty"`
 	// These count the node's species that the origin lacks, and those for which it has other data.

@@ -345,6 +345,9 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 	case o.Slow:
 		return warning("it responds slowly").advise("Check the origin's load and its database.")
 
+	case len(o.SlowClasses) > 0:
+		return warning("it is slow %s", status.Below(o.SlowClasses)).advise(originfault.LostClassAdvice)
+
 	case o.Release != "" && o.Release != apispec.NoRelease:
 		return ok("serving release %s", o.Release)
 	}

@@ -208,3 +208,8 @@ func TestOriginWithoutDataHasOneLine(t *testing.T) {
 	}
 	expect(t, c.checkProblems(t.Context())[0], OK, "")
 }
+
+func TestOriginThatIsSlowWithOneClass(t *testing.T) {
+	origin := status.Origin{State: "serving", SlowClasses: []string{"vep"}}
+	expect(t, newChecker().judgeOrigin(originGroup{}, origin, ""), Warning, "/vep")
+}

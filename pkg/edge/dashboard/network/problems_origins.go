@@ -112,6 +112,8 @@ func findOriginProblems(dataset region.DatasetName, origins []status.Origin) (fo
 			add(3, " fails or is too slow "+status.Below(o.Without), originfault.LostClassAdvice)
 		case o.Slow:
 			add(2, " is slow", "Check its load and its database.")
+		case len(o.SlowClasses) > 0:
+			add(2, " is slow "+status.Below(o.SlowClasses), originfault.LostClassAdvice)
 		}
 
 		if o.OtherAssembly {

@@ -70,6 +70,10 @@ func TestProblemsOfOperators(t *testing.T) {
 			r.Origins[0].Without = []string{"vep"}
 			return nil
 		}, []string{"Origin 1 of europe-1 fails or is too slow below /vep."}},
+		{"an origin is slow with one class", func(r *status.Report) []string {
+			r.Origins[0].SlowClasses = []string{"vep"}
+			return nil
+		}, []string{"Origin 1 of europe-1 is slow below /vep."}},
 		{"another assembly is not taken for data that spreads", func(r *status.Report) []string {
 			r.Origins = []status.Origin{{Order: 1, State: "serving", Role: status.Leading},
 				{Order: 2, State: "serving", Role: status.OtherData, OtherAssembly: true}}
