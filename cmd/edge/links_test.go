@@ -130,7 +130,9 @@ func TestOnlyProbesCrossBetweenNodesUnencrypted(t *testing.T) {
 	africa.expectReceipt(allThreeConfirm)
 	for _, tap := range taps {
 		for line := range strings.Lines(tap.String()) {
-			if strings.HasSuffix(line, " HTTP/1.1\r\n") && !strings.Contains(line, "GET /-/healthz") {
+			// If a handshake is slow, OPTIONS tells a busy node from a filter that drops TLS.
+			isProbe := strings.Contains(line, "GET /-/healthz") || strings.Contains(line, "OPTIONS * ")
+			if strings.HasSuffix(line, " HTTP/1.1\r\n") && !isProbe {
 				t.Errorf("a plain request has crossed: %q", line)
 			}
 		}
