@@ -69,6 +69,24 @@ func TestTitlesAndMarkedRows(t *testing.T) {
 		{"\"#CHROM\"\t\"POS\"\t\"REF\"\t\"ALT\"\n\"1\"\t7\t100\t\"A\"\t\"C\"", "7 100 A C"},
 		{"Probe;Variante\nA;rs1\nB;rs2", "rs1|rs2"},
 		{"Table S1\n7\t1\tA\tC\tEve\n7\t2\tA\tC\tBob", "7 1 A C|7 2 A C"},
+
+		// A value is no title, though it has the word "gene".
+		{"Case,Gene,Variant,Note\nAnn,APP,pending,gene panel\nBob,APP,c.4G>A,ill", "!|APP c.4G>A"},
+		{"Gene,Variant,Type,Effect\nAPP,,SNP,upstream_gene_variant\nAPP,c.4G>A,SNP,missense", "!|APP c.4G>A"},
+
+		// Nor is a caption.
+		{"Table 2. Variants, by gene\n\nchr,Stelle,ref,Var,Effect\n7,100,G,T,x\n7,200,G,C,y", "asks for pos"},
+	})
+}
+
+func TestColumnsWithUnknownTitles(t *testing.T) {
+	checkSent(t, [][2]string{
+		// A place is more exact than a protein's change.
+		{"Chr,Start,End,Ref,Obs,Gene,AAChange\n7,100,100,G,C,APP,p.A2V", "7 100 100 G C"},
+
+		// A note is not proposed because it mentions a variant.
+		{"Case,Gene,Age,Finding\nAnn,APP,40,c.4G>A", "APP c.4G>A"},
+		{"Case,Gene,Age,Note\nAnn,APP,40,her father Bob has c.4G>A", "asks for variant"},
 	})
 }
 

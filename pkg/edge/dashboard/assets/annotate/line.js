@@ -210,8 +210,8 @@ const isLaterWord = (word) => laterWords.some((pattern) => pattern.test(word));
 const wordsOf = (text) => text.normalize('NFKC').match(/[^\s,;"]+/g) ?? [];
 const cellsOf = (text) => text.split(/[\t;]|,(?!\d{3}|[ACGT*]+\b|\*)/);
 
-// hasOtherCells reports whether a text has more than a variant. The rest may name a patient.
-function hasOtherCells(text) {
+/** hasOtherCells reports whether a text has more than a variant. The rest may name a patient. @param {string} text */
+export function hasOtherCells(text) {
   const [first, ...later] = wordsOf(text.replace(/^((?:[NX][MRP]_|ENS)\S+) [\w-]+ /, '$1 ')); // a gene may follow
   const [, second, ...others] = cellsOf(text);
   if (isWholeVariant(first) && later.every(isWholeVariant)) return false;

@@ -55,7 +55,12 @@ function trialOf(table) {
   const choice = new Choice(table, proposeRoles(table));
   const read = choice.lacking() ? [] : table.rows.filter((row) => !choice.variantOf(row)?.isWithheld);
 
-  const usesTitle = choice.roles.some((role, column) => role && variantWords.isTitle(table.titles[column]));
+  // Below a row of the same width, what seems the title of genes may be a value: upstream_gene_variant
+  const above = table.above.at(-1);
+  const mayBeValues = above && widthOf(above) > 1 && above.cells.length === table.header?.cells.length;
+  const isProof = (role, title) => roleOf(title) || (role === 'gene' && !mayBeValues);
+
+  const usesTitle = choice.roles.some((role, column) => role && isProof(role, table.titles[column]));
   return {table, usesTitle, read: read.length, unread: table.rows.length - read.length};
 }
 

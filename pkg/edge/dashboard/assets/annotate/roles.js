@@ -1,7 +1,7 @@
 // Proposes the roles of a table's columns, by their titles and first rows. The visitor confirms them.
 import {cellOf, widthOf} from '../files/rows.js';
 import {valueOf} from './choice.js';
-import {rolesByValues} from './line.js';
+import {hasOtherCells, rolesByValues} from './line.js';
 import {mostExactName, rankOf, ranks, standsAlone, wholeVariant} from './outgoing.js';
 import {columnsOf, countParts, geneTitle, parts, plainRoleOf, standardTitles} from './titles.js';
 import {transcriptTitle, unordered} from './titles.js';
@@ -27,7 +27,7 @@ function someRoles(table, knowsIDs) {
   const {titles, rows} = table;
   const columns = columnsOf(titles);
   const first = Math.max(titles.findIndex(Boolean), 0);
-  if (Object.keys(columns).length === 0) return byValues(table);
+  if (Object.keys(columns).length === 0) return byValues(table, true);
 
   const at = siteColumns(columns, table);
   const has = (role) => role in at;
@@ -52,15 +52,15 @@ function someRoles(table, knowsIDs) {
 }
 
 /**
- * byValues proposes the roles of a table without known titles.
- * @type {(table: Table) => string[]}
+ * byValues proposes the roles that no title names. prefersNames is false if the titles name a place.
+ * @type {(table: Table, prefersNames?: boolean) => string[]}
  */
-function byValues(table) {
+function byValues(table, prefersNames) {
   const {rows, header, titles} = table;
 
   // R and pandas write no title above the names of rows.
   const shift = Number(Boolean(header) && titles[0] === '' && widthOf(header) + 1 >= widthOf(rows[0]));
-  if (titles.some((title) => geneTitle.test(title) || transcriptTitle.test(title))) {
+  if (prefersNames && titles.some((title) => geneTitle.test(title) || transcriptTitle.test(title))) {
     const roles = nameRoles(table, [], false);
     if (roles.includes('variant') && !standsAlone(rankOf(valueOf(rows[0], shift)))) return roles;
   }
@@ -165,6 +165,9 @@ function namesAmong(rows, names, spares) {
     for (const column of [...names, ...spares]) {
       const rank = rankOf(valueOf(row, column));
       if (rank === ranks.none || rank < best) continue;
+
+      // A note may mention a variant: Ann's father has c.4G>A
+      if (spares.includes(column) && hasOtherCells(valueOf(row, column))) continue;
 
       const isCredible = names.includes(column) || best === ranks.none || rank === ranks.bareCoding;
       if (rank > best && isCredible) [chosen, best] = [column, rank];
