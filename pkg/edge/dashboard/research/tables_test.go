@@ -122,6 +122,9 @@ func TestFirstRow(t *testing.T) {
 		"Gen;Wert\nActb;-1,5\nGapdh;0,007\n":           "Actb",
 		"#gene\tlfc\nACT1\t1.5\n":                      "ACT1",
 		"# gene lfc\nACT1 1.5\nHO 2.5\n":               "ACT1",
+
+		// A spreadsheet has filled up the comments.
+		strings.Repeat("#made by a program,,\n", 15) + "gene,lfc,p\nACT1,1.5,0.1\nHO,2.5,0.2\n": "ACT1",
 	} {
 		got := runTablesScript[[]string](t,
 			`Promise.all([readIDs(input[0]).ids[0], savedText(readIDs(input[0]))])`, []string{text})
@@ -142,6 +145,9 @@ func TestSecondTables(t *testing.T) {
 		"Gene,note\nTrp53,new\nCd4\nActb,control\nIl6,old\n":             "Trp53 Cd4 Actb Il6",
 		"ORF,Gene\nYFL039C,ACT1\nYML085C,TUB1\n\ntA(UGC)A,tA(UGC)A\n":    "YFL039C YML085C tA(UGC)A",
 		"Gene,type\nBRAF,protein\nXIST,RNA\n\nTP53,protein\nMYC,other\n": "BRAF XIST TP53 MYC",
+
+		// The first row begins no second table, though it resembles titles.
+		"SAMPLE\tTARGET\nACT1\tcore\nCDC28\tcore\n": "SAMPLE ACT1 CDC28",
 	}
 
 	texts := slices.Sorted(maps.Keys(tests))

@@ -70,7 +70,10 @@ function isBetter(table, other) {
 function proposeTable(sample, vocabulary, chosen) {
   const all = firstRows(sample, chosen);
   const layout = {...chosen, width: usualWidth(all, chosen.separator) || (all.at(-1)?.cells.length ?? 1)};
-  const rows = all.filter((row) => !isRemark(row, layout));
+
+  // A spreadsheet gives comments the table's width, with empty cells.
+  const isPadded = (row) => layout.width > 1 && isMarked(row) && widthOf(row) === 1;
+  const rows = all.filter((row) => !isRemark(row, layout) && !isPadded(row));
   const judge = new Judge(vocabulary, layout.separator);
 
   const header = chosen.titleRow >= 0 ? all.find(({number}) => number === chosen.titleRow) : judge.headerIn(rows, all);

@@ -54,6 +54,9 @@ export function titleFinder({layout, header, rows, width}) {
 
     const mayBeSame = own.length > 1 && cellOf(row, 1) === own[1];
     if (mayBeSame && titleCells(row, layout.separator).join('\t') === own.join('\t')) return 'same';
+
+    // The first row begins the first table, even if its titles were not recognised.
+    if (!header && row.number === rows[0]?.number) return '';
     if (!isFull || row.cells.some((cell) => isNumber(cell.trim()))) return '';
 
     const weights = titleCells(row, layout.separator).slice(0, judgedColumns).map(weightOf);
