@@ -29,7 +29,7 @@ func unpublishedWarnings(report status.Report) (warnings []string) {
 			}
 
 			warnings = append(warnings, fmt.Sprintf("Origin %d of %s%s has had unpublished changes since %s, "+
-				"so clients and replicas do not get its new loads; run origin publish there",
+				"so clients and replicas do not get its new loads; run origin publish again there",
 				o.Order, report.Node, ofDataset, display.Moment(report.Time, o.UnpublishedSince)))
 		}
 	}

@@ -100,7 +100,7 @@ func (f *Follower) noteUnpublished(r *Registry) {
 
 	before := f.unpublishedSince.Swap(&since)
 	if !since.IsZero() && !since.Equal(*before) {
-		f.logger.Warn("the folder has unpublished changes; clients get its loads only after you run origin publish",
+		f.logger.Warn("the folder has unpublished changes; clients get its loads after you run origin publish again",
 			"folder", f.SQLite, "since", since.Format(time.RFC3339), "served_serial", r.Serial())
 	}
 }

@@ -71,7 +71,8 @@ func Rollback(ctx context.Context, c RollbackConfig) (err error) {
 	w.KeepReserve() // the compressed copies must not take its room
 
 	if _, err := compressAll(ctx, w, m, c.Progress); err != nil {
-		c.Note("the rollback is complete, but replicas fetch uncompressed files until you run origin publish: %v", err)
+		c.Note("the rollback is complete, but replicas fetch uncompressed files until you run origin publish again: %v",
+			err)
 	}
 	return nil
 }

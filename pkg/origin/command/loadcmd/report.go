@@ -37,7 +37,7 @@ func NoteUnpublished(w io.Writer, db string) {
 
 	case history.Published != nil && !history.Published.Has(snapshot.Manifest):
 		display.Notes(w, []string{db + " has unpublished loads: replicas, and an origin with --offer, serve them only " +
-			"after you run origin publish"})
+			"after you run origin publish again"})
 
 	default:
 		display.Notes(w, []string{"replicas get the changes of " + db + " only after you run origin publish again"})
