@@ -86,7 +86,7 @@ func AsJSON(req apispec.Request, contentType string, body []byte) (Batch, error)
 	// The batch lacks the text's empty cells and comments, so a join by these numbers would pair the wrong rows.
 	if asksForItems(req) {
 		return Batch{}, refuse(`The column %s numbers the elements of a list in JSON, but the body is text. `+
-			`Send {"%s": ["BRAF"]}, or omit that column`, ItemColumn, req.Endpoint.Body.ListOf)
+			`Send {"%s": […]} with your IDs, or omit that column`, ItemColumn, req.Endpoint.Body.ListOf)
 	}
 
 	at := bytes.IndexFunc(text, isBinary)
