@@ -167,8 +167,7 @@ const (
 
 // replay returns traffic for an empty cache. Questions and the IDs of batches each follow a Zipf distribution.
 // Batches are 2% of the requests, and 30% of the others use another spelling of the same request. On an edge, all
-// spellings and the elements of batches share entries. In a replay of 12,000 requests, it had 72.7% hits and nginx
-// 58.3%.
+// spellings and the elements of batches share entries.
 func replay(c *corpus, n int) (warmUp, measured []*call) {
 	questions := slices.Collect(c.questions())
 	random := rand.New(rand.NewPCG(2, 2))
