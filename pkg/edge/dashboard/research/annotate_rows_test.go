@@ -148,3 +148,16 @@ func TestFilterReadsPlaces(t *testing.T) {
 		}
 	}
 }
+
+// One title above whole records is that of a list, and not of R's vector with the names of its rows.
+func TestListBelowOneTitle(t *testing.T) {
+	checkSent(t, [][2]string{
+		{"Table S1\nMutation\n22 100 . C G", "22 100 . C G . . ."},
+		{"HGVS\n22\t100\t.\tC\tG", "22 100 . C G . . ."},
+		{"Variant ID\n22 100 C G\n22 200 C G", "22 100 C G|22 200 C G"},
+		{"Mutation\nAPP V717I", "APP V717I"},
+
+		{"\"x\"\n\"Ann\" \"rs1\"\n\"Bob\" \"rs2\"", "rs1|rs2"},
+		{"Variant\nAnn rs1\nBob rs2", "rs1|rs2"},
+	})
+}

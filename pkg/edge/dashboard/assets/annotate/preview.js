@@ -99,7 +99,6 @@ function isTable(table, lines) {
   // The separator may occur only in a caption. But rows may lack their notes: Variant,Note / rs699
   const dividesRows = 2 * rows.filter(isDivided).length >= rows.length;
   if (!dividesRows && (layout.hasRowNames || !variantWords.isTitle(titles[0]))) return false;
-  if (layout.hasRowNames) return true;
 
   // A comment has the width of the rows by chance: # format: chr pos ref alt
   const isComment = header && isMarked(header) && (hasSpaces ? !holdsVariants(table) : !titles.some(roleOf));
@@ -107,7 +106,11 @@ function isTable(table, lines) {
   // Spaces also divide the one title of a list, and its variants: Variant ID / APP V717I
   const headsNames = (title, column) => column > 0 && roleOf(title) && wholeVariant.test(cellOf(rows[0], column));
   const mayBeOneTitle = hasSpaces && !header?.isQuoted && countParts(titles) < 2 && !titles.some(headsNames);
-  if (hasDividedTitles(table) && !isComment && !mayBeOneTitle) return true;
+  const hasOneTitle = !hasDividedTitles(table) || mayBeOneTitle;
+  if (!hasOneTitle && (layout.hasRowNames || !isComment)) return true;
+
+  // Below one title, the first cell may be the name of a row, or a chromosome: Mutation / 22 50524353 . C G
+  if (layout.hasRowNames) return lines.length === 0 || areMost(lines, isTableRow);
 
   const isProse = hasSpaces && !/\d/.test(lines[0]);
   return !isProse && (areMost(lines, isTableRow) || locusAfterName.test(lines[0]));
