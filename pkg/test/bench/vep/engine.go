@@ -27,8 +27,13 @@ func engine(ctx context.Context, db, variants string, to io.Writer) error {
 	}
 	defer reg.Close()
 
-	prepare, err := lineHandler(ctx, reg)
+	handler, err := lineHandler(ctx, reg)
 	if err != nil {
+		return err
+	}
+
+	// The handler gets the server's calls in the server's order, so the figure includes the verdict on the assembly.
+	if _, err := handler.Header(ctx, nil, ensembl.Line{}); err != nil {
 		return err
 	}
 
@@ -40,16 +45,19 @@ func engine(ctx context.Context, db, variants string, to io.Writer) error {
 
 	lines := bufio.NewScanner(f)
 	pending := make([]ensembl.Line, 0, batch)
-	for more := true; more; {
+	for number, more := 1, true; more; number++ {
 		more = lines.Scan()
 		if more && lines.Bytes()[0] != '#' {
-			pending = append(pending, ensembl.Line{Text: lines.Text()})
+			pending = append(pending, ensembl.Line{Text: lines.Text(), Number: number})
 		}
 		if (len(pending) < batch && more) || len(pending) == 0 {
 			continue
 		}
 
-		annotate, err := prepare(ctx, pending)
+		if err := handler.Inspect(ctx, pending); err != nil {
+			return err
+		}
+		annotate, err := handler.Prepare(ctx, pending)
 		if err != nil {
 			return err
 		}
@@ -75,15 +83,13 @@ func engine(ctx context.Context, db, variants string, to io.Writer) error {
 }
 
 // lineHandler returns the NDJSON handler of POST /vep/{species}/region.
-func lineHandler(ctx context.Context, reg *genomedb.Registry) (func(context.Context,
-	[]ensembl.Line) (ensembl.AppendLine, error), error) {
+func lineHandler(ctx context.Context, reg *genomedb.Registry) (ensembl.Lines, error) {
 	for _, e := range vep.Module().Endpoints {
 		if e.Spec.ID != "vep_region_post" {
 			continue
 		}
-		l, err := e.Lines(ctx, ensembl.Call{Genome: reg, Endpoint: &e.Spec,
+		return e.Lines(ctx, ensembl.Call{Genome: reg, Endpoint: &e.Spec,
 			Path: map[string]string{"species": "human"}, Query: apispec.ParseQuery("hgvs=1")})
-		return l.Prepare, err
 	}
-	return nil, errors.New("no such endpoint: vep_region_post")
+	return ensembl.Lines{}, errors.New("no such endpoint: vep_region_post")
 }
