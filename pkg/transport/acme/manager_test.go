@@ -34,6 +34,18 @@ func TestTakeover(t *testing.T) {
 	})
 }
 
+// Both nodes find the second hostname due at once, so the case is repeated until luck cannot explain the result.
+func TestOtherNodeFollowsAHungOrder(t *testing.T) {
+	for range 20 {
+		simulate(t, func(s *simulation) {
+			s.start("hung", func(n *testNode) { n.delay = time.Hour })
+			time.Sleep(time.Second)
+			s.start("sound", nil)
+			s.after(orderTimeout+peerTimeout, 3)
+		})
+	}
+}
+
 func TestUnreadablePeerOnlyDelaysOrders(t *testing.T) {
 	simulate(t, func(s *simulation) {
 		s.start("first", nil)

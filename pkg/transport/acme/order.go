@@ -6,6 +6,8 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"time"
+
+	"mirrornet/pkg/util/wake"
 )
 
 const orderTimeout = 3 * time.Minute
@@ -45,15 +47,28 @@ func (o *orderer) step(ctx context.Context) {
 		return
 	}
 
+	// The other nodes have waited for the failed order, and another hostname may be due at once. Without a pause, a node
+	// whose route to the CA hangs could take turn after turn.
+	lost := o.takeTurn(ctx)
+	wake.After(ctx, min(lost, peerTimeout))
+}
+
+// takeTurn orders the due certificates, unless another node does. If an order fails, it returns how long that took.
+func (o *orderer) takeTurn(ctx context.Context) (lost time.Duration) {
 	o.ordering.Store(true)
 	defer o.ordering.Store(false)
 	if !o.exclusive(ctx) {
-		return
+		return 0
 	}
 
-	for name := o.due(time.Now()); name != "" && o.order(ctx, name); {
-		name = o.due(time.Now())
+	for name := o.due(time.Now()); name != ""; name = o.due(time.Now()) {
+		begin := time.Now()
+		obtained := o.order(ctx, name)
+		if !obtained {
+			return time.Since(begin)
+		}
 	}
+	return 0
 }
 
 // due returns the hostname that has waited longest for an order, or "". A failed name therefore goes last.
