@@ -15,7 +15,11 @@ FULL_SIZE = -count 1 -timeout 2h -p 1
 
 # By default, the race detector makes every process sleep for a second when it exits. It can crash if timers of one
 # synctest bubble fire on two threads at once (go.dev/issue/78156), so the tests run on one thread.
-RACE_TEST = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -race -cpu 1 \
+#
+# In an UNWATCHED package, Go would allocate small objects without telling the detector. That would then report a race
+# with the memory's previous owner. The programs that tests build keep the usual allocator, and so their build cache.
+RACE_TEST = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 GOEXPERIMENT=nosizespecializedmalloc $(GO_TEST) -race -cpu 1 \
+	-exec 'env -u GOEXPERIMENT' \
 	$(foreach packages,$(UNWATCHED),-gcflags '$(packages)=-dwarf=false -race=false -d=checkptr=0')
 
 # The detector would make SQLite and zstd many times slower. It still sees the locks that they take. List no package that
