@@ -46,6 +46,14 @@ func TestOtherNodeFollowsAHungOrder(t *testing.T) {
 	}
 }
 
+func TestLoneNodeOrdersAtOnceAfterAHungOrder(t *testing.T) {
+	simulate(t, func(s *simulation) {
+		s.start("alone", func(n *testNode) { n.delay = time.Hour })
+		time.Sleep(orderTimeout + time.Second)
+		s.wantOrders(2)
+	})
+}
+
 func TestUnreadablePeerOnlyDelaysOrders(t *testing.T) {
 	simulate(t, func(s *simulation) {
 		s.start("first", nil)

@@ -47,10 +47,13 @@ func (o *orderer) step(ctx context.Context) {
 		return
 	}
 
+	lost := o.takeTurn(ctx)
+
 	// The other nodes have waited for the failed order, and another hostname may be due at once. Without a pause, a node
 	// whose route to the CA hangs could take turn after turn.
-	lost := o.takeTurn(ctx)
-	wake.After(ctx, min(lost, peerTimeout))
+	if len(o.config.Network.Peers()) > 0 {
+		wake.After(ctx, min(lost, peerTimeout))
+	}
 }
 
 // takeTurn orders the due certificates, unless another node does. If an order fails, it returns how long that took.
