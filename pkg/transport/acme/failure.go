@@ -24,8 +24,7 @@ func (m *Manager) noteFailure(name string, err error) error {
 		return err
 	}
 
-	hasPeers := len(m.config.Network.Statements(topicIndex)) > 0
-	if !hasPeers {
+	if m.acmePeers() == 0 {
 		return nil
 	}
 

@@ -208,6 +208,27 @@ func TestRenewalInformation(t *testing.T) {
 		ca.wantTimes("advice", time.Minute, "[0s 5m0s]")
 	})
 
+	withCA(t, "hostnames that fail slowly do not hide the window", func(t *testing.T, ca *testCA) {
+		names := []string{"a.test"}
+		for i := range 40 {
+			names = append(names, fmt.Sprintf("bad%d.test", i))
+		}
+		ca.config.Names = func() []string { return names }
+		ca.window = time.Now().Add(5 * time.Minute)
+		ca.refuse = func(r caRequest) *caProblem {
+			if r.resource != "order" || r.Identifiers[0].Value == "a.test" {
+				return nil
+			}
+			time.Sleep(20 * time.Second)
+			return &caProblem{400, "rejectedIdentifier", ""}
+		}
+
+		ca.run(30 * time.Minute)
+		if ca.issued != 2 {
+			t.Errorf("%d certificates, want the first and its renewal", ca.issued)
+		}
+	})
+
 	withCA(t, "windows in the past cause no series of orders", func(t *testing.T, ca *testCA) {
 		ca.window, ca.recheck = time.Now().Add(-time.Hour), "60"
 		ca.run(61 * time.Minute)

@@ -46,9 +46,10 @@ func TestOtherNodeFollowsAHungOrder(t *testing.T) {
 	}
 }
 
-func TestLoneNodeOrdersAtOnceAfterAHungOrder(t *testing.T) {
+func TestOnlyNodeWithACMEOrdersAtOnceAfterAHungOrder(t *testing.T) {
 	simulate(t, func(s *simulation) {
-		s.start("alone", func(n *testNode) { n.delay = time.Hour })
+		s.start("without ACME", func(n *testNode) { n.withoutACME = true })
+		s.start("hung", func(n *testNode) { n.delay = time.Hour })
 		time.Sleep(orderTimeout + time.Second)
 		s.wantOrders(2)
 	})

@@ -43,16 +43,26 @@ func (o *orderer) step(ctx context.Context) {
 	}
 
 	// All nodes find a certificate due at once. About one of them tries in each second, so that they rarely collide.
-	if rand.N(1+len(o.config.Network.Statements(topicIndex))*int(time.Second/pollEvery)) != 0 {
+	if rand.N(1+o.acmePeers()*int(time.Second/pollEvery)) != 0 {
 		return
 	}
 
-	lost := o.takeTurn(ctx)
+	if lost := o.takeTurn(ctx); lost > 0 {
+		o.afterFailure(ctx, lost)
+	}
+}
 
+// afterFailure does the work that a series of failed orders would otherwise crowd out.
+func (o *orderer) afterFailure(ctx context.Context, lost time.Duration) {
 	// The other nodes have waited for the failed order, and another hostname may be due at once. Without a pause, a node
 	// whose route to the CA hangs could take turn after turn.
-	if len(o.config.Network.Peers()) > 0 {
+	if o.acmePeers() > 0 {
 		wake.After(ctx, min(lost, peerTimeout))
+	}
+
+	// Failing hostnames can keep an order due for hours, while the CA warns that it will revoke another's certificate.
+	if !o.unavailable(time.Now()) {
+		o.refreshAdvice(ctx)
 	}
 }
 

@@ -29,6 +29,11 @@ func (m *Manager) index() index {
 	return x
 }
 
+// acmePeers counts the other nodes that order certificates. A peer without ACME publishes no index.
+func (m *Manager) acmePeers() int {
+	return len(m.config.Network.Statements(topicIndex))
+}
+
 // Respond returns the sealed response to a peer's query, or nil for an unknown topic.
 func (m *Manager) Respond(topic string) []byte {
 	var response any

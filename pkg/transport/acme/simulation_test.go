@@ -48,6 +48,8 @@ type testNode struct {
 	err        error         // of each order
 	advice     time.Time
 
+	withoutACME bool // the node is only a member of the network
+
 	// transport, if not nil, leads to a [testCA], which then issues in place of the node itself.
 	transport http.RoundTripper
 	ahead     time.Duration // of the node's clock
@@ -73,6 +75,9 @@ func (s *simulation) start(name string, change func(*testNode)) *testNode {
 		n.manager.issuer = n
 	}
 	s.nodes.Store(name, n)
+	if n.withoutACME {
+		return n
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	wg.Go(func() { n.manager.Run(ctx) })
@@ -131,6 +136,9 @@ func (n *testNode) Query(_ context.Context, name, topic string) ([]byte, error) 
 	peer, ok := n.nodes.Load(name)
 	if !ok {
 		return nil, errors.New("not a member")
+	}
+	if peer.(*testNode).withoutACME {
+		return nil, nil
 	}
 	if topic == topicChallenge {
 		return peer.(*testNode).config.Challenges.Respond(topic), nil
