@@ -167,6 +167,7 @@ type placedBody struct {
 	ctx    context.Context // of the request
 	cancel context.CancelCauseFunc
 
+	sourceMu sync.Mutex   // held while source is read or closed
 	unread   atomic.Int64 // 0 once the site has sent the whole body; negative while its length is unknown
 	isClosed atomic.Bool
 	err      error // that has ended the reading
@@ -177,7 +178,10 @@ func (b *placedBody) Read(p []byte) (int, error) {
 		return 0, b.err
 	}
 
+	b.sourceMu.Lock()
 	n, err := b.source.Read(p)
+	b.sourceMu.Unlock()
+
 	b.unread.Add(-int64(n))
 	if err == io.EOF {
 		b.unread.Store(0)
@@ -202,7 +206,7 @@ func (b *placedBody) Close() error {
 		return nil
 	}
 
-	err := b.source.Close()
+	err := b.closeSource()
 	b.cancel(nil)
 
 	switch {
@@ -215,4 +219,17 @@ func (b *placedBody) Close() error {
 		time.AfterFunc(noticeTime, b.place.free)
 	}
 	return err
+}
+
+// closeSource ends a pending read first. net/http drains a short body that is closed early, so that read could get the
+// bytes after the drained ones, and the download would resume with a gap.
+func (b *placedBody) closeSource() error {
+	isBeingRead := !b.sourceMu.TryLock()
+	if isBeingRead {
+		b.cancel(nil)
+		b.sourceMu.Lock()
+	}
+	defer b.sourceMu.Unlock()
+
+	return b.source.Close()
 }
