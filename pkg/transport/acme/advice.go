@@ -3,6 +3,7 @@ package acme
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/mholt/acmez/v3/acme"
@@ -77,42 +78,68 @@ func (a advice) failed(err error, now time.Time) advice {
 	return a
 }
 
-// refreshAdvice reads the renewal information of one certificate at most, so that a slow CA delays no order for long.
-func (o *orderer) refreshAdvice(ctx context.Context) {
-	now := time.Now()
+// An adviser keeps the advice up to date. It runs beside the orderer, so that slow reads delay no order, and a series
+// of failed orders hides no advice.
+type adviser struct {
+	*Manager
 
-	for _, name := range o.config.Names() {
-		certificate := o.records.get(kindCertificate, name)
+	mu     sync.Mutex
+	advice map[string]advice // by hostname
+}
+
+// adviceFor returns the zero value if nothing was read for a hostname.
+func (a *adviser) adviceFor(name string) advice {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.advice[name]
+}
+
+func (a *adviser) keep(name string, latest advice) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.advice[name] = latest
+}
+
+// step reads the renewal information of the first certificate that needs it.
+func (a *adviser) step(ctx context.Context) {
+	now := time.Now()
+	if !a.isSettled() || a.unavailable(now) {
+		return
+	}
+
+	for _, name := range a.config.Names() {
+		certificate := a.records.get(kindCertificate, name)
 		if certificate.pair == nil || now.After(certificate.pair.Leaf.NotAfter) {
 			continue
 		}
 
-		current, known := o.advice[name]
+		current := a.adviceFor(name)
 		if current.version != certificate.Version {
+			isRenewed := current.version != 0
 			current = advice{version: certificate.Version}
-			if known {
+			if isRenewed {
 				current.notBefore = now.Add(renewalGap)
 			}
 		}
 
 		if !now.Before(current.nextRead) {
-			o.advice[name] = o.readAdvice(ctx, certificate, current)
+			a.keep(name, a.read(ctx, certificate, current))
 			return
 		}
 	}
 }
 
-func (o *orderer) readAdvice(ctx context.Context, certificate record, current advice) advice {
+func (a *adviser) read(ctx context.Context, certificate record, current advice) advice {
 	limited, cancel := context.WithTimeout(ctx, adviceTimeout)
 	defer cancel()
 
-	info, err := o.issuer.renewalInfo(limited, certificate.pair.Leaf)
+	info, err := a.issuer.renewalInfo(limited, certificate.pair.Leaf)
 	if err == nil {
 		return current.succeeded(info, time.Now())
 	}
 
 	if current.failures == 0 && ctx.Err() == nil && !errors.Is(err, acme.ErrUnsupported) {
-		o.config.Logger.Warn("acme: cannot read renewal information", "name", certificate.Name, "error", err)
+		a.config.Logger.Warn("acme: cannot read renewal information", "name", certificate.Name, "error", err)
 	}
 	return current.failed(err, time.Now())
 }

@@ -101,6 +101,13 @@ func (ca *testCA) run(d time.Duration, events ...func(*Manager)) {
 	m.Run(ctx)
 }
 
+// hang delays a request from within refuse. Other requests are served meanwhile.
+func (ca *testCA) hang(d time.Duration) {
+	ca.mu.Unlock()
+	defer ca.mu.Lock()
+	time.Sleep(d)
+}
+
 func (ca *testCA) received(resource string) []caRequest {
 	return slices.DeleteFunc(slices.Clone(ca.requests), func(r caRequest) bool { return r.resource != resource })
 }

@@ -219,13 +219,32 @@ func TestRenewalInformation(t *testing.T) {
 			if r.resource != "order" || r.Identifiers[0].Value == "a.test" {
 				return nil
 			}
-			time.Sleep(20 * time.Second)
+			ca.hang(20 * time.Second)
 			return &caProblem{400, "rejectedIdentifier", ""}
 		}
 
 		ca.run(30 * time.Minute)
 		if ca.issued != 2 {
 			t.Errorf("%d certificates, want the first and its renewal", ca.issued)
+		}
+	})
+
+	withCA(t, "slow reads delay no order", func(t *testing.T, ca *testCA) {
+		ca.config.Names = func() []string { return []string{"a.test", "bad.test", "b.test"} }
+		ca.refuse = func(r caRequest) *caProblem {
+			switch {
+			case r.resource == "advice":
+				ca.hang(20 * time.Second)
+			case r.resource == "order" && r.Identifiers[0].Value == "bad.test":
+				ca.hang(time.Second)
+				return &caProblem{400, "rejectedIdentifier", ""}
+			}
+			return nil
+		}
+
+		ca.run(5 * time.Second)
+		if ca.issued != 2 {
+			t.Errorf("%d certificates, want 2", ca.issued)
 		}
 	})
 

@@ -72,9 +72,12 @@ func New(c Config) (*Manager, error) {
 // Run orders, shares and saves certificates until ctx is done.
 func (m *Manager) Run(ctx context.Context) error {
 	_ = m.config.Challenges.publish("", "") // a crash may have left a challenge; the next order replaces it too
+	adviser := &adviser{Manager: m, advice: map[string]advice{}}
+
 	var wg sync.WaitGroup
 	for _, step := range []func(context.Context){
-		(&orderer{Manager: m, advice: map[string]advice{}}).step,
+		(&orderer{Manager: m, adviser: adviser}).step,
+		adviser.step,
 		(&replicator{Manager: m}).step,
 		func(context.Context) { m.records.expire(time.Now()); m.disk.save(m.records, false) },
 	} {
@@ -88,6 +91,8 @@ func (m *Manager) Run(ctx context.Context) error {
 	m.disk.save(m.records, true)
 	return nil
 }
+
+func (m *Manager) isSettled() bool { return m.config.Settled == nil || m.config.Settled() }
 
 // Certificate returns the latest certificate for a hostname, or nil. It may have expired. After a change of CA, the
 // previous CA's certificate is returned until the new CA issues one.

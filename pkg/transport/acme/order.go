@@ -17,14 +17,14 @@ var errOtherOrders = errors.New("another node is ordering")
 // An orderer decides when this node orders a certificate.
 type orderer struct {
 	*Manager
-	silentSince time.Time         // since when a peer has not responded; zero if all respond
-	reloaded    bool              // the saved records were read again after start-up
-	advice      map[string]advice // by hostname
+	silentSince time.Time // since when a peer has not responded; zero if all respond
+	reloaded    bool      // the saved records were read again after start-up
+	adviser     *adviser
 }
 
 // step orders the due certificates until one order fails.
 func (o *orderer) step(ctx context.Context) {
-	if o.config.Settled != nil && !o.config.Settled() {
+	if !o.isSettled() {
 		return
 	}
 	if !o.reloaded { // during a handover, the previous process saves records after New has read them
@@ -32,13 +32,8 @@ func (o *orderer) step(ctx context.Context) {
 		(&disk{dir: o.disk.dir, logger: slog.New(slog.DiscardHandler)}).load(o.records)
 	}
 
-	if o.unavailable(time.Now()) {
-		o.silentSince = time.Time{}
-		return
-	}
 	if o.due(time.Now()) == "" {
 		o.silentSince = time.Time{}
-		o.refreshAdvice(ctx)
 		return
 	}
 
@@ -47,22 +42,12 @@ func (o *orderer) step(ctx context.Context) {
 		return
 	}
 
-	if lost := o.takeTurn(ctx); lost > 0 {
-		o.afterFailure(ctx, lost)
-	}
-}
+	lost := o.takeTurn(ctx)
 
-// afterFailure does the work that a series of failed orders would otherwise crowd out.
-func (o *orderer) afterFailure(ctx context.Context, lost time.Duration) {
 	// The other nodes have waited for the failed order, and another hostname may be due at once. Without a pause, a node
 	// whose route to the CA hangs could take turn after turn.
 	if o.acmePeers() > 0 {
 		wake.After(ctx, min(lost, peerTimeout))
-	}
-
-	// Failing hostnames can keep an order due for hours, while the CA warns that it will revoke another's certificate.
-	if !o.unavailable(time.Now()) {
-		o.refreshAdvice(ctx)
 	}
 }
 
@@ -87,13 +72,13 @@ func (o *orderer) takeTurn(ctx context.Context) (lost time.Duration) {
 // due returns the hostname that has waited longest for an order, or "". A failed name therefore goes last.
 // A hostname without a certificate, such as a new region's, is due at once.
 func (o *orderer) due(now time.Time) (first string) {
-	if o.unavailable(now) { // a peer's records may have reported the outage
+	if o.unavailable(now) {
 		return ""
 	}
 
 	earliest := now
 	for _, name := range o.config.Names() {
-		renewal := o.advice[name].renewalTime(o.records.get(kindCertificate, name))
+		renewal := o.adviser.adviceFor(name).renewalTime(o.records.get(kindCertificate, name))
 		at := later(renewal, o.failure(name).Due)
 
 		if at.Before(earliest) {
