@@ -10,6 +10,14 @@ COMPILER_FLAGS = -trimpath -gcflags=all=-dwarf=false
 export GOFLAGS := $(COMPILER_FLAGS) $(filter-out $(COMPILER_FLAGS),$(shell cd / && go env GOFLAGS 2>/dev/null))
 export CGO_ENABLED := 0
 
+# An older Go fetches a mended version of our series. Before make 4.4, $(shell) gets no exported variable, so a command
+# there that runs go in this module begins with $(WITH_TOOLCHAIN).
+MENDED_GO := $(shell .ci/go-toolchain)
+ifneq ($(MENDED_GO),)
+export GOTOOLCHAIN := $(MENDED_GO)
+WITH_TOOLCHAIN = export GOTOOLCHAIN='$(GOTOOLCHAIN)';
+endif
+
 # $(call option,FLAG,VARIABLE) passes a variable of make's command line. The environment does not count, because
 # names such as GENOME and SITE are often set there for other programs.
 option = $(if $(filter command,$(origin $2)),-$1 '$(subst ','\'',$($2))')

@@ -27,7 +27,7 @@ RACE_TEST = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 GOEXPERIMENT=nosizespecialize
 UNWATCHED = modernc.org/sqlite/lib modernc.org/libc/... modernc.org/memory $(addprefix github.com/klauspost/compress/,zstd/... huff0)
 
 # Sets of packages. $(call folders,ARGUMENTS) gives those of our packages that "go list" finds.
-folders = $(shell go list $1 | sed -n "s|^$$(go list -m)/|./|p")
+folders = $(shell $(WITH_TOOLCHAIN) go list $1 | sed -n "s|^$$(go list -m)/|./|p")
 
 REAL_PACKAGES = ./pkg/test/e2e/... ./pkg/test/compat ./pkg/test/sourcetree
 PROGRAM_PACKAGES = ./pkg/test/bench/loadbench \
@@ -40,8 +40,8 @@ GOROUTINE = ^[[:space:]]*go [^[:space:]]|\.Go\(|time\.AfterFunc\(
 with_goroutine = $(shell grep -rlE --include '*.go' $1 '$(GOROUTINE)' ./cmd ./pkg | sed 's|/[^/]*$$||')
 
 EDGE_TESTS = ./pkg/edge/tests/%
-WATCHED = $(shell .ci/concurrent $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine,--exclude '*_test.go') \
-	%/registrytest,$(PROGRAM_PACKAGES)))
+WATCHED = $(shell $(WITH_TOOLCHAIN) .ci/concurrent $(filter $(NETWORK_SIDE) $(EDGE_TESTS) \
+	$(call with_goroutine,--exclude '*_test.go') %/registrytest,$(PROGRAM_PACKAGES)))
 WATCHED_AT_FULL_SIZE = $(filter $(NETWORK_SIDE) $(EDGE_TESTS) $(call with_goroutine),$(PROGRAM_PACKAGES))
 
 ## Test
