@@ -84,7 +84,7 @@ func TestLimits(t *testing.T) {
 			t.Errorf("request %d: %v %s", i+1, w.Header(), w.Body)
 		}
 	}
-	if n := strings.Count(log.String(), "edge sent no valid"); n != 1 {
+	if n := strings.Count(log.String(), "cannot tell an edge's clients apart"); n != 1 {
 		t.Errorf("logged %d warnings, want once a minute:\n%s", n, log.String())
 	}
 }

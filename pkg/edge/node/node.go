@@ -132,7 +132,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 		return nil, err
 	}
 	health := health.New(health.Config{Targets: n.targets, Roots: c.Roots, Logger: logger, OnChange: changes.notice,
-		Failures: ProbeFailures, Successes: ProbeSuccesses})
+		Failures: ProbeFailures, Successes: ProbeSuccesses, OriginKeys: originKeys.Keys})
 
 	cluster, err := openCluster(c, logger, sockets, restarts, keys, maps, n)
 	if err != nil {

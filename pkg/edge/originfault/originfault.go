@@ -27,6 +27,7 @@ const (
 	OtherKey                // than the leading origin
 	Denies                  // a download site delivers none of its files
 	Foreign                 // another program answers in its place
+	RateLimited             // it counts the node's probes against its rate limit
 )
 
 // A Fault is one fault of one origin.
@@ -88,6 +89,12 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 
 		if o.Instead != nil {
 			add(Foreign, o.Instead.String(), ForeignAdvice)
+		}
+
+		if o.RateLimited {
+			add(RateLimited, "it answers the probes with 429, because it counts the node as one client",
+				"Give it the node's origin key with --edge-key-file. If it has --edges, add the node's address there. "+
+					"Its log names the cause.")
 		}
 
 		responds := o.State == string(health.Serving) || o.Role == status.Excluded || o.FirstPull

@@ -3,6 +3,7 @@ package topology
 import (
 	"cmp"
 	"net/url"
+	"slices"
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
@@ -42,6 +43,7 @@ func (v *View) originTargets() (targets []health.Target) {
 			ID: OriginID(o.name()), Kind: health.Origin, URL: o.base.String(), Host: o.Host, Every: originEvery,
 			Patience: min(timeout, cmp.Or(o.Timeout, timeout)), // as long as a client's request would wait
 			Proxied:  v.config.HoldsFiles && egress.Applies(o.base, o.Host),
+			Signed:   !v.config.HoldsFiles, // a download site could use the signature at this network's origins
 		}
 
 		// Without a catalogue, the origin may be any site, and its word counts.
@@ -128,6 +130,11 @@ func (p originProbes) instead() *status.Foreign {
 		}
 	}
 	return nil
+}
+
+// isRateLimited reports whether any of the probes fails with 429.
+func (p originProbes) isRateLimited() bool {
+	return slices.ContainsFunc(p.all(), func(result health.TargetStatus) bool { return result.RateLimited })
 }
 
 // all returns the result of each probe.

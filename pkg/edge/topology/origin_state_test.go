@@ -315,3 +315,34 @@ func TestStandbyWithUnusableDataDoesNotAffectLostClasses(t *testing.T) {
 		})
 	}
 }
+
+func TestProbesOfDownloadSitesAreNotSigned(t *testing.T) {
+	for _, holdsFiles := range []bool{false, true} {
+		tr := newScene(t).tracker()
+		tr.defaultView.config.HoldsFiles = holdsFiles
+
+		for _, target := range tr.Targets() {
+			if want := target.Kind == health.Origin && !holdsFiles; target.Signed != want {
+				t.Errorf("files: %t, %s is signed: %t, want %t", holdsFiles, target.ID, target.Signed, want)
+			}
+		}
+	}
+}
+
+func TestWhenAnOriginIsReportedToLimitItsProbes(t *testing.T) {
+	start := func(t *testing.T) *scene {
+		s := newScene(t)
+		addSecondOrigin(s)
+		return s
+	}
+	limited := func(ids ...string) func(*scene) {
+		return together(results(refused, ids...), probing(func(p *health.TargetStatus) { p.RateLimited = true }, ids...))
+	}
+	reported := func(s *scene) bool { return s.snapshot().DescribeOrigins()[1].RateLimited }
+
+	checkSituations(t, start, reported, []situation[bool]{
+		{"it is down", results(refused, secondLookupProbe, secondVEPProbe), false},
+		{"all probes get 429", limited(secondLookupProbe, secondVEPProbe), true},
+		{"one class gets 429", limited(secondVEPProbe), true},
+	})
+}

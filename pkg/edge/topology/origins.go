@@ -44,7 +44,8 @@ type originState struct {
 	failing     []string // those of lost that have failed while this origin served another class
 	slowClasses []string // endpoint classes that it serves only after the probes' timeout
 
-	instead *status.Foreign // what another program sends in its place, for all endpoints or for lost ones
+	instead     *status.Foreign // what another program sends in its place, for all endpoints or for lost ones
+	rateLimited bool            // it answers the probes with 429, for all endpoints or for lost ones
 
 	published *apispec.Published // nil unless it serves a published folder
 	rtt       time.Duration      // steady; endless if unknown
@@ -181,6 +182,7 @@ func (v *View) judgeOrigin(o origin, probes originProbes, all []originProbes) or
 	// An origin that has come back still has failing probes for a moment.
 	if !s.isReachable() || len(s.lost) > 0 {
 		s.instead = probes.instead()
+		s.rateLimited = probes.isRateLimited()
 	}
 	return s
 }

@@ -105,6 +105,7 @@ func (snap *Snapshot) DescribeOrigins() (origins []status.Origin) {
 		t := snap.health.Status["origin "+o.source.Name]
 		os := status.Origin{Order: i + 1, State: stateName(o.state), Release: t.Release, Without: o.failing, Slow: o.slow}
 		os.Instead = o.instead
+		os.RateLimited = o.rateLimited
 		os.Near = snap.IsLocalOrigin(o.source.Name)
 		if !o.slow {
 			os.SlowClasses = o.slowClasses

@@ -4,11 +4,16 @@
 // # Decisions
 //
 // The signature covers only the client and the time, because a proxy between edge and origin may rewrite the
-// request. A stolen header can spend one client's rate limit for a minute, and nothing else.
+// request. So a stolen header works for a minute: it spends one client's rate limit, or evades the limit if it names no
+// client. It opens no data. An origin with --edges accepts it only from those addresses.
 //
-// A header without a client marks the edge's own request: a probe, the catalogue or a background refresh.
+// A header without a client marks the edge's own request, such as one for the catalogue or a background refresh.
 //
-// The key is never sent, and an origin accepts the header only from --edges. A mirror does not pass the header on.
+// A probe has that same value in Mirror-Probe instead of Mirror-Client. A refused Mirror-Client counts against its
+// sender, whereas the probes of an address in --edges stay free under a wrong key or clock. The User-Agent could not
+// tell the two apart, because an edge passes on that of its client.
+//
+// The key is never sent. Neither header goes to a download site, and a mirror passes neither on.
 package clientsig
 
 import (
@@ -33,15 +38,15 @@ const (
 
 // Errors of [Keys.Verify]; see also [SkewError].
 var (
-	ErrForm      = errors.New("clientsig: malformed Mirror-Client header")
-	ErrSignature = errors.New("clientsig: the signature matches no key of this origin")
+	ErrForm      = errors.New("the signature is malformed")
+	ErrSignature = errors.New("the signature matches no key of this origin")
 )
 
 // SkewError means that a header has a valid signature but a time outside [Window].
 type SkewError struct{ By time.Duration }
 
 func (e *SkewError) Error() string {
-	return fmt.Sprintf("clientsig: the edge's clock differs by %s", words.Duration(e.By))
+	return fmt.Sprintf("the edge's clock differs by %s", words.Duration(e.By))
 }
 
 // Keys sign and verify. They are immutable and safe for concurrent use.

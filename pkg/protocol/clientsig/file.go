@@ -60,8 +60,13 @@ func OpenFile(path string) (*File, error) {
 	return f, nil
 }
 
-// Keys returns the current keys.
-func (f *File) Keys() *Keys { return f.version.Load().keys }
+// Keys returns the current keys, or nil if f is nil.
+func (f *File) Keys() *Keys {
+	if f == nil {
+		return nil
+	}
+	return f.version.Load().keys
+}
 
 // Secret returns the first key of the file.
 func (f *File) Secret() []byte { return f.version.Load().secrets[0] }

@@ -19,6 +19,8 @@ const (
 	Hop = "Mirror-Hop"
 	// Client is where an edge names the client of a request to an origin; see package clientsig.
 	Client = "Mirror-Client"
+	// Probe is where an edge signs its probe of an origin; see package clientsig.
+	Probe = "Mirror-Probe"
 	// LastHop marks a request that the receiving edge must not send to another edge. Such a request may exceed
 	// fetch.MaxHops by one. It needs no signature, because it can only prevent forwarding.
 	LastHop = "Mirror-Last-Hop"

@@ -246,6 +246,8 @@ type Origin struct {
 	OtherKey bool `json:"other_key,omitempty"`
 	// Instead is set while another program answers in the origin's place, for all endpoints or those of Without.
 	Instead *Foreign `json:"instead,omitempty"`
+	// RateLimited is set while the origin answers the node's probes with 429, for all endpoints or those of Without.
+	RateLimited bool `json:"rate_limited,omitempty"`
 
 	// UnpublishedSince is zero unless the origin's folder has changes that wait for origin publish. Only the node's own
 	// operators may learn that, so it is no part of the JSON.

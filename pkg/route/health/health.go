@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/protocol/clientsig"
 	"mirrornet/pkg/protocol/provenance"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
@@ -41,8 +42,8 @@ const (
 	Entrance Kind = "entrance"
 )
 
-// Target is a server to probe, identified by ID. If URL, Host, ConnectOnly, Proxied or Every changes, its history is
-// reset.
+// Target is a server to probe, identified by ID. If URL, Host, ConnectOnly, Proxied, Signed or Every changes, its
+// history is reset.
 type Target struct {
 	ID     string // as passed to ReportFailure and ReportSuccess; a target without an ID is ignored
 	Kind   Kind
@@ -55,6 +56,8 @@ type Target struct {
 	// Proxied marks a download site for which HTTPS_PROXY or HTTP_PROXY names a proxy. Its probes take the way of an
 	// edge's requests, and a ConnectOnly target always gets HEAD. Proxied has no effect with Config.Client.
 	Proxied bool
+	// Signed marks an origin whose probes are signed with Config.OriginKeys, so that they are free of its rate limit.
+	Signed bool
 	// API is the base URL of an origin whose API has a catalogue. A probe then fails if another program answers in the
 	// origin's place. That always holds for an Edge.
 	API string
@@ -136,6 +139,8 @@ type TargetStatus struct {
 	// Instead describes the response that another program has sent to the last probe of an unreachable Edge or Origin.
 	// It is nil if there was none.
 	Instead *status.Foreign
+	// RateLimited is true if an unreachable, Signed target has answered its last probe with 429.
+	RateLimited bool
 
 	// ForeignStatus is the HTTP status of the last response at an Entrance, unless an edge has sent it. No edge has
 	// responded there since ForeignSince.
@@ -159,7 +164,7 @@ type View struct {
 	Status map[string]TargetStatus // by Target.ID
 	// Generation increases with each change that can affect routing: a target was added, removed or redefined,
 	// or its State, Back, HeldUntil, Drained, Slow, Release, Tag, Catalogue, Without, NoOrigin, SlowOrigin,
-	// Datasets or Instead changed.
+	// Datasets, Instead or RateLimited changed.
 	// LastOK, RTT, LastRTT and Latency do not affect it.
 	Generation uint64
 }
@@ -181,6 +186,8 @@ type Config struct {
 	Failures  int            // consecutive failures that make a target unreachable; default 3
 	Successes int            // consecutive successes needed to recover; default Failures + 1, to damp flapping
 	Logger    *slog.Logger   // optional
+	// OriginKeys returns the current keys for the probes of Signed targets. If it is nil or returns nil, none is signed.
+	OriginKeys func() *clientsig.Keys
 	// OnChange, if set, is called from one goroutine after View.Generation increases. Changes in quick
 	// succession share one call.
 	OnChange func()
@@ -230,6 +237,7 @@ type target struct {
 	connected               bool          // the last probe got a connection
 	hung                    bool          // a patient probe got no response, and nothing has succeeded since
 	timedOut                bool          // the last failure was a timeout
+	rateLimited             bool          // the last probe got 429
 	slowestHead             time.Duration // longest time of a timely HEAD probe; 0 if unknown
 	left                    time.Time     // when it moved to Health.gone
 
@@ -253,6 +261,9 @@ func New(c Config) *Health {
 		c.Successes = c.Failures + 1
 	}
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
+	if c.OriginKeys == nil {
+		c.OriginKeys = func() *clientsig.Keys { return nil }
+	}
 	if c.OnChange == nil {
 		c.OnChange = func() {}
 	}
@@ -397,7 +408,7 @@ func (h *Health) rulesOf(t Target) rules {
 // sameProbe reports whether w is probed like t, so that t's history stays valid.
 func (t *target) sameProbe(w Target) bool {
 	sameWay := t.URL == w.URL && t.Host == w.Host && t.Proxied == w.Proxied
-	return sameWay && t.ConnectOnly == w.ConnectOnly && t.Every == w.Every
+	return sameWay && t.ConnectOnly == w.ConnectOnly && t.Signed == w.Signed && t.Every == w.Every
 }
 
 // step feeds s to t's machine and logs a state change. It reports whether State, Back or HeldUntil changed.
@@ -465,7 +476,7 @@ func (t *target) status() TargetStatus {
 		Purges: t.purges, Asked: t.lastGoodStart, SlowOrigin: t.slowOrigin,
 		ForeignStatus: t.entrance.foreignStatus, ForeignSince: t.entrance.foreignSince,
 		LastForeign: t.entrance.lastForeign, WrongName: t.entrance.wrongName, Instead: t.describeInstead(),
-		NoRoute: t.entrance.noRoute, Drained: t.isDrained(), HeldUntil: m.heldUntil(),
+		NoRoute: t.entrance.noRoute, Drained: t.isDrained(), HeldUntil: m.heldUntil(), RateLimited: t.isRateLimited(),
 	}
 }
 

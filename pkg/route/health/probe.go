@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"net/netip"
 	"net/url"
 	"strings"
 	"sync/atomic"
@@ -40,6 +41,7 @@ type result struct {
 	usedHead                bool   // a HEAD probe of a ConnectOnly target
 	connected               bool   // a failed probe had a connection
 	timedOut                bool
+	rateLimited             bool                // a Signed target has responded with 429
 	foreignStatus           int                 // the status of a response at an Entrance, unless an edge has sent it
 	instead                 *provenance.Foreign // another program's response at an Edge or Origin
 	wrongName               bool                // the server has no certificate for the name
@@ -145,7 +147,7 @@ func (h *Health) probeTraced(ctx context.Context, c client, t Target, limit time
 	var err error
 	if t.useHead {
 		var resp *http.Response
-		resp, err = send(ctx, c, http.MethodHead, t)
+		resp, err = h.send(ctx, c, http.MethodHead, t)
 		if err == nil { // any response is a success
 			resp.Body.Close()
 		}
@@ -170,14 +172,14 @@ func (h *Health) probeTraced(ctx context.Context, c client, t Target, limit time
 			err = errors.New(publicCause(err))
 		}
 		return result{outcome: failed, err: err.Error(), instead: instead, usedHead: r.usedHead,
-			connected: conn.connected(), timedOut: r.timedOut, wrongName: r.wrongName,
+			connected: conn.connected(), timedOut: r.timedOut, wrongName: r.wrongName, rateLimited: r.rateLimited,
 			noRoute: t.Kind == Entrance && h.lacksIPv6Route(t.URL)}
 	}
 	return r
 }
 
 // send sends a request to the target's URL. Its error omits the URL, which the target already identifies.
-func send(ctx context.Context, c client, method string, t Target) (*http.Response, error) {
+func (h *Health) send(ctx context.Context, c client, method string, t Target) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, method, t.URL, nil)
 	if err != nil {
 		return nil, err
@@ -190,6 +192,9 @@ func send(ctx context.Context, c client, method string, t Target) (*http.Respons
 	}
 	req.Host = t.Host
 	req.Header.Set("User-Agent", "mirrornet-health")
+	if keys := h.conf.OriginKeys(); keys != nil && t.Signed {
+		req.Header.Set(header.Probe, keys.Sign(netip.Addr{}, time.Now()))
+	}
 
 	resp, err := c.Do(req)
 
@@ -238,7 +243,7 @@ func (h *Health) get(ctx context.Context, c client, t Target, conn *connTrace) (
 	}
 
 	sent := time.Now()
-	resp, err := send(ctx, c, http.MethodGet, t)
+	resp, err := h.send(ctx, c, http.MethodGet, t)
 	if err != nil {
 		return result{}, err
 	}
@@ -269,7 +274,9 @@ func (h *Health) get(ctx context.Context, c client, t Target, conn *connTrace) (
 	case resp.StatusCode == http.StatusServiceUnavailable && ReadAnswer(body).State == Draining:
 		return resultOf(sample{outcome: drains, warming: ReadAnswer(body).Warming}, t, resp, body, took), nil
 	}
-	return result{}, errors.New(strings.TrimSpace(fmt.Sprintf("status %d %s", resp.StatusCode,
+
+	refused := result{rateLimited: t.Signed && resp.StatusCode == http.StatusTooManyRequests}
+	return refused, errors.New(strings.TrimSpace(fmt.Sprintf("status %d %s", resp.StatusCode,
 		http.StatusText(resp.StatusCode))))
 }
 

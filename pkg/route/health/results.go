@@ -47,6 +47,7 @@ func (h *Health) recordProbe(t *target, got result, now time.Time) {
 	t.timedOut = got.timedOut
 	t.entrance.note(got, now)
 	authorChanged := t.noteAuthor(got)
+	limitChanged := t.noteRateLimit(got)
 	if got.outcome == succeeded {
 		got.restarted = t.hasRestarted(got)
 		t.noteSuccess(got, now)
@@ -57,7 +58,7 @@ func (h *Health) recordProbe(t *target, got result, now time.Time) {
 	stateChanged = stateChanged || wasDrained != t.isDrained()
 	slownessEnded := h.endSlowness(t, got)
 	responseChanged := t.readResponse(got, now)
-	h.publishProbe(t, stateChanged || slownessEnded || responseChanged || authorChanged)
+	h.publishProbe(t, stateChanged || slownessEnded || responseChanged || authorChanged || limitChanged)
 }
 
 // noteForServer adapts the pace of all targets at t's server to a result. An origin has a target for each endpoint
@@ -75,6 +76,17 @@ func (h *Health) noteForServer(t *target, got result, now time.Time) {
 // isDrained is [TargetStatus.Drained].
 func (t *target) isDrained() bool {
 	return t.Kind == Edge && t.machine.state == Draining && !t.machine.progress.warming
+}
+
+// isRateLimited is [TargetStatus.RateLimited].
+func (t *target) isRateLimited() bool { return t.rateLimited && t.machine.state == Unreachable }
+
+// noteRateLimit records whether a probe has got 429. It reports whether that changes [TargetStatus.RateLimited] in
+// itself.
+func (t *target) noteRateLimit(got result) (changed bool) {
+	before := t.isRateLimited()
+	t.rateLimited = got.rateLimited
+	return before != t.isRateLimited()
 }
 
 // hasRestarted reports whether a successful probe has reached a new process of an edge. That spares it the hold time.

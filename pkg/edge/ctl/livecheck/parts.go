@@ -278,7 +278,8 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 				continue
 			case fault.Kind == originfault.Unused && (fault.FollowsFromState || hasOtherData): // the judgement has the details
 				judged.Detail = "the replica is unused, because " + judged.Detail
-			case fault.Kind == originfault.Sample, fault.Kind == originfault.Foreign: // the cause of all that it says
+			case fault.Kind == originfault.Sample, fault.Kind == originfault.Foreign, fault.Kind == originfault.RateLimited:
+				// This is the cause of all that the judgement says.
 				judged = warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject)
 				if !group.serves() {
 					judged.State = Failed

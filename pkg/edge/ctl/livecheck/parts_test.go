@@ -213,3 +213,13 @@ func TestOriginThatIsSlowWithOneClass(t *testing.T) {
 	origin := status.Origin{State: "serving", SlowClasses: []string{"vep"}}
 	expect(t, newChecker().judgeOrigin(originGroup{}, origin, ""), Warning, "/vep")
 }
+
+func TestOriginThatLimitsTheProbes(t *testing.T) {
+	group := originGroup{states: []status.Origin{{Order: 1, State: "unreachable", RateLimited: true}}}
+
+	results := newChecker().judgeOrigins(group, []adminapi.Origin{{URL: "http://a.example.test"}})
+	if len(results) != 1 || !strings.Contains(results[0].Advice, "--edges") {
+		t.Fatalf("got %+v, want one line that names --edges", results)
+	}
+	expect(t, results[0], Failed, "probes with 429")
+}

@@ -102,6 +102,7 @@ func findOriginProblems(dataset region.DatasetName, origins []status.Origin) (fo
 		case o.FirstPull && bestState(origins) == "serving": // the table of data shows its progress
 		case o.FirstPull:
 			add(4, " has no data before its first pull ends", "Wait for the pull, or start another origin.")
+		case o.RateLimited: // it runs, and its fault follows below
 		case o.Instead != nil && o.State == "unreachable":
 			add(4, " is down: "+o.Instead.String(), originfault.ForeignAdvice)
 		case o.Instead != nil:
@@ -127,7 +128,12 @@ func findOriginProblems(dataset region.DatasetName, origins []status.Origin) (fo
 		if f.Kind == originfault.Foreign || f.Kind == originfault.DiskFails || f.FollowsFromState {
 			continue
 		}
-		found = append(found, originProblem{order: f.Order, weight: 2, says: ": " + f.Detail, advice: f.Advice})
+
+		weight := 2
+		if f.Kind == originfault.RateLimited { // it gets no requests, as if it were down
+			weight = 4
+		}
+		found = append(found, originProblem{order: f.Order, weight: weight, says: ": " + f.Detail, advice: f.Advice})
 	}
 	return found
 }

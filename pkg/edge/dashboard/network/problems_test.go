@@ -66,6 +66,10 @@ func TestProblemsOfOperators(t *testing.T) {
 			r.Origins = []status.Origin{published(1, 5), published(2, 4)}
 			return []string{originfault.InReport(*r)[0].Warning()}
 		}, []string{"Origin 2 of europe-1: it is behind"}},
+		{"an origin that limits the probes is not called down", func(r *status.Report) []string {
+			r.Origins = []status.Origin{{Order: 1, State: "unreachable", RateLimited: true}, {Order: 2, State: "serving"}}
+			return []string{originfault.InReport(*r)[0].Warning()}
+		}, []string{"Origin 1 of europe-1: it answers the probes with 429"}},
 		{"an origin has lost a class", func(r *status.Report) []string {
 			r.Origins[0].Without = []string{"vep"}
 			return nil

@@ -30,9 +30,9 @@ func (l *limitFlags) add(f *pflag.FlagSet) {
 	f.StringSliceVar(&l.memcached, "memcached", nil,
 		"memcached servers (host:port or socket path) for sharing rate limit counters between origins")
 	f.StringSliceVar(&l.edges, "edges", nil,
-		"networks of the edges whose Mirror-Client header is trusted; requires --edge-key-file")
+		"accept --edge-key-file only from these networks, whose unsigned requests are then not limited (default: anywhere)")
 	f.StringVar(&l.edgeKeyFile, "edge-key-file", "",
-		"file with the same keys as the edges' origin_key_file, in base64, one per line")
+		"copy of the edges' origin_key_file, so that each client of an edge is limited separately")
 }
 
 // config validates the flags and returns the rate limit configuration.
@@ -48,8 +48,8 @@ func (l *limitFlags) config(logger *slog.Logger) (c origin.LimitConfig, err erro
 		return c, err
 	}
 
-	if (len(c.Edges) > 0) != (l.edgeKeyFile != "") {
-		return c, cli.Usagef("--edges and --edge-key-file require each other; give both or neither")
+	if len(c.Edges) > 0 && l.edgeKeyFile == "" {
+		return c, cli.Usagef("--edges has no effect without --edge-key-file; to lift the limit, use --limit-exempt")
 	}
 	if l.edgeKeyFile != "" {
 		if c.EdgeKeyFile, err = clientsig.OpenFile(l.edgeKeyFile); err != nil {

@@ -52,8 +52,8 @@ func TestRefusedFlags(t *testing.T) {
 		"--limit-per-second -1":           "negative",
 		"--limit-exempt 10.0.0.0/33":      "--limit-exempt: \"10.0.0.0/33\" is not a network",
 		"--edges ::ffff:10.0.0.1":         "write it as IPv4",
-		"--edges 10.0.0.1":                "require each other",
-		"--edge-key-file f":               "require each other",
+		"--edges 10.0.0.1":                "no effect without --edge-key-file",
+		"--edge-key-file nil":             "--edge-key-file: ",
 		"--edges ::1 --edge-key-file nil": "--edge-key-file: ",
 		"--memcached cache.test:11211":    "--memcached requires",
 		"--listen=":                       "not host:port",
@@ -82,6 +82,11 @@ func TestRateLimitFlags(t *testing.T) {
 	got := fmt.Sprint(rate.Exempt, rate.Edges, rate.EdgeKeyFile != nil, v.Limit, v.Period)
 	if want := "[10.0.0.0/8 2001:db8::1/128] [192.0.2.1/32] true 100 1h0m0s"; got != want {
 		t.Errorf("%s, want %s", got, want)
+	}
+
+	_, rate, err = parse(t, "--edge-key-file "+keys)
+	if err != nil || rate.EdgeKeyFile == nil || rate.Edges != nil {
+		t.Errorf("the key alone: %+v, %v", rate, err)
 	}
 }
 

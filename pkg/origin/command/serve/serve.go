@@ -54,7 +54,7 @@ var flagGroups = []flaggroup.Group{
 		Flags: "follow public-key species kinds bandwidth connections follow-interval offer"},
 	{Title: "Monitor", Flags: "admin access-log debug"},
 	{Title: "Limit the rate of clients",
-		Flags: "limit-per-hour limit-per-second limit-exempt memcached edges edge-key-file"},
+		Flags: "limit-per-hour limit-per-second limit-exempt memcached edge-key-file edges"},
 	{Title: "Limit the size of requests",
 		Flags: "max-sequence max-overlap max-alignment max-post max-post-sequence max-post-vep max-sv-size"},
 	{Title: "Pace the requests to the upstream server",

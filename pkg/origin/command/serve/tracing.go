@@ -21,7 +21,7 @@ func (t *tracingFlags) add(f *pflag.FlagSet) {
 	f.StringVar(&t.ratio, "tracing-sample-ratio", "", "`share` of requests to trace, from 0 to 1 (default 0.01)")
 	f.StringVar(&t.headersFile, "tracing-headers-file", "", "`file` with headers for the receiver, one per line")
 	f.StringSliceVar(&t.trusted, "tracing-trusted", nil,
-		"`networks` of edges and clients whose traces are continued, in addition to --edges")
+		"`networks` of edges and clients whose traces are continued, in addition to any in --edges")
 }
 
 // start validates the flags and sets c.Tracer. stop sends the remaining spans.

@@ -145,7 +145,7 @@ func (e *Edge) build() (probes *health.Health) {
 			return slices.DeleteFunc(e.Targets(), func(t health.Target) bool { return t.ConnectOnly && !t.OnDemand })
 		}
 		probes = health.New(health.Config{Targets: targets, OnChange: func() { e.Refresh() },
-			Client: &http.Client{Transport: n.transport(e.alive, e.Host)}})
+			Client: &http.Client{Transport: n.transport(e.alive, e.Host)}, OriginKeys: c.ClientKeys})
 		c.Health = shiftedProbes{probes, n}
 	}
 
