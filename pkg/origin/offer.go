@@ -39,10 +39,9 @@ func (h *Handler) servePublishedFile(w http.ResponseWriter, r *http.Request) {
 
 	rec.Header().Set("Cache-Control", "no-store, no-transform") // for failures and signatures
 
-	address, edge := h.limiter.client(r)
-	if !h.limiter.admit(rec, r, address, edge) {
-		return
-	}
+	// A download does not count against the rate limit, because a replica signs nothing, and one pull may need thousands
+	// of files. The budget limits each client's downloads instead.
+	address, _ := h.limiter.client(r)
 
 	err := h.sendPublishedFile(rec, r, fairqueue.ClientOf(address), strings.TrimPrefix(r.URL.Path, offerPrefix))
 	switch {

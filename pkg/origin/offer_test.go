@@ -100,3 +100,23 @@ func TestPausedDownloadsLeaveRoom(t *testing.T) {
 		}
 	})
 }
+
+func TestPullsAreFreeOfTheRateLimit(t *testing.T) {
+	const file = "published/0123456789abcdef.zst"
+	h := offering(t, map[string]int{file: 100})
+	h.limiter.Limiter = hourlyLimit(t, 1)
+
+	for i, tc := range []struct {
+		target string
+		status int
+	}{
+		{offerPrefix + file, http.StatusOK},
+		{"/thing/a", http.StatusOK},
+		{"/thing/a", http.StatusTooManyRequests},
+		{offerPrefix + file, http.StatusOK},
+	} {
+		if w := request(h, http.MethodGet, tc.target, ""); w.Code != tc.status {
+			t.Errorf("request %d, %s: %d, want %d", i+1, tc.target, w.Code, tc.status)
+		}
+	}
+}
