@@ -143,13 +143,22 @@ func (p *problems) checkNodesWithoutOrigin(r *status.Report) {
 	serving := nodesThat(r, func(n status.Node) bool { return nodeState(n) == "serving" })
 	cutOff := nodesThat(r, func(n status.Node) bool { return nodeState(n) == "serving" && n.NoOrigin })
 
-	const advice = "Start an origin, or open the way to one. Until then, cache misses fail."
+	// An origin that limits the probes is running, and nothing blocks the way to it.
+	remedy := "Start an origin, or open the way to one."
+	limited := nodesThat(r, func(n status.Node) bool {
+		isLimiting := func(o status.Origin) bool { return o.RateLimited }
+		return slices.Contains(cutOff, n.Name) && slices.ContainsFunc(originsAt(r, n), isLimiting)
+	})
+	if len(limited) == len(cutOff) {
+		remedy = "Make the origin that answers with 429 accept the origin key."
+	}
+	advice := remedy + " Until then, cache misses fail."
 
 	switch {
 	case len(cutOff) == 0:
 	case len(cutOff) < len(serving):
 		p.add(ofOrigins, 3, "%s cannot reach an origin.", listed(cutOff)).
-			advise("Start an origin, or open the way to one. Until then, cache misses there depend on other nodes.")
+			advise(remedy + " Until then, cache misses there depend on other nodes.")
 	case len(cutOff) == 1:
 		p.add(ofOrigins, 5, "%s cannot reach an origin.", cutOff[0]).advise(advice).HitsClients = true
 	default:

@@ -223,3 +223,17 @@ func TestRegionsThatShareAnOrigin(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceForANodeWithoutOrigin(t *testing.T) {
+	for isLimited, want := range map[bool]string{false: "Start an origin", true: "accept the origin key"} {
+		r := healthy()
+		r.Nodes[0].NoOrigin = true
+		r.Nodes[0].Figures.Origins = []status.Origin{{Order: 1, State: "unreachable", RateLimited: isLimited}}
+
+		list := Problems(*r, nil)
+		i := slices.IndexFunc(list, func(p Problem) bool { return strings.Contains(p.Text, "cannot reach an origin") })
+		if i < 0 || !strings.Contains(list[i].Advice, want) {
+			t.Errorf("limited: %t: got %+v, want the advice %q", isLimited, list, want)
+		}
+	}
+}
