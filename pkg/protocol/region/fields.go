@@ -27,6 +27,11 @@ const (
 	hostAndPort
 	absolutePath
 	duration
+	classes // nested fields for each name
+	requests
+	scalar  // of a setting of edge.yaml
+	scalars // likewise
+	publicURL
 )
 
 // A field describes one key of a file. The parser and the JSON Schema share these descriptions.
@@ -97,6 +102,20 @@ func networkFields() []field {
 		{key: "announced", form: mapping, help: "Limits on announced regions that have no local file.",
 			children: announcedFields()},
 		{key: "datasets", form: datasets, help: "Data beside the default data, by name.", children: datasetFields()},
+		{key: "defaults", form: mapping, help: "Settings of edge.yaml for all nodes. A node's own value wins.",
+			children: defaultsFields()},
+		{key: "clients", form: classes, help: "Classes of clients with their own rate limits, by name.",
+			children: classFields()},
+	}
+}
+
+func classFields() []field {
+	return []field{
+		{key: "networks", form: networks, required: true, help: "Networks of the clients. The narrowest one decides."},
+		{key: "per_second", form: requests, help: "Requests of one client in a second; 0 is no limit.",
+			fallback: "the node's limit"},
+		{key: "per_hour", form: requests, help: "Requests of one client in an hour; 0 is no limit.",
+			fallback: "the node's limit"},
 	}
 }
 

@@ -40,10 +40,12 @@ func leaves(prefix string, fields []field) (list []field) {
 	for _, f := range fields {
 		f.key = prefix + f.key
 
-		switch f.form {
-		case mapping:
+		switch {
+		case f.key == "defaults": // its keys are the settings of edge.yaml
+			list = append(list, f)
+		case f.form == mapping:
 			list = append(list, leaves(f.key+".", f.children)...)
-		case datasets:
+		case f.form == datasets, f.form == classes:
 			list = append(list, leaves(f.key+".NAME.", f.children)...)
 		default:
 			list = append(list, f)

@@ -131,6 +131,8 @@ func parseNetwork(file string, data []byte) (parsed[Network], Problems) {
 	net.Announced.ASNs = d.asns(announced["asns"], "announced.asns")
 
 	net.Datasets = d.datasets(f["datasets"])
+	net.Defaults = d.defaults(f["defaults"])
+	net.Clients = d.clients(f["clients"])
 	return parsed[Network]{value: net, file: file, at: d.at, validYAML: true, notes: d.notes}, d.problems
 }
 

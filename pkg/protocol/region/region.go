@@ -74,6 +74,8 @@ type Network struct {
 	API       string
 	Announced Announced
 	Datasets  []Dataset // sorted by name, without the default one
+	Defaults  Defaults  // nil if the file has none
+	Clients   []Class   // sorted by name
 }
 
 // Announced limits the announced regions that have no local file. If URLs is empty, they are all rejected.
@@ -133,7 +135,7 @@ func (n Network) Text() string {
 		quote(cmp.Or(n.API, "serve")),
 		flow(n.Announced.URLs, quote), flow(n.Announced.Networks, quotePrefix), flow(n.Announced.ASNs, quoteASN))
 
-	return text + datasetsText(n.Datasets)
+	return text + datasetsText(n.Datasets) + n.Defaults.Text() + clientsText(n.Clients)
 }
 
 func (r Rules) text() string {

@@ -134,6 +134,19 @@ func (f field) schema() map[string]any {
 		names["not"] = map[string]any{"const": DefaultDataset}
 		return map[string]any{"type": "object", "maxProperties": MaxDatasets, "propertyNames": names,
 			"additionalProperties": object(f.children)}
+	case classes:
+		names := text(fmt.Sprintf(`^[a-z][a-z0-9-]{0,%d}$`, maxClassName-1))
+		names["not"] = map[string]any{"const": OtherClients}
+		return map[string]any{"type": "object", "maxProperties": maxClasses, "propertyNames": names,
+			"additionalProperties": object(f.children)}
+	case requests:
+		return map[string]any{"anyOf": []any{number("integer", 0), text(`^[0-9]+$`), map[string]any{"type": "null"}}}
+	case scalar:
+		return map[string]any{"type": []string{"string", "boolean", "null"}}
+	case scalars:
+		return list(map[string]any{"type": "string"})
+	case publicURL:
+		return text(originText + `$`)
 	case hostnames:
 		s := list(text(`^` + label + `(\.` + label + `)*\.?$`))
 		s["maxItems"] = maxHostnames

@@ -99,7 +99,7 @@ func TestFieldsAreRead(t *testing.T) {
 				walk(prefix+f.key+".", f.children)
 				continue
 			}
-			if f.form == datasets {
+			if f.form == datasets || f.form == classes {
 				walk(prefix+f.key+".grch37.", f.children)
 				continue
 			}
