@@ -98,7 +98,9 @@ func (c *cluster) connect(s service, p *pod) {
 	}
 	p.services = append(p.services, s.Metadata.Name)
 
-	if s.Spec.LoadBalancerIP == "" {
+	// The test runs no balancer that several pods share. It reaches those pods at the Service's target ports.
+	isShared := s.Spec.Selector["statefulset.kubernetes.io/pod-name"] == ""
+	if s.Spec.LoadBalancerIP == "" || isShared {
 		return
 	}
 

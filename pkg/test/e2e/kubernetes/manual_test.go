@@ -16,19 +16,25 @@ type block struct{ commands, output string }
 
 var (
 	blockPattern   = regexp.MustCompile("(?s)```sh kubernetes\n(.*?)```\n(?:```text\n(.*?)```)?")
-	execPattern    = regexp.MustCompile(`^kubectl -n mirrornet exec (\S+) -- (.*)$`)
+	entriesPattern = regexp.MustCompile("(?s)```yaml kubernetes\n(.*?)```")
+	execPattern    = regexp.MustCompile(`^kubectl -n mirrornet exec (\S+)(?: -c (\S+))? -- (.*)$`)
 	forwardPattern = regexp.MustCompile(`^kubectl -n mirrornet port-forward (\S+) \d+ &$`)
 	waitPattern    = regexp.MustCompile(`^kubectl -n mirrornet wait --for delete .*pod/(\S+)$`)
 )
 
 // A manual holds the page's blocks.
-type manual struct{ install, members, applyRegions, scaleDown block }
+type manual struct {
+	install, members, applyRegions, scaleDown block
+	publishKeys, publish, rollback, records   block
+	withPublisher, withFollow, withDNS        string // entries for an overlay
+}
 
 func readManual(t *testing.T) (m manual) {
 	page := readFile(t, filepath.Join(e2e.Root(t), "docs/deploy.md"))
 	matches := blockPattern.FindAllStringSubmatch(string(page), -1)
 
-	blocks := []*block{&m.install, &m.members, &m.applyRegions, &m.scaleDown}
+	blocks := []*block{&m.install, &m.members, &m.applyRegions, &m.publishKeys, &m.publish, &m.rollback, &m.records,
+		&m.scaleDown}
 	if len(matches) != len(blocks) {
 		t.Fatalf("docs/deploy.md has %d blocks of commands, and the test runs %d", len(matches), len(blocks))
 	}
@@ -36,6 +42,15 @@ func readManual(t *testing.T) (m manual) {
 	for i, match := range matches {
 		*blocks[i] = block{strings.ReplaceAll(match[1], "\\\n", ""), match[2]}
 	}
+
+	entries := entriesPattern.FindAllStringSubmatch(string(page), -1)
+	if len(entries) != 3 {
+		t.Fatalf("docs/deploy.md has %d blocks for an overlay, and the test uses 3", len(entries))
+	}
+	m.withPublisher = entries[0][1]
+	m.withFollow = entries[1][1]
+	m.withDNS = entries[2][1]
+
 	return m
 }
 
@@ -54,7 +69,8 @@ func (c *cluster) follow(b block) {
 		var text string
 		switch {
 		case inPod != nil:
-			text = c.pods[inPod[1]].succeed(strings.Fields(inPod[2])...)
+			p := c.pods[inPod[1]]
+			text = p.succeedIn(p.container(inPod[2]), strings.Fields(inPod[3])...)
 		case forward != nil:
 			forwarded = c.pods[forward[1]]
 		case deleted != nil:

@@ -32,8 +32,21 @@ type pod struct {
 	processes []*exec.Cmd // in the order of their start
 }
 
-// main returns the container that is no sidecar.
+// main returns the container that serves.
 func (p *pod) main() container { return p.Spec.Containers[0] }
+
+// container returns the named container, or the main one if the name is empty.
+func (p *pod) container(name string) container {
+	if name == "" {
+		return p.main()
+	}
+
+	i := slices.IndexFunc(p.Spec.Containers, func(c container) bool { return c.Name == name })
+	if i < 0 {
+		p.t.Fatalf("the pod %s has no container %s", p.Metadata.Name, name)
+	}
+	return p.Spec.Containers[i]
+}
 
 func (p *pod) path() string { return corePath(p.Metadata.Namespace, "pods", p.Metadata.Name) }
 
@@ -54,12 +67,30 @@ func (p *pod) start() {
 
 	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
 		p.prepareRoot(c, volumes)
-
-		cmd := p.command(c, p.commandLine(c))
-		logTo(p.t, cmd, p.Metadata.Namespace+"-"+p.Metadata.Name+"-"+c.Name)
-		check(p.t, startIn(p.address, cmd))
-		p.processes = append(p.processes, cmd)
+		p.processes = append(p.processes, p.launch(c))
 	}
+}
+
+func (p *pod) launch(c container) *exec.Cmd {
+	cmd := p.command(c, p.commandLine(c))
+	logTo(p.t, cmd, p.Metadata.Namespace+"-"+p.Metadata.Name+"-"+c.Name)
+	check(p.t, startIn(p.address, cmd))
+	return cmd
+}
+
+// awaitCrash waits until the main container has failed. It returns the kubelet's next step, which starts it again.
+func (p *pod) awaitCrash() (restart func()) {
+	i := len(p.Spec.InitContainers)
+	cmd := p.processes[i]
+
+	kill := time.AfterFunc(patience, func() { cmd.Process.Kill() })
+	err := cmd.Wait()
+	kill.Stop()
+
+	if cmd.ProcessState.ExitCode() <= 0 {
+		p.t.Fatalf("%s has ended with %v, want a failure of its own", p.Metadata.Name, err)
+	}
+	return func() { p.processes[i] = p.launch(p.main()) }
 }
 
 // prepareRoot assembles a container's file system. Its user can write only to the volumes.
@@ -160,9 +191,11 @@ func (p *pod) exec(words ...string) (string, error) {
 }
 
 // succeed repeats a command until it works. A loaded node may respond late, or not yet know that another has stopped.
-func (p *pod) succeed(words ...string) (output string) {
+func (p *pod) succeed(words ...string) string { return p.succeedIn(p.main(), words...) }
+
+func (p *pod) succeedIn(c container, words ...string) (output string) {
 	eventually(p.t, strings.Join(words, " "), func() (err error) {
-		output, err = p.exec(words...)
+		output, err = p.output(p.command(c, words))
 		return err
 	})
 	return output

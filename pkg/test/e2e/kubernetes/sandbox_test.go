@@ -29,7 +29,7 @@ const sandboxVariable = "MIRRORNET_KUBERNETES_SANDBOX"
 const patience = 3 * time.Minute
 
 var programs = []string{"etcd", "kube-apiserver", "kube-controller-manager", "kubectl", "kustomize", "memcached",
-	"ip", "ldd"}
+	"minisign", "ip", "ldd"}
 
 // findPrograms adds the folder of .ci/tools to PATH, and skips the test if a program is missing.
 func findPrograms(t *testing.T) {
