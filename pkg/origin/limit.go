@@ -3,7 +3,6 @@ package origin
 import (
 	"errors"
 	"log/slog"
-	"math"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -164,10 +163,7 @@ func (l *limiter) admit(w http.ResponseWriter, r *http.Request, client netip.Add
 	}
 	v := l.Limiter.Take(r.Context(), client)
 	h := w.Header()
-	h.Set("X-RateLimit-Limit", strconv.Itoa(v.Limit))
-	h.Set("X-RateLimit-Remaining", strconv.Itoa(v.Remaining))
-	h.Set("X-RateLimit-Reset", strconv.Itoa(int(math.Ceil(v.Reset.Seconds()))))
-	h.Set("X-RateLimit-Period", strconv.Itoa(int(v.Period/time.Second)))
+	v.Report(h)
 	if v.Allowed {
 		return true
 	}

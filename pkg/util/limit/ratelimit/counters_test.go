@@ -1,6 +1,7 @@
 package ratelimit
 
 import (
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -74,5 +75,20 @@ func TestBurstCostsAnExtraSecond(t *testing.T) {
 	l.Take(t.Context(), one)
 	if v := l.Take(t.Context(), one); v.RetryAfter != 2*time.Second {
 		t.Errorf("%+v", v)
+	}
+}
+
+func TestLimitersShareTheCountsOfEqualWindows(t *testing.T) {
+	now := func() time.Time { return time.Unix(0, 0) }
+	counts := NewLocal(now)
+
+	for i, step := range []struct{ perHour, perSecond, remaining int }{{5, 0, 4}, {5, 9, 3}, {8, 9, 7}, {5, 0, 2}} {
+		l, err := New(Config{Windows: Ensembl(step.perHour, step.perSecond), Local: counts, Now: now})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := l.Take(t.Context(), netip.MustParseAddr("192.0.2.1")).Remaining; got != step.remaining {
+			t.Errorf("limiter %d, %+v: %d requests are left", i+1, step, got)
+		}
 	}
 }

@@ -67,6 +67,9 @@ type Config struct {
 	Windows []Window
 	// Shared counts across processes. If it is nil, each process counts separately.
 	Shared Counter
+	// Local counts in this process. Limiters that have the same one share the counts of their equal windows, so a
+	// Limiter can replace another without resetting them. If it is nil, the Limiter gets its own.
+	Local *Local
 	// Secret, if not nil, returns the key for hashing addresses. Processes that share a counter need the same one. After
 	// a change, all counts start again.
 	Secret func() []byte
@@ -76,8 +79,7 @@ type Config struct {
 // Limiter enforces rate limits. It is safe for concurrent use.
 type Limiter struct {
 	Config
-	local *Local
-	full  *Local // clients over the limit, cached to avoid calls to Shared
+	full *Local // clients over the limit, cached to avoid calls to Shared
 }
 
 // New returns a Limiter, or an error if the windows are invalid.
@@ -94,7 +96,10 @@ func New(c Config) (*Limiter, error) {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	return &Limiter{Config: c, local: NewLocal(c.Now), full: NewLocal(c.Now)}, nil
+	if c.Local == nil {
+		c.Local = NewLocal(c.Now)
+	}
+	return &Limiter{Config: c, full: NewLocal(c.Now)}, nil
 }
 
 // Verdict is the result of [Limiter.Take]. Limit, Remaining, Reset and Period describe the first window.
@@ -137,19 +142,25 @@ func (l *Limiter) Take(ctx context.Context, client netip.Addr) Verdict {
 // limit.
 func (l *Limiter) count(ctx context.Context, name string, w Window) int {
 	if l.Shared == nil {
-		n, _ := l.local.Add(ctx, name, w.Period)
-		return n
+		return l.countLocally(ctx, name, w)
 	}
 	if l.full.Has(name) {
 		return w.Requests + 1
 	}
 	n, err := l.Shared.Add(ctx, name, 2*w.Period)
 	if err != nil {
-		n, _ = l.local.Add(ctx, name, w.Period)
+		n = l.countLocally(ctx, name, w)
 	}
 	if n > w.Requests {
 		l.full.Add(ctx, name, w.Period)
 	}
+	return n
+}
+
+// countLocally is count without the shared counter. Refused requests count too, so a new limit begins with a new count:
+// otherwise a client that had kept trying would gain nothing from a higher one.
+func (l *Limiter) countLocally(ctx context.Context, name string, w Window) int {
+	n, _ := l.Local.Add(ctx, name+":"+strconv.Itoa(w.Requests), w.Period) // never fails
 	return n
 }
 
