@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rfc9111"
+	"mirrornet/pkg/util/limit/ratelimit"
 )
 
 // opensCORS reports whether any website may read this node's responses. An API with a catalogue is public. Other APIs
@@ -25,9 +26,23 @@ func exposedHeaders(limitsClients bool) string {
 	names := "Age, Cache-Status, ETag, Link, " + header.Nearest + ", " + header.Region +
 		", Retry-After, Server-Timing, Via, *"
 	if limitsClients {
-		names += ", X-RateLimit-Limit, X-RateLimit-Period, X-RateLimit-Remaining, X-RateLimit-Reset"
+		names += ", " + ratelimit.HeaderNames
 	}
 	return names
+}
+
+// exposeRateLimits lets a website that may read a response also read its X-RateLimit headers. A "*" does not cover them
+// in a request with credentials, and a mirrored site knows nothing of them.
+func exposeRateLimits(h http.Header) {
+	if len(h["Access-Control-Allow-Origin"]) == 0 {
+		return
+	}
+
+	exposed := strings.Join(h["Access-Control-Expose-Headers"], ", ")
+	if strings.Contains(exposed, ratelimit.HeaderNames) {
+		return
+	}
+	h.Set("Access-Control-Expose-Headers", strings.TrimPrefix(exposed+", "+ratelimit.HeaderNames, ", "))
 }
 
 // openFile has the headers that let any website read a file.

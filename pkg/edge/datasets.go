@@ -70,7 +70,7 @@ func (d *datasets) signal() {
 }
 
 // followMap adds and removes datasets until they match the region map. A dataset that stays keeps its state.
-// The default dataset follows the replicas of the node's region.
+// The default dataset follows the replicas of the node's region, and the limits follow the classes of clients.
 func (e *Edge) followMap() {
 	e.datasets.following.Lock()
 	defer e.datasets.following.Unlock()
@@ -99,6 +99,7 @@ func (e *Edge) followMap() {
 	}
 
 	e.datasets.table.Store(next)
+	e.admission.setClasses(m.Network().Clients)
 	e.aliases.invalidate()
 	e.datasets.signal()
 

@@ -157,9 +157,9 @@ func (e *Edge) buildRequestPath() {
 	}
 	e.responder.stopping, e.responder.stop = context.WithCancel(context.Background())
 
-	e.admission = &admission{metrics: e.deps.Metrics, now: e.deps.Now,
+	e.admission = &admission{metrics: e.deps.Metrics, now: e.deps.Now, counts: ratelimit.NewLocal(e.deps.Now),
 		intake: budget.Intake{Budget: &e.bodies, Disk: &e.responder.slow.disk, Max: maxPost, Copies: bodyCopies}}
-	e.admission.apply(e.settings.Load().Limits)
+	e.admission.setRules(e.settings.Load().Limits, newClientClasses(nil)) // followMap adds the classes
 	e.aliases.datasets, e.aliases.admission = e.datasets, e.admission
 
 	e.planner = &planner{

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/transport/gzipbody"
 	"mirrornet/pkg/transport/trail"
 	"mirrornet/pkg/util/geo"
+	"mirrornet/pkg/util/limit/ratelimit"
 	"mirrornet/pkg/util/limit/spill"
 	"mirrornet/pkg/util/observe"
 	"mirrornet/pkg/util/observe/tracing"
@@ -88,10 +89,10 @@ type routing struct {
 
 // allowance is what the request has taken of its client's limits. [admission] and [blocker] set it when a step asks.
 type allowance struct {
-	counted bool         // against the client's rate limit
-	held    heldMemory   // newExchange gives it the request as it was sent
-	cost    *costs.Miss  // nil unless the request has needed another server
-	block   func() error // see blocker.of
+	rate  *ratelimit.Verdict // nil unless the request has counted against the client's rate limit
+	held  heldMemory         // newExchange gives it the request as it was sent
+	cost  *costs.Miss        // nil unless the request has needed another server
+	block func() error       // see blocker.of
 }
 
 // serving holds the way to the response. [apiServer.serve] sets it.

@@ -1,16 +1,19 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/netip"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/edge/costs"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/limit/budget"
 	"mirrornet/pkg/util/limit/fairqueue"
 	"mirrornet/pkg/util/limit/ratelimit"
@@ -20,59 +23,88 @@ import (
 // Limits keeps one client from using up a node or its origins. With the zero value, clients take turns and have no
 // rate limit.
 type Limits struct {
-	// PerSecond and PerHour limit each client's requests at this node. Zero means no limit.
+	// PerSecond and PerHour limit each client's requests at this node, unless its class has other rates. Zero means no
+	// limit.
 	PerSecond, PerHour int
 	// MissesOnly counts only the requests that the node cannot answer from its store.
 	MissesOnly bool
-	// Exempt lists the clients that have no rate limit.
+	// Exempt lists the clients that have no rate limit, whatever their class.
 	Exempt []netip.Prefix
 	// NoTurns sends every miss to its source at once.
 	NoTurns bool
 }
 
-// admission applies the Limits. A request meets them once, at the first node that it reaches.
+// admission applies the Limits, and the rates of the classes of clients. A request meets them once, at the first node
+// that it reaches.
 type admission struct {
 	metrics *observe.Metrics
 	now     func() time.Time
 	intake  budget.Intake
 	costs   costs.Meter
+	counts  *ratelimit.Local // outlives the rules, so that new rules reset only the counts of the limits that they change
 
-	rules atomic.Pointer[admissionRules]
+	replacing sync.Mutex // held while rules is replaced; a reload and a revision may come at once
+	rules     atomic.Pointer[admissionRules]
 }
 
-// admissionRules are Limits with their counters.
+// admissionRules are the limits in force. They are immutable.
 type admissionRules struct {
 	Limits
-	limiter *ratelimit.Limiter // nil without a rate limit
+	classes  *clientClasses
+	limiters []*ratelimit.Limiter // in the order of classes.list; nil for a class without a rate limit
 }
 
-// apply replaces the limits. The counters stay if the rates do.
-func (ad *admission) apply(limits Limits) {
-	rules, old := &admissionRules{Limits: limits}, ad.rules.Load()
+// setLimits replaces the node's own limits.
+func (ad *admission) setLimits(limits Limits) {
+	ad.replacing.Lock()
+	defer ad.replacing.Unlock()
 
-	if old != nil && old.PerSecond == limits.PerSecond && old.PerHour == limits.PerHour {
-		rules.limiter = old.limiter
-	} else {
-		windows := ratelimit.Ensembl(limits.PerHour, limits.PerSecond)
-		rules.limiter, _ = ratelimit.New(ratelimit.Config{Windows: windows, Now: ad.now}) // nil without a window
+	ad.setRules(limits, ad.rules.Load().classes)
+}
+
+// setClasses replaces the classes of clients.
+func (ad *admission) setClasses(list []region.Class) {
+	ad.replacing.Lock()
+	defer ad.replacing.Unlock()
+
+	ad.setRules(ad.rules.Load().Limits, newClientClasses(list))
+}
+
+func (ad *admission) setRules(limits Limits, classes *clientClasses) {
+	rules := &admissionRules{Limits: limits, classes: classes}
+
+	// A class has the node's rate where it names none.
+	for _, class := range classes.list {
+		perHour, perSecond := cmp.Or(class.PerHour, &limits.PerHour), cmp.Or(class.PerSecond, &limits.PerSecond)
+		rules.limiters = append(rules.limiters, ad.newLimiter(*perHour, *perSecond))
 	}
-
 	ad.rules.Store(rules)
 }
 
-// counts reports whether a client has a rate limit.
-func (rules *admissionRules) counts(client netip.Addr) bool {
-	if rules.limiter == nil || !client.IsValid() {
-		return false
+// newLimiter returns nil if both rates are zero.
+func (ad *admission) newLimiter(perHour, perSecond int) *ratelimit.Limiter {
+	windows := ratelimit.Ensembl(perHour, perSecond)
+	limiter, _ := ratelimit.New(ratelimit.Config{Windows: windows, Local: ad.counts, Now: ad.now}) // fails without a window
+	return limiter
+}
+
+// limiterOf returns the limiter that counts a client's requests, or nil if the client has no rate limit.
+func (rules *admissionRules) limiterOf(client netip.Addr) *ratelimit.Limiter {
+	limiter := rules.limiters[rules.classes.find(client)]
+	if limiter == nil || !client.IsValid() {
+		return nil
 	}
 
-	return !slices.ContainsFunc(rules.Exempt, func(network netip.Prefix) bool { return network.Contains(client) })
+	if slices.ContainsFunc(rules.Exempt, func(network netip.Prefix) bool { return network.Contains(client) }) {
+		return nil
+	}
+	return limiter
 }
 
 // countsHits reports whether a client's hits count against a rate limit.
 func (ad *admission) countsHits(client netip.Addr) bool {
 	rules := ad.rules.Load()
-	return !rules.MissesOnly && rules.counts(client)
+	return !rules.MissesOnly && rules.limiterOf(client) != nil
 }
 
 // admitRequest counts a request that may be a hit. A client over its limit still gets the pages.
@@ -129,12 +161,17 @@ var errQueueFull = &failure{status: http.StatusTooManyRequests, retryAfter: 2,
 
 // count counts a request against its client's rate limit, unless it is counted already.
 func (ad *admission) count(ctx context.Context, rules *admissionRules, ex *exchange) error {
-	if ex.counted || ex.fromEdge() || !rules.counts(ex.client) {
+	if ex.rate != nil || ex.fromEdge() {
 		return nil
 	}
-	ex.counted = true
 
-	verdict := rules.limiter.Take(ctx, ex.client)
+	limiter := rules.limiterOf(ex.client)
+	if limiter == nil {
+		return nil
+	}
+
+	verdict := limiter.Take(ctx, ex.client)
+	ex.rate = &verdict
 	if verdict.Allowed {
 		return nil
 	}
@@ -142,6 +179,17 @@ func (ad *admission) count(ctx context.Context, rules *admissionRules, ex *excha
 	ad.metrics.Limited("rate")
 	return &failure{status: http.StatusTooManyRequests, message: verdict.Message,
 		retryAfter: int(verdict.RetryAfter / time.Second)}
+}
+
+// reportRate tells a client whose request was counted what is left of its limit. h is the response header that is about
+// to be sent. Every store and alias has its copy by then, so no other client gets these figures.
+func (ex *exchange) reportRate(h http.Header) {
+	if ex.rate == nil {
+		return
+	}
+
+	ex.rate.Report(h)
+	exposeRateLimits(h)
 }
 
 // fromEdge reports whether a member of the network has signed the request. Any client can forge ex.hops.

@@ -220,7 +220,8 @@ func (dp *dispatcher) recoverPanic(ex *exchange, r *http.Request) {
 	http.Error(&ex.meter, `{"error":"internal error"}`, http.StatusInternalServerError)
 }
 
-// meter records the status and size of a response, and adds the request's tries to its header.
+// meter records the status and size of a response, and adds to its header what only this client may get: the request's
+// tries, and what is left of its rate limit.
 type meter struct {
 	http.ResponseWriter
 	dispatcher *dispatcher
@@ -232,21 +233,31 @@ type meter struct {
 
 func (m *meter) WriteHeader(status int) {
 	if m.status == 0 && status >= 200 {
-		m.status = status
+		m.begin(status)
 		m.dispatcher.explainWait(m.exchange, m.Header())
 	}
 	m.ResponseWriter.WriteHeader(status)
 }
 
+// begin notes the status of the response, unless that has begun.
+func (m *meter) begin(status int) {
+	if m.status != 0 {
+		return
+	}
+
+	m.status = status
+	m.exchange.reportRate(m.Header())
+}
+
 func (m *meter) Write(b []byte) (int, error) {
-	m.status = cmp.Or(m.status, http.StatusOK)
+	m.begin(http.StatusOK)
 	n, err := m.ResponseWriter.Write(b)
 	m.bytes += int64(n)
 	return n, err
 }
 
 func (m *meter) WriteString(s string) (int, error) {
-	m.status = cmp.Or(m.status, http.StatusOK)
+	m.begin(http.StatusOK)
 	n, err := io.WriteString(m.ResponseWriter, s)
 	m.bytes += int64(n)
 	return n, err

@@ -42,26 +42,6 @@ func TestVaryByOriginIsAddedOnce(t *testing.T) {
 	}
 }
 
-func TestRateCountersSurviveAReloadWithTheSameRates(t *testing.T) {
-	for _, test := range []struct {
-		next Limits
-		kept bool
-	}{
-		{Limits{PerSecond: 1, PerHour: 2, MissesOnly: true}, true},
-		{Limits{PerSecond: 2, PerHour: 2}, false},
-		{Limits{PerSecond: 1, PerHour: 1}, false},
-	} {
-		ad := admission{now: time.Now}
-		ad.apply(Limits{PerSecond: 1, PerHour: 2})
-		before := ad.rules.Load().limiter
-
-		ad.apply(test.next)
-		if (ad.rules.Load().limiter == before) != test.kept {
-			t.Errorf("%+v: want the counters kept: %v", test.next, test.kept)
-		}
-	}
-}
-
 func TestFiguresOfADataset(t *testing.T) {
 	figures := &status.Figures{Release: "115", Origins: make([]status.Origin, 2), Datasets: []status.Dataset{
 		{Name: "old", Release: "110", Origins: make([]status.Origin, 1)}, {Name: "older", Release: "100"}}}

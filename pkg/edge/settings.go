@@ -74,7 +74,7 @@ func (e *Edge) Reconfigure(s Settings) error {
 		return errNoOrigins
 	}
 	s.setDefaults()
-	e.admission.apply(s.Limits)
+	e.admission.setLimits(s.Limits)
 	e.fetcher.SetTimeouts(s.Timeout, s.UnsafeTimeout)
 	e.settings.Store(&s)
 	e.Refresh()
