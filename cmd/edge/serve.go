@@ -31,7 +31,7 @@ var serveGroups = []flaggroup.Group{
 		Flags: "limits-per-second limits-per-hour limits-count limits-exempt origin-key-file"},
 	{Title: "Run behind a load balancer", Flags: "trusted-proxies listen-proxy-protocol"},
 	{Title: "Be a node of a network",
-		Flags: "node region regions gossip-listen gossip-join gossip-key-file advertise datasets"},
+		Flags: "node region regions gossip-listen gossip-join gossip-key-file advertise replicas datasets"},
 	{Title: "Locate clients", Flags: "geo-update geo-database geo-asn-database"},
 	{Title: "Answer DNS queries", Flags: "listen-dns-listen addresses listen-dns-names listen-dns-ttl listen-dns-limit"},
 	{Title: "Choose a certificate authority",
@@ -61,8 +61,8 @@ opens it to other machines. A node of a network needs the edge.yaml that edge
 init or edge join writes. Without --config and --origins, ./edge.yaml is read.
 
 Each setting in edge.yaml is also a flag and an environment variable. A flag
-overrides the variable, and the variable overrides the file. Separate list items
-with commas. To turn a switch off, add =false.
+overrides the variable, the variable the file, and the file the defaults in
+network.yaml. Separate list items with commas. To turn a switch off, add =false.
 
 SIGHUP reloads edge.yaml, the region files, the certificate and the keys. SIGINT
 or SIGTERM starts a graceful shutdown. A second signal exits immediately.

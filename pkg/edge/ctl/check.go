@@ -67,6 +67,9 @@ func checkRegionFiles(w io.Writer, dir string) error {
 	if err != nil {
 		return cli.Problems{err.Error()}
 	}
+	if err := settings.CheckDefaults(m.Network().Defaults); err != nil {
+		return err
+	}
 
 	_, err = fmt.Fprintf(w, "good: %s%s%s\n", describeMap(m), settings.UnreadFiles(m),
 		warningLines(settings.RegionWarnings(m)))
@@ -137,7 +140,8 @@ func savedRegions(cfg settings.Config, folder *region.Map) (_ *region.Map, note 
 		return folder, ""
 	}
 
-	applied, m := revision.Saved(cfg.State, cfg.Label, cfg.OperatorPublicKeyFile, folder, cfg.Region)
+	saved := cfg.Saved(folder)
+	applied, m := saved.Applied, saved.Map
 	regions := words.Count(len(m.Regions()), "region")
 	switch {
 	case applied != "":
@@ -146,6 +150,13 @@ func savedRegions(cfg settings.Config, folder *region.Map) (_ *region.Map, note 
 	case m.Revision() != folder.Revision():
 		note = fmt.Sprintf("\nnote: regions have joined that the folder %s lacks, so the node runs %s; "+
 			"edge regions lists them", cfg.Regions, regions)
+	}
+
+	if saved.Refusal != nil {
+		note += warningLines([]string{strings.ReplaceAll(saved.Refusal.Error(), "\n", "; ")})
+	}
+	if own := cfg.Shadows(); len(own) > 0 {
+		note += "\nnote: in place of the network's defaults, this node keeps its own " + strings.Join(own, ", ")
 	}
 	return m, note
 }

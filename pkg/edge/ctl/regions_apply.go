@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/gossip/revision"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/cli"
@@ -22,6 +23,9 @@ move, sign the files with the operator's key, and send them to all nodes.
 The command refuses an exported file that you have not edited if the network has
 changed it since. Export again to update such files.
 
+The receipt names each node that keeps its own value in place of one under
+defaults in network.yaml, and each that needs a restart.
+
 If a node does not confirm, the exit status is 1. The revision stays in force,
 and a disconnected node applies it when it reconnects.`,
 		Example: `  edge regions apply ./regions --dry-run
@@ -29,7 +33,8 @@ and a disconnected node applies it when it reconnects.`,
 		Args: cli.Args(cobra.ExactArgs(1))}
 
 	r := newReviser(c)
-	force := c.Flags().Bool("force", false, "apply also the files that undo changes since the export")
+	force := c.Flags().Bool("force", false,
+		"apply also files that undo changes since the export, or that replace all origins")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		dir := args[0]
@@ -39,6 +44,9 @@ and a disconnected node applies it when it reconnects.`,
 		}
 		if unread := m.Unread(); len(unread) > 0 {
 			return cli.Problems{unread.Error(), "Nothing was applied."}
+		}
+		if err := settings.CheckDefaults(m.Network().Defaults); err != nil {
+			return cli.Problems{err.Error(), "Nothing was applied."}
 		}
 		for _, note := range m.Notes() {
 			fmt.Fprintln(c.ErrOrStderr(), "warning:", note)
@@ -57,9 +65,35 @@ and a disconnected node applies it when it reconnects.`,
 			return strandedError(dir, base, stranded, sameNodeFlags(c))
 		}
 
+		if !*force {
+			if err := checkAnOriginStays(base, next); err != nil {
+				return err
+			}
+		}
+
 		return applyFolder(r, base, dir, files, *force)
 	}
 	return c
+}
+
+// checkAnOriginStays returns an error if next replaces all origins of the network's defaults. One mistyped address would
+// then cut all nodes off at once.
+func checkAnOriginStays(base *revision.Base, next *region.Map) error {
+	current, err := base.Files.Map()
+	if err != nil {
+		return err
+	}
+
+	before, after := current.Network().Defaults.Origins(), next.Network().Defaults.Origins()
+	stays := slices.ContainsFunc(before, func(o region.Origin) bool { return slices.ContainsFunc(after, o.SameServer) })
+
+	// If either list is empty, the nodes have origins of their own, or refuse the revision.
+	if stays || len(before) == 0 || len(after) == 0 {
+		return nil
+	}
+	return errors.New("defaults.origins: this replaces all origins at once, so a wrong address would fail every miss\n" +
+		"  to move safely: add the new origin, see in edge regions that it serves, and then remove the old one\n" +
+		"  to replace them all now: add --force\nnothing was applied")
 }
 
 // applyFolder sends a folder's files, unless its notes show that they are outdated. It keeps those notes current.

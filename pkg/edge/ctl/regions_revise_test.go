@@ -52,6 +52,7 @@ func serveRevisions(t *testing.T, dir, state string, publicKey []byte) *httptest
 	}
 	store := revision.Open(revision.Config{Self: rollout.Peer{Node: "asia-1", Region: "asia"}, Folder: folder, Dir: dir,
 		Trust: revision.Trust{Network: "mirrornet", Keys: keys}, Frozen: func() error { return nil },
+		Accept: func(region.Defaults) error { return nil }, Remarks: func() string { return "" },
 		OnChange: func() {}, Logger: logger, State: state})
 
 	mux := http.NewServeMux()

@@ -3,6 +3,7 @@ package node
 import (
 	"mirrornet/pkg/gossip/keyrotation"
 	"mirrornet/pkg/gossip/roster"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/drain"
 	"mirrornet/pkg/route/health"
 )
@@ -39,11 +40,21 @@ func (n *node) setGossipKeys(keys [][]byte) error {
 // targets returns what the health checks probe.
 func (n *node) targets() []health.Target { return n.edge.Targets() }
 
+// acceptFolder returns an error if the node would have to start with these defaults of its regions folder, and could
+// not.
+func (n *node) acceptFolder(defaults region.Defaults) error {
+	if n.revisions.Applied() != "" {
+		return nil
+	}
+	return n.reloader.accept(defaults)
+}
+
 // folderChanged reacts to a change in the regions folder.
 func (n *node) folderChanged() { n.revisions.Refresh() }
 
 // filesChanged applies changed region files and announces this node's region again.
 func (n *node) filesChanged() {
+	n.reloader.followNetwork()
 	n.maps.Refresh()
 	n.cluster.announce(n.revisions)
 	n.inviter.endRemoved()

@@ -93,11 +93,12 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 		return nil, err
 	}
 
-	regions, err := openRegions(c, logger, n.folderChanged)
+	regions, err := openRegions(c, logger, n.acceptFolder, n.folderChanged)
 	if err != nil {
 		return nil, err
 	}
-	revisions, err := openRevisions(c, logger, regions, restarts, n.laterCluster, n.filesChanged)
+	inUse := &settingsInUse{started: c}
+	revisions, err := openRevisions(c, logger, regions, inUse, restarts, n.laterCluster, n.filesChanged)
 	if err != nil {
 		return nil, err
 	}
@@ -171,7 +172,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 	}
 
 	reloader := &reloader{
-		config: c, logger: logger, access: access, transport: transport, stuckClients: stuckClients,
+		settingsInUse: inUse, logger: logger, access: access, transport: transport, stuckClients: stuckClients,
 		memory: memory, cache: cache,
 		regions: regions, revisions: revisions, geo: geo, keys: keys, originKeys: originKeys, cert: cert,
 		nameServer: nameServer, edge: edge, hub: hub,
@@ -192,6 +193,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 		edge: edge, pages: pages, hub: hub, history: history,
 		report: report, reloader: reloader, stopTracing: stopTracing,
 	}
+	reloader.followNetwork() // the region files may have changed since c was read
 	logs.Publish(metrics)
 	report.registerMetrics(metrics)
 	return n, nil

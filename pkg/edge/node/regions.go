@@ -18,12 +18,13 @@ import (
 const topicRegion = "region"
 
 // openRegions reads the regions folder. A single edge has only its own region.
-func openRegions(c settings.Config, logger *slog.Logger, onChange func()) (*region.Watcher, error) {
+func openRegions(c settings.Config, logger *slog.Logger, accept func(region.Defaults) error, onChange func()) (
+	*region.Watcher, error) {
 	if c.Regions == "" {
 		return region.Fixed(region.StandaloneWith(c.Region, c.Files.Sites)), nil
 	}
 
-	folder, err := region.NewWatcher(region.Config{Dir: c.Regions, Logger: logger,
+	folder, err := region.NewWatcher(region.Config{Dir: c.Regions, Logger: logger, Accept: accept,
 		OnChange: func(_, _ *region.Map) { onChange() }})
 	if err != nil {
 		return nil, cli.Problems{err.Error()}

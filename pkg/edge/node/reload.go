@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -28,7 +27,7 @@ import (
 
 // A reloader applies changed settings and files to a running node.
 type reloader struct {
-	config settings.Config // as at the start
+	*settingsInUse
 	logger *slog.Logger
 
 	access       accessLog
@@ -46,15 +45,14 @@ type reloader struct {
 	edge         *edge.Edge
 	hub          *eventstream.Hub
 
-	running  sync.Mutex                      // held during a reload
-	count    atomic.Uint64                   // of started reloads
-	latest   atomic.Pointer[settings.Config] // the last valid settings; nil before the first reload
-	restart  atomic.Pointer[[]string]        // the changed settings that need a restart
-	rejected atomic.Pointer[error]           // nil unless the last reload rejected the settings
-}
+	running  sync.Mutex            // held during a reload
+	count    atomic.Uint64         // of started reloads
+	rejected atomic.Pointer[error] // nil unless the last reload rejected the settings
 
-// current returns the last valid settings. Only the reloadable ones are in effect; r.config has the others.
-func (r *reloader) current() *settings.Config { return cmp.Or(r.latest.Load(), &r.config) }
+	// applying is held while the settings change. A reload reaches followNetwork with running held, so that cannot
+	// serve. Its holder must not wait for the region files or the revisions.
+	applying sync.Mutex
+}
 
 // reload re-reads edge.yaml and the other files, and logs the result. An error in edge.yaml does not hold back a
 // renewed certificate or a new key.
@@ -62,15 +60,23 @@ func (r *reloader) reload() (adminapi.Reload, error) {
 	r.count.Add(1)
 	r.running.Lock()
 	defer r.running.Unlock()
+
+	// The operator may have moved a setting from edge.yaml to the folder's defaults. reloadFiles reports an error.
+	_ = r.regions.Reload()
+
 	result, err := r.reloadSettings()
+	if err == nil {
+		r.revisions.Refresh() // the node may now accept a revision that it has refused
+	}
 	if err = errors.Join(err, r.reloadFiles()); err != nil {
 		r.logger.Error("reload failed; keeping the previous version of the invalid files", "error", err)
 	}
+
 	result.Warnings = r.revisions.KeyWarnings()
 	result.AppliedRevision = string(r.revisions.Applied())
 	if result.AppliedRevision != "" {
 		r.logger.Info("a revision overrides the region files; to change a region, use edge regions apply",
-			"revision", result.AppliedRevision, "folder", r.config.Regions)
+			"revision", result.AppliedRevision, "folder", r.started.Regions)
 	}
 	r.hub.Notice()
 	return result, err
@@ -78,39 +84,84 @@ func (r *reloader) reload() (adminapi.Reload, error) {
 
 // reloadSettings applies all reloadable settings of edge.yaml or, after an error, keeps all previous ones.
 func (r *reloader) reloadSettings() (adminapi.Reload, error) {
-	next, err := r.config.Reread()
-	_, restart := r.config.Changes(next)
-	if slices.Contains(restart, "cache.memory") {
-		next = next.KeepMemory(*r.current())
-	}
+	r.applying.Lock()
+	defer r.applying.Unlock()
+
+	var applied []string
+	next, err := r.current().Reread()
 	if err == nil {
-		err = applySettings(next, r.reloadSteps())
+		applied, err = r.apply(next, r.reloadSteps())
 	}
 	if err != nil {
 		r.rejected.Store(&err)
 		return adminapi.Reload{}, err
 	}
-	applied, _ := r.current().Changes(next)
-	r.restart.Store(&restart)
-	r.latest.Store(&next)
+
 	r.rejected.Store(nil)
 	r.logger.Info("reloaded the settings", "applied", strings.Join(applied, ", "))
-	for _, path := range restart {
-		r.logger.Warn("a changed setting needs a restart", "setting", path)
-	}
-	return adminapi.Reload{OK: true, Applied: append([]string{}, applied...), NeedsRestart: restart}, nil
+	r.logRestart()
+	return adminapi.Reload{OK: true, Applied: append([]string{}, applied...), NeedsRestart: r.needRestart()}, nil
 }
 
-// warnings returns the differences between edge.yaml, as last reloaded, and the settings in effect.
+// followNetwork applies the defaults of the region files in force. That is no reload: the node's own settings stay as
+// they were last read.
+func (r *reloader) followNetwork() {
+	r.applying.Lock()
+	defer r.applying.Unlock()
+
+	defaults := r.revisions.Map().Network().Defaults
+	if r.current().HasDefaults(defaults) {
+		return
+	}
+
+	var applied []string
+	next, err := r.current().WithDefaults(defaults)
+	if err == nil {
+		applied, err = r.apply(next, []reloadStep{r.reloadEdge})
+	}
+
+	// A reload has come between the acceptance of these defaults and now. It has them judged again.
+	if err != nil {
+		r.logger.Warn("cannot apply the defaults of network.yaml", "error", err)
+		return
+	}
+
+	r.logger.Info("applied the defaults of network.yaml", "applied", strings.Join(applied, ", "))
+	r.logRestart()
+}
+
+// apply makes next the current settings, and returns the paths of those that have taken effect. After an error, nothing
+// has changed. The caller holds r.applying.
+func (r *reloader) apply(next settings.Config, steps []reloadStep) (applied []string, _ error) {
+	_, restart := r.started.Changes(next)
+	if slices.Contains(restart, "cache.memory") {
+		next = next.KeepMemory(*r.current())
+	}
+
+	if err := applySettings(next, steps); err != nil {
+		return nil, err
+	}
+
+	applied, _ = r.current().Changes(next)
+	r.restart.Store(&restart)
+	r.latest.Store(&next)
+	return applied, nil
+}
+
+func (r *reloader) logRestart() {
+	for _, path := range r.needRestart() {
+		r.logger.Warn("a changed setting needs a restart", "setting", path)
+	}
+}
+
+// warnings returns the differences between the settings, as last read, and those in effect.
 func (r *reloader) warnings() (list []string) {
 	if err := r.rejected.Load(); err != nil {
 		list = append(list, "the last reload failed, so the previous settings stay in use: "+
 			strings.ReplaceAll((*err).Error(), "\n", "; "))
 	}
-	if restart := r.restart.Load(); restart != nil {
-		for _, path := range *restart {
-			list = append(list, path+": the setting has changed; restart the node to apply it")
-		}
+	for _, path := range r.needRestart() {
+		list = append(list, path+": the setting has changed; restart the node to apply it")
 	}
 	return list
 }

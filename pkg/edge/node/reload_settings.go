@@ -59,7 +59,7 @@ func (r *reloader) reloadDNS(next settings.Config) (change, error) {
 
 // reloadEdge is the last step, because it invalidates the fast path's aliases.
 func (r *reloader) reloadEdge(next settings.Config) (change, error) {
-	if next.Files.Default != r.config.Files.Default {
+	if next.Files.Default != r.started.Files.Default {
 		return change{}, errors.New("files: a reload cannot exchange an API and a download site; restart the node")
 	}
 	if changed, _ := r.current().Changes(next); len(changed) == 0 {

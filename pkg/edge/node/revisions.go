@@ -24,8 +24,8 @@ const (
 )
 
 // openRevisions puts the signed region files in front of the regions folder.
-func openRevisions(c settings.Config, logger *slog.Logger, folder *region.Watcher, restarts *restarts,
-	cluster func() *cluster, onChange func()) (*revision.Store, error) {
+func openRevisions(c settings.Config, logger *slog.Logger, folder *region.Watcher, inUse *settingsInUse,
+	restarts *restarts, cluster func() *cluster, onChange func()) (*revision.Store, error) {
 	keys, err := operatorKeys(c)
 	if err != nil && !revision.RemembersKeys(c.State) {
 		return nil, settingError("operator.public_key_file", err)
@@ -35,6 +35,7 @@ func openRevisions(c settings.Config, logger *slog.Logger, folder *region.Watche
 		Self:  rollout.Peer{Node: c.Node, Region: string(c.Region)},
 		Trust: revision.Trust{Network: c.Label, Keys: keys}, KeyError: err,
 		State: c.State, Folder: folder, Dir: c.Regions,
+		Accept: inUse.accept, Remarks: inUse.remarks,
 		Frozen: restarts.drainsFrozen, OnChange: onChange, Logger: logger,
 	}
 	if c.Gossip.IsValid() {
@@ -55,7 +56,7 @@ func operatorKeys(c settings.Config) (revision.Keys, error) {
 }
 
 func (r *reloader) reloadOperatorKeys() error {
-	c := r.config
+	c := r.started
 	c.OperatorPublicKeyFile = r.current().OperatorPublicKeyFile
 
 	keys, err := operatorKeys(c)

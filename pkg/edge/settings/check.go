@@ -40,7 +40,7 @@ func Check(read func() (Config, error)) (Config, *region.Map, error) {
 func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 	report := func(field string, err error) {
 		if err != nil {
-			problems = append(problems, c.nameVariable(field+": "+err.Error()))
+			problems = append(problems, c.nameSource(field+": "+err.Error()))
 		}
 	}
 
@@ -83,7 +83,7 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 			Label: c.Label, AdvertiseAddr: c.GossipAdvertise, Allowed: c.Allow})
 		if err != nil {
 			for line := range strings.Lines(err.Error()) {
-				problems = append(problems, c.nameVariable(gossipField(strings.TrimSuffix(line, "\n"))))
+				problems = append(problems, c.nameSource(gossipField(strings.TrimSuffix(line, "\n"))))
 			}
 		}
 	}
@@ -141,16 +141,16 @@ func checkFolder(dir string) error {
 	}
 }
 
-// nameVariable replaces the setting's path at the start of problem with the name of its environment variable, if the
-// value came from the environment.
-func (c Config) nameVariable(problem string) string {
+// nameSource replaces the setting's path at the start of problem with the name of its environment variable or its key
+// in network.yaml, if the value came from there.
+func (c Config) nameSource(problem string) string {
 	field, text, _ := strings.Cut(problem, ": ")
 	path, _, _ := strings.Cut(field, "[")
 	if strings.HasPrefix(path, "datasets.") { // one variable holds the whole section
 		path = "datasets"
 	}
 
-	if name, ok := c.variables[path]; ok {
+	if name, ok := c.sources[path]; ok {
 		return name + ": " + text
 	}
 	return problem

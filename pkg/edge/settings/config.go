@@ -1,4 +1,4 @@
-// Package settings reads an edge's configuration from edge.yaml, the environment and flags.
+// Package settings reads an edge's configuration from network.yaml's defaults, edge.yaml, the environment and flags.
 //
 // [Read] parses the values, [Check] also validates the files that they name, and [Config.Warnings] finds likely
 // mistakes. To add a setting, extend document.go, Config, parse.go, and serveGroups in
@@ -7,17 +7,14 @@ package settings
 
 import (
 	"crypto/x509"
-	"fmt"
 	"net/netip"
 	"net/url"
-	"os"
 	"time"
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/geoip/geoupdate"
-	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/observe"
 	"mirrornet/pkg/util/observe/tracing"
 )
@@ -39,7 +36,7 @@ type Config struct {
 	TokenFile       string
 	GuardReads      bool
 	Advertise       string
-	Origins         []*url.URL
+	Origins         []*url.URL               // followed by the node's own replicas
 	OriginOptions   []topology.OriginOptions // by index in Origins
 	Catalogue       edge.Mode
 	Memory          int64 // bytes; 0 disables the memory tier
@@ -85,83 +82,30 @@ type Config struct {
 	OperatorKeyFile       string // the private key; a node never reads it
 	OperatorPublicKeyFile string
 
-	File      string            // path of edge.yaml, if any
-	flagsOnly bool              // the command has a flag for each setting, and read no file
-	variables map[string]string // maps a setting's path to the environment variable that set it
+	File      string // path of edge.yaml, if any
+	flagsOnly bool   // the command has a flag for each setting, and read no file
+	own       *ownSettings
+	network   region.Defaults   // all of them, also those that the node does not take
+	sources   map[string]string // maps a setting's path to the variable or the key of network.yaml that set it
 	values    map[string]string // each setting as written, by path
-	reread    func() (Config, error)
+
+	ownReplicas int // how many of the last Origins come from the setting replicas
 
 	answerSet, unsafeAnswerSet bool // these Timeouts are not defaults
 
 	RefuseIncompleteFiles bool
 }
 
-// Read merges the defaults, the file, the environment and the flags, in rising order of precedence. The file name may
-// be empty. flags maps flag names to their values.
+// Read merges the built-in defaults, those of network.yaml, the file, the environment and the flags, in rising order of
+// precedence. The file name may be empty. flags maps flag names to their values.
 //
 // An error is of type [cli.Problems]. Even then the Config holds the valid settings, so that checks can continue.
 func Read(file string, lookupEnv func(string) (string, bool), flags map[string]string) (Config, error) {
-	doc := defaults()
-
-	var problems cli.Problems
-	variables := map[string]string{}
-	if file != "" {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			return Config{File: file}, cli.Problems{fmt.Sprintf("%v; name an existing file with --config", err)}
-		}
-		problems = append(problems, doc.read(file, data)...)
+	own, err := readOwn(file, lookupEnv, flags)
+	if err != nil {
+		return Config{File: file}, err
 	}
-
-	for _, s := range doc.all() {
-		if text, ok := lookupEnv(s.env()); ok {
-			variables[s.path] = s.env()
-			inQuotes := len(text) >= 2 && text[0] == text[len(text)-1] && (text[0] == '"' || text[0] == '\'')
-			if inQuotes {
-				if s.path == "geo.update" { // its URL may hold credentials
-					text = text[:1] + "…" + text[:1]
-				}
-				problems = append(problems,
-					fmt.Sprintf("%s: the value %s is in quotes, which docker's --env-file keeps; remove them",
-						s.env(), text))
-			} else if err := s.set(text); err != nil {
-				problems = append(problems, fmt.Sprintf("%s: %v", s.env(), err))
-			}
-		}
-
-		if text, ok := flags[s.flag()]; ok {
-			delete(variables, s.path)
-			if err := s.set(text); err != nil {
-				problems = append(problems, fmt.Sprintf("--%s: %v", s.flag(), err))
-			}
-		}
-	}
-
-	_, adminFlag := flags["admin-listen"]
-	doc.setStandaloneDefaults(file != "" || adminFlag || variables["admin.listen"] != "")
-	doc.Operator.setDefaults(file)
-
-	c, wrong := doc.parse()
-	c.File = file
-	c.variables = variables
-	c.values = doc.values()
-	c.reread = func() (Config, error) { return Read(file, lookupEnv, flags) }
-
-	if len(problems) > 0 { // unparsed settings would be reported as missing
-		return c, problems
-	}
-	if len(wrong) > 0 {
-		for i := range wrong {
-			blamed := c.nameVariable(wrong[i])
-			if blamed == wrong[i] && file != "" {
-				blamed = file + ": " + blamed
-			}
-			wrong[i] = blamed
-		}
-		return c, wrong
-	}
-
-	return c, nil
+	return own.withSavedNetwork()
 }
 
 // Listeners describes the public listeners in one line.

@@ -279,7 +279,7 @@ func FuzzRead(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var s document
-		problems := s.read("edge.yaml", data)
+		problems := s.read("edge.yaml", data, map[string]bool{})
 		for _, what := range problems {
 			if !strings.HasPrefix(what, "edge.yaml:") {
 				t.Errorf("%q does not name its file", what)
@@ -290,7 +290,7 @@ func FuzzRead(f *testing.F) {
 		if len(problems) > 0 {
 			return
 		}
-		c, problems := s.parse()
+		c, problems := s.parse(everySetting)
 		if len(problems) == 0 && (c.Node == "" || !c.Region.Valid() || len(c.Origins) == 0 ||
 			c.Memory == 0 && len(c.Memcached) == 0) {
 			t.Errorf("accepted: %s", c.text())

@@ -40,6 +40,7 @@ type document struct {
 	AdvertiseCAFile string      `yaml:"advertise_ca_file"`
 	Addresses       []string    `yaml:"addresses"`
 	Origins         originList  `yaml:"origins"`
+	Replicas        originList  `yaml:"replicas"`
 	Datasets        datasetList `yaml:"datasets"`
 	Files           []string    `yaml:"files"`
 	OriginKeyFile   string      `yaml:"origin_key_file"`
@@ -91,6 +92,8 @@ type document struct {
 	AccessLogFormat string           `yaml:"access_log_format"`
 	Timeouts        timeoutSettings  `yaml:"timeouts"`
 	Tracing         tracingSettings  `yaml:"tracing"`
+
+	networkUnknown bool // see [networkLayer]
 }
 
 // A setting describes one field of a document. Its path in edge.yaml (cache.memory) determines its flag
@@ -125,8 +128,8 @@ const (
 
 func (k kind) isPath() bool { return k == aFile || k == aFolder }
 
-// defaults returns the document of an empty edge.yaml.
-func defaults() document {
+// builtIn returns the document of an empty edge.yaml.
+func builtIn() document {
 	doc := document{Catalogue: string(edge.Auto), FastPath: true}
 	doc.Listen.BBR = true
 	doc.Cache.Memory = "256MiB"
@@ -181,6 +184,8 @@ func (doc *document) all() []setting {
 		{"origins", (*[]string)(&doc.Origins), someURLs,
 			"URLs of the origins, in order of preference; options may follow a URL: " +
 				"#host=H, #path_prefix=/P, #health_path=/P and #timeout=5s"},
+		{"replicas", (*[]string)(&doc.Replicas), someURLs,
+			"URLs of this node's own replicas, which follow the origins, with the same options"},
 		{"datasets", (*[]string)(&doc.Datasets), someURLs,
 			"this node's own origins for datasets of network.yaml, each as NAME=URL, with the options of origins"},
 		{"files", &doc.Files, someURLs,

@@ -43,7 +43,7 @@ type settingFlag struct {
 
 // settingFlags describes the flags once. Dozens of commands copy them at each start of the program.
 var settingFlags = sync.OnceValue(func() (flags []settingFlag) {
-	doc := defaults()
+	doc := builtIn()
 	for _, s := range doc.all() {
 		flag := pflag.Flag{Name: s.flag(), Usage: s.help + " (" + s.env() + ")"}
 		if on, isSwitch := s.value.(*bool); isSwitch {

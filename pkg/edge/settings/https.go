@@ -29,10 +29,11 @@ func (doc *document) https(c *Config, report reportFunc) {
 		}
 
 		switch {
-		case c.ACME.Enabled() && h.CertFile == "" && h.KeyFile == "":
+		case (c.ACME.Enabled() || doc.networkUnknown) && h.CertFile == "" && h.KeyFile == "":
 		case h.CertFile == "":
 			report("listen.https.cert_file",
-				"is required with listen.https.listen; write the path of a PEM file with the certificate and its chain")
+				"is required with listen.https.listen, unless the node has listen.https.acme.email; "+
+					"write the path of a PEM file with the certificate and its chain")
 		case h.KeyFile == "":
 			report("listen.https.key_file",
 				"is required with listen.https.listen; write the path of a PEM file with the certificate's key")

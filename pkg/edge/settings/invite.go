@@ -64,12 +64,14 @@ func (c Config) originTexts() (texts []string) {
 // Unshared returns the paths of the settings that a new node may need too, but does not take over.
 func (c Config) Unshared() (paths []string) {
 	for path, set := range map[string]bool{
-		"advertise_ca_file": c.Roots != nil,
-		"datasets":          len(c.DatasetOrigins) > 0,
-		"gossip.allow":      len(c.Allow) > 0,
-		"listen.dns":        c.DNS.Listen != "",
-		"listen.https":      c.HTTPS != "",
-		"origin_key_file":   c.OriginKeyFile != "",
+		"advertise_ca_file":              c.Roots != nil,
+		"listen.https.acme.ca_file":      c.ACME.Roots != nil,
+		"listen.https.acme.eab_key_file": c.ACME.MACKey != "",
+		"datasets":                       len(c.DatasetOrigins) > 0,
+		"gossip.allow":                   len(c.Allow) > 0,
+		"listen.dns":                     c.DNS.Listen != "",
+		"listen.https":                   c.HTTPS != "",
+		"origin_key_file":                c.OriginKeyFile != "",
 	} {
 		if set {
 			paths = append(paths, path)

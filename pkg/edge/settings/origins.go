@@ -2,6 +2,7 @@ package settings
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -62,12 +63,21 @@ func (o *originItem) UnmarshalYAML(n *yaml.Node) error {
 
 // origins parses the origins into c, which must already have its timeouts.
 func (doc *document) origins(c *Config, report reportFunc) {
-	if len(doc.Origins) == 0 && !c.Files.Default {
+	hasSource := c.Files.Default && len(doc.Replicas) == 0 // a download site has no replicas
+	if len(doc.Origins) == 0 && !hasSource && !doc.networkUnknown {
 		report("origins", "is required; write at least one URL, like [http://127.0.0.1:8000]")
 	}
 
 	for _, o := range c.parseOrigins("origins", doc.Origins, report) {
 		c.addOrigin(o)
+	}
+
+	// The network may name one of this node's replicas as an origin of all nodes.
+	for _, o := range c.parseOrigins("replicas", doc.Replicas, report) {
+		if !slices.ContainsFunc(c.defaultOrigins(), o.SameServer) {
+			c.addOrigin(o)
+			c.ownReplicas++
+		}
 	}
 
 	if c.Catalogue != edge.Auto && c.Catalogue != edge.None {

@@ -15,9 +15,8 @@ import (
 // A reportFunc records a problem with a field.
 type reportFunc func(field, format string, args ...any)
 
-// parse converts doc to a Config and returns every problem that it finds.
-func (doc *document) parse() (Config, cli.Problems) {
-	doc.clean()
+// parse converts doc to a Config and returns the problems of the settings that matter. doc must be clean.
+func (doc *document) parse(matters func(path string) bool) (Config, cli.Problems) {
 	c := Config{
 		Node:          doc.Node,
 		Region:        region.Name(doc.Region),
@@ -42,7 +41,9 @@ func (doc *document) parse() (Config, cli.Problems) {
 	}
 	var problems cli.Problems
 	report := func(field, format string, args ...any) {
-		problems = append(problems, adviseUngrouped(field+": "+fmt.Sprintf(format, args...)))
+		if path, _, _ := strings.Cut(field, "["); matters(path) {
+			problems = append(problems, adviseUngrouped(field+": "+fmt.Sprintf(format, args...)))
+		}
 	}
 	for _, f := range []struct{ path, value, example string }{{"node", doc.Node, "asia-1"},
 		{"region", doc.Region, "asia"},

@@ -95,7 +95,7 @@ func TestSettingsThatNeedOthers(t *testing.T) {
 	const acme = "state=state listen-dns-listen=:53 addresses=192.0.2.1 listen-https-acme-email=a@b.test "
 
 	for flags, want := range map[string]string{
-		"listen-https-listen=:443":                          "listen.https.cert_file",
+		"regions= listen-https-listen=:443":                 "listen.https.cert_file",
 		"listen-https-listen=:443 listen-https-cert-file=c": "listen.https.key_file",
 		"listen-https-cert-file=c":                          "listen.https.listen",
 		"listen-https-key-file=k":                           "listen.https.listen",

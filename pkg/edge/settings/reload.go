@@ -12,7 +12,7 @@ import (
 // reloadable lists the settings and sections that a running node can apply. All others need a restart.
 var reloadable = []string{
 	"access_log", "access_log_file", "access_log_format",
-	"origins", "datasets", "timeouts", "trusted_proxies", "limits", "listen.dns.limit", "operator",
+	"origins", "replicas", "datasets", "timeouts", "trusted_proxies", "limits", "listen.dns.limit", "operator",
 	"cache.memory", "cache.max_object", "cache.ignore_query", "cache.purge_from", "cache.refuse_incomplete_files",
 }
 
@@ -21,13 +21,18 @@ func Reloadable(path string) bool {
 	return slices.ContainsFunc(reloadable, func(p string) bool { return path == p || strings.HasPrefix(path, p+".") })
 }
 
-// Reread reads edge.yaml again, with the same flags and variables. It returns c if there is no file, or if the file is
-// a pipe, which can be read only once.
+// Reread reads edge.yaml again, with the same flags, variables and defaults of the network. It returns c if there is no
+// file, or if the file is a pipe, which can be read only once.
 func (c Config) Reread() (Config, error) {
 	if info, err := os.Stat(c.File); c.File == "" || (err == nil && !info.Mode().IsRegular()) {
 		return c, nil
 	}
-	return c.reread()
+
+	own, err := c.own.reread()
+	if err != nil {
+		return c, err
+	}
+	return own.config(networkLayer{defaults: c.network}, everySetting)
 }
 
 // Changes returns the sorted paths of the settings that differ in next, divided by whether they need a restart.

@@ -29,7 +29,7 @@ func (c Config) OriginSetup(m *region.Map) []adminapi.Origin {
 // A replica that a region's file names is left to that file. A later origin that is near and serves a published folder
 // is a replica of this node's region too. A node needs an origin, so the first stays if no other would.
 func (c Config) ForNewcomer(name region.Name, m *region.Map, states []status.Origin) (_ Config, omitted []string) {
-	origins := c.defaultOrigins()
+	origins := c.defaultOrigins()[:len(c.Origins)-c.ownReplicas]
 
 	owners := make([]region.Name, len(origins))
 	for i, o := range origins {
@@ -46,6 +46,7 @@ func (c Config) ForNewcomer(name region.Name, m *region.Map, states []status.Ori
 	}
 
 	c.Origins, c.OriginOptions = nil, nil
+	c.ownReplicas = 0
 	for i, o := range origins {
 		if len(c.Origins) > 0 && owners[i] == "" && isOwnReplica(origins, states, i) {
 			omitted = append(omitted, fmt.Sprintf("%s in origins (on that machine's loopback)", o.URL))

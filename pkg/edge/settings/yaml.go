@@ -14,19 +14,32 @@ import (
 	"mirrornet/pkg/util/textfile"
 )
 
-// load decodes YAML. If that fails and the text has non-breaking spaces, it retries with plain spaces.
-func (doc *document) load(data []byte) error {
+// load decodes YAML, and adds the paths of its values to isSet. If that fails and the text has non-breaking spaces, it
+// retries with plain spaces.
+func (doc *document) load(data []byte, isSet map[string]bool) error {
 	before := *doc
 	err := yaml.Load(data, doc, yaml.WithKnownFields())
-	if err == nil {
-		return nil
+
+	if plain, held := textfile.PlainSpaces(data); err != nil && held {
+		*doc, data = before, plain
+		err = yaml.Load(data, doc, yaml.WithKnownFields())
 	}
-	plain, held := textfile.PlainSpaces(data)
-	if !held {
-		return err
+
+	var tree map[string]any
+	_ = yaml.Load(data, &tree) // err has the cause
+	notePaths(tree, "", isSet)
+	return err
+}
+
+// notePaths adds the paths of a mapping's values to isSet. A key without a value sets nothing.
+func notePaths(tree map[string]any, prefix string, isSet map[string]bool) {
+	for key, value := range tree {
+		if section, isSection := value.(map[string]any); isSection {
+			notePaths(section, prefix+key+".", isSet)
+		} else if value != nil {
+			isSet[prefix+key] = true
+		}
 	}
-	*doc = before
-	return yaml.Load(plain, doc, yaml.WithKnownFields())
 }
 
 // clean trims spaces and typographic quotes from all values, and schemes from memcached addresses.
@@ -77,14 +90,15 @@ func parseBool(text string) (value, ok bool) {
 	return false, false
 }
 
-// read parses the content of edge.yaml into doc. It resolves relative paths against the file's folder.
-func (doc *document) read(file string, data []byte) (problems cli.Problems) {
+// read parses the content of edge.yaml into doc, and adds the paths of its values to isSet. It resolves relative paths
+// against the file's folder.
+func (doc *document) read(file string, data []byte, isSet map[string]bool) (problems cli.Problems) {
 	data, err := textfile.Decode(data)
 	if err != nil {
 		return cli.Problems{file + ": " + err.Error()}
 	}
 
-	err = doc.load(data)
+	err = doc.load(data, isSet)
 	doc.clean()
 
 	if many, ok := errors.AsType[*yaml.LoadErrors](err); ok {

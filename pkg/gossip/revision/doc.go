@@ -26,8 +26,11 @@
 // A record that a node has accepted outlasts its key on that node. Only a handover that omits it ends it, so an
 // accident with a key file costs no revision.
 //
+// A node passes over a revision that it cannot read, or with whose defaults it could not start. It keeps and forwards
+// the record all the same, and routes by the best one that it can use.
+//
 // Revisions stay in the state folder. An installed node cannot write to its settings folder.
 //
 // A rotation needs the old key, and a thief could start one too. The operator's key can rotate itself. Alone, it cannot
-// read gossip, join, purge or change a node's settings.
+// read gossip, join or purge. Of a node's settings, it changes only those that network.yaml may have as defaults.
 package revision

@@ -27,7 +27,7 @@ func FuzzReply(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, body []byte) {
 		r := Open(Config{Trust: trust, Folder: folder, Network: fixedReply{body: body},
-			Frozen: func() error { return nil }, OnChange: func() {}, Logger: discard})
+			Frozen: func() error { return nil }, OnChange: func() {}, Accept: acceptAll, Remarks: noRemarks, Logger: discard})
 
 		c := catchUp{store: r, view: r.view.Load(), timeout: firstTimeout}
 		err := c.fetch(t.Context(), "node")

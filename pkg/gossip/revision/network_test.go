@@ -86,7 +86,7 @@ func inNetwork(t *testing.T, size int, test func(*testing.T, *network)) {
 
 			n.config = Config{Self: rollout.Peer{Node: fmt.Sprint("node-", i), Region: []string{"europe", "asia"}[i%2]},
 				Trust: Trust{label, Keys{PublicKey(w.key)}}, State: t.TempDir(), Folder: n.watcher, Dir: dir, Network: n,
-				Frozen: func() error { return nil }, OnChange: func() {}, Logger: discard}
+				Frozen: func() error { return nil }, OnChange: func() {}, Accept: acceptAll, Remarks: noRemarks, Logger: discard}
 			w.nodes = append(w.nodes, n)
 		}
 
@@ -200,3 +200,7 @@ func states(r rollout.Receipt) string {
 	}
 	return fmt.Sprint(list)
 }
+
+func acceptAll(region.Defaults) error { return nil }
+
+func noRemarks() string { return "" }

@@ -16,7 +16,7 @@ import (
 
 // The states that a revision's receipt has besides those of a purge.
 const (
-	// Refused means that the node cannot verify or read the record.
+	// Refused means that the node cannot verify or read the record, or could not start with it.
 	Refused rollout.State = "refused"
 	// Superseded means that the node has a revision that wins over it.
 	Superseded rollout.State = "superseded"
@@ -113,11 +113,16 @@ func (st *Store) confirm(id ID) reply {
 		return reply{State: Superseded, Detail: fmt.Sprintf("the node has revision %s", v.history.Current().ID)}
 	}
 
+	var details []string
 	if st.folder == "" {
-		return reply{State: rollout.Confirmed, Detail: "applied, but the node has no state folder to keep it in"}
+		details = append(details, "applied, but the node has no state folder to keep it in")
+	} else if err := st.unsaved.Load(); err != nil {
+		details = append(details, "applied, but not yet saved for a restart: "+oneLine(*err))
 	}
-	if err := st.unsaved.Load(); err != nil {
-		return reply{State: rollout.Confirmed, Detail: "applied, but not yet saved for a restart: " + oneLine(*err)}
+
+	// A join changes no setting.
+	if remarks := st.config.Remarks(); remarks != "" && record.join == nil {
+		details = append(details, remarks)
 	}
-	return reply{State: rollout.Confirmed}
+	return reply{State: rollout.Confirmed, Detail: strings.Join(details, "; ")}
 }

@@ -71,7 +71,7 @@ func TestNodeKeepsTheLastRevisionThatItCanRead(t *testing.T) {
 	}
 	first, second := revision(1, "One"), revision(2, "Two\nkey_of_a_later_version: 1")
 
-	v := newView(authority{}, History{}.With(first, second), must(firstFiles().Map()), "asia")
+	v := newView(authority{}, History{}.With(first, second), must(firstFiles().Map()), Node{"asia", acceptAll})
 	want(t, "applied", v.applied.ID, first.ID)
 	wantError(t, "unusable", v.unusable, "cannot read revision "+string(second.ID))
 }

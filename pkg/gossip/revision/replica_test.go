@@ -384,7 +384,7 @@ func FuzzRespond(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, body []byte) {
 		r := Open(Config{Trust: trust, Folder: folder, Frozen: func() error { return nil }, OnChange: func() {},
-			Logger: discard})
+			Accept: acceptAll, Remarks: noRemarks, Logger: discard})
 		if !json.Valid(r.Respond("node", body)) {
 			t.Error("the reply is not JSON")
 		}

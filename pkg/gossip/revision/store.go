@@ -29,6 +29,10 @@ type Config struct {
 	Dir    string
 
 	Network Network // nil for a node without gossip
+	// Accept is that of [Node]. It must not call the Store's methods.
+	Accept func(region.Defaults) error
+	// Remarks tells the operator what the node has not taken from the defaults in force, or returns "".
+	Remarks func() string
 	// Frozen returns an error while the node cannot accept records.
 	Frozen func() error
 	// OnChange is called after the records or the Map may have changed. Calls do not overlap.
@@ -72,7 +76,7 @@ func Open(c Config) *Store {
 func (st *Store) newView(a authority, history History) *view {
 	st.keys.state.Kept = keptOf(history, a.trust.Keys)
 
-	v := newView(a, history, st.config.Folder.Map(), region.Name(st.config.Self.Region))
+	v := newView(a, history, st.config.Folder.Map(), Node{region.Name(st.config.Self.Region), st.config.Accept})
 	v.keyWarnings = st.keys.warnings(a, history)
 	return v
 }
@@ -101,7 +105,7 @@ func (st *Store) Find(id ID) (Signed, bool) {
 	return record.Signed, ok
 }
 
-// Refresh takes a change of the regions folder into account.
+// Refresh takes a change of the regions folder, or of what the node accepts, into account.
 func (st *Store) Refresh() {
 	st.mu.Lock()
 	defer st.mu.Unlock()

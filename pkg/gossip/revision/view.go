@@ -1,6 +1,7 @@
 package revision
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,15 +18,22 @@ type view struct {
 	digest  string
 	folder  *region.Map
 
-	applied  Record // the best revision that this version can parse; its ID is empty if there is none
+	applied  Record // the best revision that the node can use; its ID is empty if there is none
 	unusable error  // why a better revision is not applied
 	joined   Files
 	own      Files // the node's own region from its folder, if nothing else describes it
 	m        *region.Map
 }
 
-// newView combines the sources. The node's own region is named self.
-func newView(a authority, history History, folder *region.Map, self region.Name) *view {
+// A Node is what a view needs to know of the node that it belongs to.
+type Node struct {
+	Region region.Name
+	// Accept returns an error if the node could not start with these defaults.
+	Accept func(region.Defaults) error
+}
+
+// newView combines the sources.
+func newView(a authority, history History, folder *region.Map, self Node) *view {
 	v := &view{authority: a, history: history, folder: folder, m: folder}
 	v.digest = history.digest() + string(a.handover.id())
 
@@ -35,31 +43,48 @@ func newView(a authority, history History, folder *region.Map, self region.Name)
 			break
 		}
 
-		m, err := r.Revision.Files.Map()
+		m, err := self.open(r)
 		if err == nil {
 			v.applied = r
 			v.m = m
 			settled = r.Revision.Settled
 			break
 		}
-		if v.unusable == nil {
-			v.unusable = fmt.Errorf("this version cannot read revision %s; upgrade the node: %w", r.ID, err)
-		}
+		v.unusable = cmp.Or(v.unusable, err)
 	}
 
 	v.m, v.joined = history.withJoins(v.m, settled)
-	v.addOwnRegion(self)
+	v.addOwnRegion(self.Region)
 	return v
 }
 
-// Saved returns the revision and the regions that a node would start with. It only reads the state folder. The ID is
-// empty while the regions folder applies.
-func Saved(state, network, keyFile string, folder *region.Map, self region.Name) (ID, *region.Map) {
+// open returns the regions of a revision, or the reason why the node refuses it.
+func (n Node) open(r Record) (*region.Map, error) {
+	m, err := r.Revision.Files.Map()
+	if err != nil {
+		return nil, fmt.Errorf("this version cannot read revision %s; upgrade the node: %w", r.ID, err)
+	}
+
+	if err := n.Accept(m.Network().Defaults); err != nil {
+		return nil, fmt.Errorf("this node could not start with revision %s, so it keeps its previous files: %w", r.ID, err)
+	}
+	return m, nil
+}
+
+// A Start describes the region files with which a node would start.
+type Start struct {
+	Applied ID // empty while the regions folder applies
+	Map     *region.Map
+	Refusal error // why a later revision is not applied, if there is one
+}
+
+// Saved finds the region files with which a node would start. It only reads the state folder.
+func Saved(state, network, keyFile string, folder *region.Map, self Node) Start {
 	keys, err := ReadPublicKeys(keyFile)
 	ring, history := openKeyring(state, Trust{network, keys}, err)
 
 	v := newView(ring.state.authority(network), history, folder, self)
-	return v.applied.ID, v.m
+	return Start{v.applied.ID, v.m, v.unusable}
 }
 
 // addOwnRegion lets a node announce its region, as it does in a network without revisions.

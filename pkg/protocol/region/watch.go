@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"log/slog"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -26,6 +27,8 @@ type Config struct {
 	Every time.Duration
 	// Logger receives one record per new Map and per distinct set of problems. The default is slog.Default.
 	Logger *slog.Logger
+	// Accept, if not nil, may refuse a changed folder for its defaults. It must not call Reload.
+	Accept func(Defaults) error
 	// OnChange, if not nil, is called whenever the revision changes. The next reload waits until it returns, so
 	// it must not call Reload.
 	OnChange func(old, new *Map)
@@ -44,6 +47,8 @@ type Watcher struct {
 	logged string // the problems logged last
 	unread string // the unread files logged last
 	notes  string // the likely slips that were logged last
+
+	unaccepted bool // Config.Accept has refused the files that were seen last
 }
 
 // NewWatcher loads the folder once. It returns the same errors as [Load].
@@ -92,15 +97,21 @@ func (w *Watcher) Reload() error {
 	defer w.mu.Unlock()
 
 	files := read(w.cfg.Dir)
-	now := sum(files)
-	if now == w.seen {
+	previous := w.seen
+	w.seen = sum(files)
+
+	// What Accept has refused may be acceptable by now, although the files are the same.
+	changed := w.seen != previous
+	if !changed && !w.unaccepted {
 		return w.Refused().err()
 	}
-	w.seen = now
 
-	m, err := parse(w.cfg.Dir, files)
+	m, err := w.parse(files)
 	problems, invalid := errors.AsType[Problems](err)
 	if invalid {
+		if changed {
+			w.count.Add(1)
+		}
 		w.refuse(problems)
 		return err
 	}
@@ -122,9 +133,26 @@ func (w *Watcher) Reload() error {
 	return nil
 }
 
+// parse validates the files, and has their defaults accepted. The caller holds w.mu.
+func (w *Watcher) parse(files []file) (*Map, error) {
+	w.unaccepted = false
+
+	m, err := parse(w.cfg.Dir, files)
+	if err != nil || w.cfg.Accept == nil {
+		return m, err
+	}
+
+	if err := w.cfg.Accept(m.Network().Defaults); err != nil {
+		w.unaccepted = true
+		return nil, Problems{{File: filepath.Join(w.cfg.Dir, "network.yaml"), Line: 1, Col: 1,
+			What:   "the node could not start with these defaults",
+			Advice: strings.ReplaceAll(err.Error(), "\n", "; ")}}
+	}
+	return m, nil
+}
+
 // refuse records an invalid version of the folder. It logs the problems unless they were the last ones logged.
 func (w *Watcher) refuse(problems Problems) {
-	w.count.Add(1)
 	w.refused.Store(&problems)
 
 	text := problems.Error()

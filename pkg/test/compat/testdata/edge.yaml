@@ -25,6 +25,7 @@ advertise_ca_file: cert.pem
 addresses: [192.0.2.1]
 origins:
   - {url: "http://127.0.0.1:18000", host: api.example.org, path_prefix: /v1, health_path: /ping, timeout: 5s}
+replicas: ["http://127.0.0.1:18002"]
 datasets:
   grch37: {origins: ["http://127.0.0.1:18001"]}
 origin_key_file: gossip.key
