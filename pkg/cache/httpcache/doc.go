@@ -8,8 +8,8 @@
 //
 // The flight (flight.go) runs the caller's function, and stores the response (storage_write.go). That function calls:
 //
-//	[Cache.Ask]     sends the request with validators (load.go), and evaluates the response's header (evaluate.go)
-//	[Cache.Read]    reads a body, or its first MiB or so; the flight reads the rest (download.go)
+//	[Cache.Query]   gives the request its validators (query.go), and evaluates the response's header (evaluate.go)
+//	[Cache.Read]    reads a body, or its first MiB or so (load.go); the flight reads the rest (download.go)
 //
 // kind.go says which rules apply to each kind of request.
 // storable.go decides what may be stored or shared.

@@ -28,7 +28,7 @@ type Flight struct {
 	// NoStaleCopy is for a second Join, after the first flight has rejected the source's response in favour of a stale
 	// copy that this request lacks. Requests that set it share flights only with each other.
 	NoStaleCopy bool
-	// Fetch gets the response with [Cache.Ask] and [Cache.Read]. It must use its arguments, which may differ from
+	// Fetch gets the response with a [Query] and [Cache.Read]. It must use its arguments, which may differ from
 	// Request and Stored. It is called for two purposes:
 	//
 	//   - A flight calls it on another goroutine, and may outlast the request. All waiters get its error.

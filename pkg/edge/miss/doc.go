@@ -33,6 +33,28 @@
 // A miss for a mirror is not hedged, because a second mirror would ask the same server. A 400 or 404 replaces a stored
 // 200 only if a second origin agrees, or the same one a second later.
 //
+// # Where a request is sent again
+//
+// These are all the places, from the outermost to the innermost:
+//
+//	place                     sends it again                               limit
+//	[miss.follow]             if a purge has removed the stale copy        one further walk
+//	[miss.recheckLater]       to confirm a denial, in the background       one walk, of the origins' step alone
+//	[miss.walk]               to the next step, or the rest of a step      each step once; a refusal removes a source
+//	[miss.storesInsteadOf]    to the stores, after a doubtful denial       one walk, which asks no origin
+//	[miss.askSpares]          to other origins, beside a silent site       one walk for each attempt
+//	[miss.tryShared]          if it lacks the copy that its flight chose   one further Join
+//	[httpcache.Cache.Join]    if a shared response does not suit it        three shared flights, and then its own
+//	package singleflight      if it joins an overdue flight                two runs at once; the delay doubles
+//	[miss.load]               without gzip, after a corrupt body           once
+//	[miss.ask]                for a mirror's softly purged copy            once; so does [miss.sendPastPurged]
+//	[httpcache.Query]         without gzip or conditions, or past a purge  each once, and anew after dropping conditions
+//	[miss.sendBatch]          unsplit, if the source cannot split it       once
+//	[fetch.Client.Do]         to the next source, after a failure or hedge each source once, unless it could not connect
+//
+// Two more follow an accepted response. Package gather asks for the elements that a batch still lacks, and
+// httpcache/resume.go for the rest of a broken body.
+//
 // # Words
 //
 // To refuse a response is to keep it from the client (refusal.go). The reserve holds the responses that serve only if
