@@ -60,6 +60,7 @@ type Outcome struct {
 // Metrics counts outcomes. It is safe for concurrent use.
 type Metrics struct {
 	registry  *prometheus.Registry
+	identity  prometheus.Labels // node and region
 	requests  *prometheus.CounterVec
 	endpoints *prometheus.CounterVec
 	duration  *prometheus.HistogramVec
@@ -77,9 +78,8 @@ type Metrics struct {
 
 // NewMetrics returns the metrics of one node.
 func NewMetrics(node, region string) *Metrics {
-	m := &Metrics{registry: prometheus.NewRegistry()}
-	labels := prometheus.Labels{"node": node, "region": region}
-	reg := prometheus.WrapRegistererWith(labels, m.registry)
+	m := &Metrics{registry: prometheus.NewRegistry(), identity: prometheus.Labels{"node": node, "region": region}}
+	reg := prometheus.WrapRegistererWith(m.identity, m.registry)
 	m.requests = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_requests_total",
 		Help: "Completed requests, by action, cache (hit or RFC 9211 fwd token), tier and status class."},
 		[]string{"action", "cache", "tier", "status"})
