@@ -31,46 +31,44 @@ func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
 }
 
 // logResponse notes the sender of a fast-path response, and logs the response without allocating.
-func (al *aliases) logResponse(peer netip.AddrPort, a *fastpath.Alias, head []byte, sent int64) {
+func (al *aliases) logResponse(hit *fastpath.Hit) {
 	if !al.clients.watch.Paused() {
-		al.watchSender(peer, head)
+		al.watchSender(hit.Client, hit.Head)
 	}
 
-	template := a.Data.(*aliasMetrics).outcome
+	template := hit.Alias.Data.(*aliasMetrics).outcome
 	if template == nil || !al.access.Enabled() {
 		return
 	}
 	o := *template
 	o.Start = al.now()
-	o.Client = al.clients.at(peer)
-	o.Peer = normalizeAddr(peer.Addr())
-	o.Bytes = sent
+	o.Client = al.clients.at(hit.Client)
+	o.Peer = normalizeAddr(hit.Client.Addr())
+	o.Bytes = hit.Bytes
 	o.Country = al.locator.Locate(o.Client).Country
-	o.Target, o.Protocol, o.Referer, o.UserAgent = loggedFields(head)
+	o.Target, o.Protocol, o.Referer = loggedFields(hit.Head)
+	o.UserAgent = cutForLog(asString(hit.UserAgent))
 	al.access.Log(&o)
 }
 
 // loggedFields reads a request head that the fast path has validated. The results share the memory of head.
-func loggedFields(head []byte) (target, protocol, referer, userAgent string) {
-	text := func(b []byte) string {
-		b = bytes.Trim(b, " \t\r")
-		return unsafe.String(unsafe.SliceData(b), len(b))
-	}
+func loggedFields(head []byte) (target, protocol, referer string) {
+	text := func(b []byte) string { return asString(bytes.Trim(b, " \t\r")) }
+
 	line, head, _ := bytes.Cut(head, []byte("\n"))
 	last := bytes.LastIndexByte(line, ' ')
 	target, protocol = text(line[bytes.IndexByte(line, ' '):last]), text(line[last:])
-	for len(head) > 0 {
+	for len(head) > 0 && referer == "" {
 		line, head, _ = bytes.Cut(head, []byte("\n"))
-
-		switch {
-		case referer == "" && hasPrefixFold(line, "referer:"):
+		if hasPrefixFold(line, "referer:") {
 			referer = text(line[len("referer:"):])
-		case userAgent == "" && hasPrefixFold(line, "user-agent:"):
-			userAgent = text(line[len("user-agent:"):])
 		}
 	}
-	return target, protocol, cutForLog(referer), cutForLog(userAgent)
+	return target, protocol, cutForLog(referer)
 }
+
+// asString returns a part of a fast-path request without a copy. The result must not outlive the request.
+func asString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // maxLogged is the number of bytes that are logged of a header field, so that a client cannot fill the disk with it.
 const maxLogged = 512

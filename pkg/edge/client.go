@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"unsafe"
 
 	"mirrornet/pkg/route/unlocated"
 )
@@ -64,7 +63,7 @@ func (cr *clientResolver) forwardedFor(list string) netip.Addr {
 
 // forwardedForBytes is forwardedFor without a copy of the list.
 func (cr *clientResolver) forwardedForBytes(list []byte) netip.Addr {
-	return cr.forwardedFor(unsafe.String(unsafe.SliceData(list), len(list)))
+	return cr.forwardedFor(asString(list))
 }
 
 // parseAddress returns the normalized address in text, or the zero Addr. Besides a bare address, proxies write

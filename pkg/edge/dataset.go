@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/edge/miss"
 	"mirrornet/pkg/edge/outage"
 	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/edge/usage"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
@@ -46,6 +47,7 @@ type dataset struct {
 
 	knownFiles filesite.KnownFiles // unused unless it holds files
 
+	subjects  atomic.Pointer[usage.Subjects] // of the current catalogue; never nil
 	redirects atomic.Pointer[observe.Series] // the metrics series of the last redirect
 }
 
@@ -121,8 +123,10 @@ func (e *Edge) connectCache(ds *dataset) {
 func (e *Edge) newKeeper(ds *dataset) *leader.Keeper {
 	catalogueChanged := func() {
 		e.followOrigins(ds)
+		e.followSubjects(ds)
 		e.aliases.invalidate()
 	}
+	ds.subjects.Store(e.usage.Subjects(nil))
 
 	state := e.id.State
 	if state != "" && ds.namespace != "" {

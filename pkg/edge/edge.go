@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/cache/store/tiered"
 	"mirrornet/pkg/edge/filesite"
 	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/edge/usage"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/transport/fetch"
@@ -42,6 +43,7 @@ type Edge struct {
 	files      fileMirror
 	warmer     warmer
 	linkFaults linkFaults
+	usage      *usage.Meter
 
 	// The request path, in call order.
 	handler    http.Handler
@@ -72,7 +74,7 @@ func New(id Identity, deps Deps, s Settings) (*Edge, error) {
 	id.Catalogue = cmp.Or(id.Catalogue, Auto)
 	s.setDefaults()
 
-	e := &Edge{id: id, deps: deps}
+	e := &Edge{id: id, deps: deps, usage: usage.New(deps.Metrics)}
 	e.settings.Store(&s)
 	if deps.Now == nil {
 		e.deps.Now = time.Now
@@ -140,7 +142,7 @@ func (e *Edge) newAliases() *aliases {
 	al := &aliases{
 		bodiesInStore: e.deps.AliasHeads, onUse: e.deps.AliasUsed, purges: e.deps.Purges,
 		locator: e.deps.Locator, metrics: e.deps.Metrics, now: e.deps.Now, access: e.deps.Access,
-		clients: e.clients, table: e.deps.Aliases,
+		usage: e.usage, clients: e.clients, table: e.deps.Aliases,
 	}
 	al.writes.seed = maphash.MakeSeed()
 	return al
@@ -157,7 +159,8 @@ func (e *Edge) buildRequestPath() {
 	}
 	e.responder.stopping, e.responder.stop = context.WithCancel(context.Background())
 
-	e.admission = &admission{metrics: e.deps.Metrics, now: e.deps.Now, counts: ratelimit.NewLocal(e.deps.Now),
+	e.admission = &admission{metrics: e.deps.Metrics, usage: e.usage, now: e.deps.Now,
+		counts: ratelimit.NewLocal(e.deps.Now),
 		intake: budget.Intake{Budget: &e.bodies, Disk: &e.responder.slow.disk, Max: maxPost, Copies: bodyCopies}}
 	e.admission.setRules(e.settings.Load().Limits, newClientClasses(nil)) // followMap adds the classes
 	e.aliases.datasets, e.aliases.admission = e.datasets, e.admission
@@ -177,7 +180,7 @@ func (e *Edge) buildRequestPath() {
 	e.dispatcher = &dispatcher{
 		region: e.id.Region, mode: e.id.Catalogue, hopKeys: e.deps.HopKeys, locator: e.deps.Locator, tracer: e.deps.Tracer,
 		metrics: e.deps.Metrics, logger: e.deps.Logger, now: e.deps.Now, access: e.deps.Access,
-		members: e.deps.Members, settings: &e.settings,
+		usage: e.usage, members: e.deps.Members, settings: &e.settings,
 		clients: e.clients, datasets: e.datasets, topology: e.topology, admission: e.admission,
 		api: e.api, responder: e.responder, aliases: e.aliases,
 		troubles: troubleLog{logger: e.deps.Logger},

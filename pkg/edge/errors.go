@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/edge/miss"
+	"mirrornet/pkg/edge/usage"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/provenance"
 	"mirrornet/pkg/protocol/region"
@@ -55,7 +56,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if lacksOrigin(f, fwd) && ex.dataset.keeper.View().LeaderHasBarredSample() {
 		f.message = barredSampleMessage(ex.dataset.name)
 	}
-	ex.noteFailure(f, err)
+	ex.noteFailure(f, fwd, err)
 
 	h := w.Header()
 	clear(h)
@@ -97,8 +98,13 @@ func lacksOrigin(f *failure, fwd string) bool {
 }
 
 // noteFailure prepares the entry of a failed request in the metrics and the logs.
-func (ex *exchange) noteFailure(f *failure, err error) {
+func (ex *exchange) noteFailure(f *failure, fwd string, err error) {
 	o := &ex.outcome
+
+	ex.result = usage.Miss
+	if fwd == fwdNone {
+		ex.result = usage.Refused
+	}
 
 	// The message of a 4xx may repeat a part of the request, which the ordinary log must not hold.
 	if f.status >= http.StatusInternalServerError {
@@ -116,7 +122,7 @@ func (ex *exchange) noteFailure(f *failure, err error) {
 		return
 	}
 
-	// Each other failure is recorded as a miss, even a refusal for which no source was asked.
+	// For the other metrics and the log, each other failure is a miss, even a refusal for which no source was asked.
 	o.Cache = fwdMiss
 }
 

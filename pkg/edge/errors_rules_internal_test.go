@@ -64,7 +64,7 @@ func TestFailureIsLoggedWithItsLastSource(t *testing.T) {
 		ex := new(exchange)
 		ex.outcome.Source = c.known
 
-		ex.noteFailure(new(failure), c.err)
+		ex.noteFailure(new(failure), fwdMiss, c.err)
 		if ex.outcome.Source != c.want {
 			t.Errorf("%+v: got %q", c, ex.outcome.Source)
 		}
@@ -73,7 +73,7 @@ func TestFailureIsLoggedWithItsLastSource(t *testing.T) {
 
 func TestBlockedRequestIsNoMiss(t *testing.T) {
 	ex := new(exchange)
-	ex.noteFailure(&failure{blocked: true}, nil)
+	ex.noteFailure(&failure{blocked: true}, fwdNone, nil)
 
 	if o := ex.outcome; o.Action != "block" || o.Cache != "" {
 		t.Errorf("the action is %q, and the cache's result %q", o.Action, o.Cache)

@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/edge/costs"
 	"mirrornet/pkg/edge/filesite"
 	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/edge/usage"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/transport/fetch"
@@ -120,6 +121,10 @@ type account struct {
 	fetched time.Duration   // time spent waiting for the response
 	series  *observe.Series // looked up by end if nil
 	span    *tracing.Span   // nil if the request is not traced
+
+	// These are for the count of usage; see usage.go.
+	subject usage.Subject // zero until a step has looked the request up in the catalogue
+	result  usage.Result  // [responder] sets it with Cache-Status
 
 	// These say why the request was slow or has failed; see trail.go.
 	trail    trail.Trail   // fetches add to it, on any goroutine

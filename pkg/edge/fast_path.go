@@ -3,7 +3,6 @@ package edge
 import (
 	"bytes"
 	"net/http"
-	"net/netip"
 	"sync/atomic"
 	"time"
 	"unsafe"
@@ -11,6 +10,7 @@ import (
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/store"
 	"mirrornet/pkg/cache/warm"
+	"mirrornet/pkg/edge/usage"
 	"mirrornet/pkg/transport/fastpath"
 	"mirrornet/pkg/util/observe"
 )
@@ -35,6 +35,7 @@ type aliases struct {
 	purges        *purge.Network
 	locator       Locator
 	metrics       *observe.Metrics
+	usage         *usage.Meter
 	now           func() time.Time
 	access        *observe.AccessLog // may be nil
 
@@ -46,7 +47,7 @@ type aliases struct {
 	// change. A change of health increments it if it affects routing.
 	generation atomic.Uint64
 	writes     writeCounters
-	usage      *warm.Usage      // nil without warm starts
+	recency    *warm.Usage      // nil without warm starts
 	clock      func() time.Time // the fast path's clock; if nil, the fast path uses its own cached time
 }
 
@@ -92,6 +93,7 @@ func lacksRoutingCookie(cookie []byte) bool { return !bytes.Contains(cookie, []b
 type aliasMetrics struct {
 	series   *observe.Series
 	outcome  *observe.Outcome // template for the access log, or nil
+	subject  usage.Subject    // zero for a redirect
 	entry    warm.ID          // zero for a redirect
 	cacheKey string           // for Deps.AliasUsed, or empty
 }
@@ -113,19 +115,25 @@ func (al *aliases) newMetrics(o observe.Outcome, status int) (*aliasMetrics, int
 }
 
 // served logs and counts a response of the fast path.
-func (al *aliases) served(peer netip.AddrPort, a *fastpath.Alias, head []byte, sent int64) {
-	al.logResponse(peer, a, head, sent)
-	al.countResponse(a, sent)
+func (al *aliases) served(hit fastpath.Hit) {
+	al.logResponse(&hit)
+	al.countResponse(&hit)
 }
 
-func (al *aliases) countResponse(a *fastpath.Alias, sent int64) {
-	metrics := a.Data.(*aliasMetrics)
+func (al *aliases) countResponse(hit *fastpath.Hit) {
+	metrics := hit.Alias.Data.(*aliasMetrics)
 
 	// The store does not see these hits. The most popular responses would look unused to it, and to a warm start.
-	al.usage.Touch(metrics.entry)
+	al.recency.Touch(metrics.entry)
 	if metrics.cacheKey != "" {
 		al.onUse(metrics.cacheKey)
 	}
 
-	metrics.series.Add(0, sent)
+	metrics.series.Add(0, hit.Bytes)
+
+	isRedirect := metrics.subject == usage.Subject{}
+	if !isRedirect {
+		al.usage.Count(usage.Response{Client: hit.ClientData.(*usage.Client), Subject: metrics.subject,
+			UserAgent: asString(hit.UserAgent), Result: usage.Hit, Bytes: hit.Bytes})
+	}
 }

@@ -5,20 +5,26 @@ import (
 	"net/netip"
 
 	"mirrornet/pkg/route"
+	"mirrornet/pkg/transport/fastpath"
 )
 
 // class returns a client's routing class. Clients of one class get the same decision for the same request, unless
 // they steer. A client whose hits count against a rate limit has none, and takes the normal path.
-func (al *aliases) class(peer netip.AddrPort) (class uint32, generation uint64, ok bool) {
-	generation = al.generation.Load()
+//
+// The client's country and its class of clients select only the counters of its usage, so they split no alias.
+func (al *aliases) class(peer netip.AddrPort) fastpath.Classification {
+	generation := al.generation.Load()
 	client := al.clients.at(peer)
 
-	if al.admission.countsHits(client) {
-		return 0, generation, false
+	rules := al.admission.rules.Load()
+	class := rules.classOf(client)
+	if !rules.MissesOnly && rules.counts(client, class) {
+		return fastpath.Classification{Generation: generation, Bypass: true}
 	}
 
 	query := route.Query{Client: client, Place: al.locator.Locate(client)}
-	return al.combine(func(ds *dataset) uint32 { return ds.topology.Snapshot().Router.Way(query) }), generation, true
+	return fastpath.Classification{Generation: generation, Data: class.usage.In(query.Place.Country),
+		Class: al.combine(func(ds *dataset) uint32 { return ds.topology.Snapshot().Router.Way(query) })}
 }
 
 // classOf returns the routing class of the clients that get the same decision as ex.

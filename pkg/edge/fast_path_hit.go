@@ -215,7 +215,8 @@ func (al *aliases) addHit(rec *recorder, ex *exchange, p *plan, resp *httpcache.
 	}
 
 	metrics, size := al.newMetrics(ex.outcome, rec.status)
-	metrics.entry = al.usage.ID(resp.Entry.Key)
+	metrics.subject = ex.subject
+	metrics.entry = al.recency.ID(resp.Entry.Key)
 	if al.onUse != nil {
 		metrics.cacheKey = strings.Clone(resp.Entry.Key)
 		size += int64(len(metrics.cacheKey))

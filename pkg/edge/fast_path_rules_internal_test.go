@@ -245,7 +245,7 @@ func TestStoreLearnsOfAnAliasesHits(t *testing.T) {
 	s := newAliasScene()
 	s.al.onUse = func(key string) { used = key }
 
-	s.al.countResponse(s.hitAlias(), 0)
+	s.al.countResponse(&fastpath.Hit{Alias: s.hitAlias()})
 	if used != s.resp.Entry.Key {
 		t.Errorf("the used key is %q, want %q", used, s.resp.Entry.Key)
 	}

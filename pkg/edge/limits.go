@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge/costs"
+	"mirrornet/pkg/edge/usage"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/limit/budget"
 	"mirrornet/pkg/util/limit/fairqueue"
@@ -38,6 +39,7 @@ type Limits struct {
 // that it reaches.
 type admission struct {
 	metrics *observe.Metrics
+	usage   *usage.Meter
 	now     func() time.Time
 	intake  budget.Intake
 	costs   costs.Meter
@@ -50,8 +52,14 @@ type admission struct {
 // admissionRules are the limits in force. They are immutable.
 type admissionRules struct {
 	Limits
-	classes  *clientClasses
-	limiters []*ratelimit.Limiter // in the order of classes.list; nil for a class without a rate limit
+	classes *clientClasses
+	byClass []classRules // in the order of classes.list
+}
+
+// classRules say how the requests of one class of clients are counted.
+type classRules struct {
+	limiter *ratelimit.Limiter // nil without a rate limit
+	usage   *usage.Class
 }
 
 // setLimits replaces the node's own limits.
@@ -76,7 +84,8 @@ func (ad *admission) setRules(limits Limits, classes *clientClasses) {
 	// A class has the node's rate where it names none.
 	for _, class := range classes.list {
 		perHour, perSecond := cmp.Or(class.PerHour, &limits.PerHour), cmp.Or(class.PerSecond, &limits.PerSecond)
-		rules.limiters = append(rules.limiters, ad.newLimiter(*perHour, *perSecond))
+		rules.byClass = append(rules.byClass,
+			classRules{limiter: ad.newLimiter(*perHour, *perSecond), usage: ad.usage.Class(string(class.Name))})
 	}
 	ad.rules.Store(rules)
 }
@@ -88,23 +97,17 @@ func (ad *admission) newLimiter(perHour, perSecond int) *ratelimit.Limiter {
 	return limiter
 }
 
-// limiterOf returns the limiter that counts a client's requests, or nil if the client has no rate limit.
-func (rules *admissionRules) limiterOf(client netip.Addr) *ratelimit.Limiter {
-	limiter := rules.limiters[rules.classes.find(client)]
-	if limiter == nil || !client.IsValid() {
-		return nil
-	}
-
-	if slices.ContainsFunc(rules.Exempt, func(network netip.Prefix) bool { return network.Contains(client) }) {
-		return nil
-	}
-	return limiter
+func (rules *admissionRules) classOf(client netip.Addr) classRules {
+	return rules.byClass[rules.classes.find(client)]
 }
 
-// countsHits reports whether a client's hits count against a rate limit.
-func (ad *admission) countsHits(client netip.Addr) bool {
-	rules := ad.rules.Load()
-	return !rules.MissesOnly && rules.limiterOf(client) != nil
+// counts reports whether a client of a class has a rate limit.
+func (rules *admissionRules) counts(client netip.Addr, class classRules) bool {
+	if class.limiter == nil || !client.IsValid() {
+		return false
+	}
+
+	return !slices.ContainsFunc(rules.Exempt, func(network netip.Prefix) bool { return network.Contains(client) })
 }
 
 // admitRequest counts a request that may be a hit. A client over its limit still gets the pages.
@@ -165,12 +168,12 @@ func (ad *admission) count(ctx context.Context, rules *admissionRules, ex *excha
 		return nil
 	}
 
-	limiter := rules.limiterOf(ex.client)
-	if limiter == nil {
+	class := rules.classOf(ex.client)
+	if !rules.counts(ex.client, class) {
 		return nil
 	}
 
-	verdict := limiter.Take(ctx, ex.client)
+	verdict := class.limiter.Take(ctx, ex.client)
 	ex.rate = &verdict
 	if verdict.Allowed {
 		return nil

@@ -103,6 +103,7 @@ func (srv *apiServer) askRegion(w http.ResponseWriter, r *http.Request, ex *exch
 	defer interim.end()
 
 	resolved := srv.planner.resolve(ex.dataset, r)
+	ex.noteSubject(resolved)
 	if resolved.Endpoint != nil {
 		srv.planner.admission.beginCost(ex, resolved.Endpoint.ID)
 	}

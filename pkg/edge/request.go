@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/cache/respond"
 	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/edge/usage"
 	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
@@ -35,6 +36,7 @@ type dispatcher struct {
 	members  topology.Members
 	tracer   *tracing.Tracer
 	metrics  *observe.Metrics
+	usage    *usage.Meter
 	logger   *slog.Logger
 	now      func() time.Time
 	access   *observe.AccessLog // may be nil
@@ -183,6 +185,7 @@ func (dp *dispatcher) end(r *http.Request, ex *exchange) {
 		ex.series = dp.metrics.Series(*o)
 	}
 	ex.series.Add(o.Duration, o.Bytes)
+	dp.countUsage(r, ex)
 	ex.endSpan()
 	if o.Action != "self" && ex.hop.Node != "" {
 		dp.topology.CountForwarded(ex.snapshot, ex.hop.Node)

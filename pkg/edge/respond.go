@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/cache/respond"
 	"mirrornet/pkg/edge/filesite"
+	"mirrornet/pkg/edge/usage"
 	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/rfc9111"
@@ -165,8 +166,9 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 	o.Tier = string(resp.Tier)
 	o.Source = resp.Source
 
+	ex.result = usage.Miss
 	if resp.Hit {
-		o.Cache = "hit"
+		o.Cache, ex.result = "hit", usage.Hit
 	}
 	set("Server-Timing", serverTiming(ex, o.Cache, resp))
 	for name, earlier := range resp.EarlierHops {

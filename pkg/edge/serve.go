@@ -49,6 +49,11 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	if p.Endpoint != nil {
 		ex.outcome.Endpoint = p.Endpoint.ID
 	}
+	if p.isCanonical() {
+		ex.noteSubject(p.canonical.Request)
+	} else {
+		ex.noteSubject(srv.planner.resolve(ex.dataset, r))
+	}
 	if p.canonical.BodyNote != "" {
 		w.Header().Set(header.Input, p.canonical.BodyNote)
 	}

@@ -224,6 +224,7 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange,
 	h.Add("Cache-Status", rfc9111.CacheStatus{Cache: rs.node, Fwd: fwd, FwdStatus: resp.StatusCode,
 		Stored: rec != nil}.String())
 	ex.outcome.Cache, ex.outcome.Source = fwd, a.Source.Name
+	ex.result = ex.resultOfRelay(resp.Header)
 	ex.fetched = rs.now().Sub(ex.start)
 	h.Add("Server-Timing", serverTiming(ex, fwd, nil))
 	w.WriteHeader(resp.StatusCode)

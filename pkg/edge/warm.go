@@ -59,11 +59,11 @@ func (w *warmer) watchUse(e *Edge, s store.Store) store.Store {
 	if w.Keys == nil {
 		w.Keys = noKeys
 	}
-	e.aliases.usage = warm.NewUsage(int(min(w.Bytes/bytesPerKey, maxCountedKeys)))
-	w.server = warm.Server{Usage: e.aliases.usage, Token: rand.Text(), Keys: w.Keys, Bandwidth: w.Bandwidth,
+	e.aliases.recency = warm.NewUsage(int(min(w.Bytes/bytesPerKey, maxCountedKeys)))
+	w.server = warm.Server{Usage: e.aliases.recency, Token: rand.Text(), Keys: w.Keys, Bandwidth: w.Bandwidth,
 		Now: e.deps.Now, Export: func() warm.Export { return e.cache.Export(s) }}
 	w.pending.Store(true)
-	return e.aliases.usage.Watch(s)
+	return e.aliases.recency.Watch(s)
 }
 
 // token is empty while the node has nothing to offer, so that nodes that start together do not wait for each other.

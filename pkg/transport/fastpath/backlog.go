@@ -59,9 +59,9 @@ func (c *conn) finishBacklog(batch *responseBatch, accepted int, failure error) 
 	}
 
 	for i := range batch.hits[:batch.count] {
-		withoutBody := *batch.hits[i].alias
+		withoutBody := *batch.hits[i].Alias
 		withoutBody.Body = nil
-		batch.hits[i].alias = &withoutBody
+		batch.hits[i].Alias = &withoutBody
 	}
 	batch.records = nil
 

@@ -25,10 +25,9 @@ func (l *Listener) Client(addr net.Addr) *Client {
 
 // Match is the alias for one request. It points into the head that was passed to Find.
 type Match struct {
-	alias  *Alias
+	hit    Hit
 	target []byte // set for a redirect alias
 	at     time.Time
-	client netip.AddrPort
 }
 
 // Find returns the alias for a complete HTTP/1.1 request head. It ignores aliases with Fetch or a long body, which
@@ -49,24 +48,29 @@ func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
 		m.at = c.l.Now()
 	}
 
-	m.alias = c.find(batch, m.at)
-	m.client = batch.from.client
-	if m.alias != nil && m.alias.Alike != nil {
+	alias := c.find(batch, m.at)
+	if alias == nil {
+		return Match{}, false
+	}
+
+	m.hit = batch.hit(alias, request)
+	if alias.Alike != nil {
 		m.target = batch.request.target
 	}
-	return m, m.alias != nil && m.alias.Fetch == nil && len(m.alias.Body) <= MaxHTTP2Body
+	return m, alias.Fetch == nil && len(alias.Body) <= MaxHTTP2Body
 }
 
 // AppendHead appends the HTTP/1.1 response head to b. The body is read-only and may use the spare capacity of head.
 func (m Match) AppendHead(b []byte) (head, body []byte) {
-	if m.alias.Alike == nil {
-		return m.alias.appendHead(b, m.at), m.alias.Body
+	if m.hit.Alias.Alike == nil {
+		return m.hit.Alias.appendHead(b, m.at), m.hit.Alias.Body
 	}
-	b, length := m.alias.appendRedirect(b, m.target)
+	b, length := m.hit.Alias.appendRedirect(b, m.target)
 	return b[:len(b)-length], b[len(b)-length:]
 }
 
 // Served reports a response to Config.Hit.
-func (client *Client) Served(m Match, request []byte, bytes int64) {
-	client.c.l.Hit(m.client, m.alias, request, bytes)
+func (client *Client) Served(m Match, bytes int64) {
+	m.hit.Bytes = bytes
+	client.c.l.Hit(m.hit)
 }

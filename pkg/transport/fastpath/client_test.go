@@ -34,7 +34,7 @@ func TestWhichAliasesServeAnHTTP2Client(t *testing.T) {
 		}},
 		"a class of an old generation": {change: func(_ *Alias, c *Config) {
 			c.Generation.Store(1)
-			c.Class = func(netip.AddrPort) (uint32, uint64, bool) { return 0, 0, true }
+			c.Class = func(netip.AddrPort) Classification { return Classification{} }
 		}},
 	} {
 		r, head := httptest.NewRequest("GET", "https://test/a", nil), get("/a")
@@ -61,6 +61,39 @@ func TestWhichAliasesServeAnHTTP2Client(t *testing.T) {
 		}
 		if string(got) != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestHitTellsTheClientAndItsFirstAgent(t *testing.T) {
+	needFastPath(t)
+
+	var got Hit
+	l, err := Wrap(nil, new(http.Server), Config{Table: NewTable(2 << 20), Hit: func(h Hit) { got = h },
+		Class: func(client netip.AddrPort) Classification { return Classification{Data: client.Port()} }})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	r := httptest.NewRequest("GET", "https://test/a", nil)
+	r.RequestURI, r.ProtoMajor, r.ProtoMinor = "/a", 2, 0
+	key, _ := AppendForwardedKey(nil, r, nil, false)
+	l.Table.Put(alias(string(key), 0))
+	client := l.Client(&net.TCPAddr{Port: 7})
+
+	for _, c := range []struct{ head, agent string }{
+		{get("/a", "user-agent:  curl/8 ", "User-Agent: Wget/1"), "curl/8"},
+		{get("/a", "Referer: http://test/"), ""},
+		{get("/a", "User-Agent:", "User-Agent: Wget/1"), ""},
+	} {
+		match, found := client.Find([]byte(c.head), epoch)
+		if !found {
+			t.Fatalf("%q has no alias", c.head)
+		}
+
+		client.Served(match, 5)
+		if string(got.UserAgent) != c.agent || got.ClientData != uint16(7) || string(got.Head) != c.head || got.Bytes != 5 {
+			t.Errorf("%q: got %+v, want the agent %q", c.head, got, c.agent)
 		}
 	}
 }

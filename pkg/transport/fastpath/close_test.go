@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -171,9 +170,9 @@ func TestSlowReader(t *testing.T) {
 	s := serve(t, true, func(srv *http.Server, c *Config) {
 		srv.WriteTimeout = time.Hour
 		hit := c.Hit
-		c.Hit = func(client netip.AddrPort, a *Alias, _ []byte, n int64) {
-			if hit(client, a, nil, n); n < int64(len(a.Body)) {
-				cut <- n
+		c.Hit = func(h Hit) {
+			if hit(h); h.Bytes < int64(len(h.Alias.Body)) {
+				cut <- h.Bytes
 			}
 		}
 	})

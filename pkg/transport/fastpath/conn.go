@@ -55,10 +55,9 @@ type conn struct {
 	misses int // consecutive reads in which the fast path served nothing
 	skip   int // number of requests that will bypass the fast path
 
-	class          uint32
-	generation     uint64 // generation for which class, ok and trusted are valid
-	classified, ok bool
-	trusted        bool // the peer is a proxy that may name its clients
+	peer       Classification // its Generation also covers trusted
+	classified bool
+	trusted    bool // the peer is a proxy that may name its clients
 
 	// due is when the current wait times out. set is the deadline on the socket, which may be earlier. Zero means no
 	// deadline.

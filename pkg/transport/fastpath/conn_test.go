@@ -124,7 +124,7 @@ func TestOtherTransports(t *testing.T) {
 	})
 	t.Run("class", func(t *testing.T) {
 		s := serve(t, true, func(_ *http.Server, c *Config) {
-			c.Class = func(netip.AddrPort) (uint32, uint64, bool) { return 0, 0, false }
+			c.Class = func(netip.AddrPort) Classification { return Classification{Bypass: true} }
 		})
 		s.warm(t, "/a")
 		s.warm(t, "/a")
@@ -169,7 +169,10 @@ func TestBackoffAfterMisses(t *testing.T) {
 	var generation *atomic.Uint64
 	s := serve(t, true, func(_ *http.Server, c *Config) {
 		generation = c.Generation
-		c.Class = func(netip.AddrPort) (uint32, uint64, bool) { looks.Add(1); return 0, generation.Load(), true }
+		c.Class = func(netip.AddrPort) Classification {
+			looks.Add(1)
+			return Classification{Generation: generation.Load()}
+		}
 	})
 	c := s.dial(t)
 	for range 10 * missLimit {

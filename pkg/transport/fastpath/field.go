@@ -40,6 +40,8 @@ const (
 	via          field = -8
 	traceParent  field = -9  // a sampled one leaves the fast path
 	proxyDetail  field = -10 // any other
+
+	userAgent field = -11 // harmless unless it is htslib's; Config.Hit gets its value
 )
 
 // lowerName maps letters, digits and the hyphen to lower case, and all other bytes to 0.
@@ -112,7 +114,9 @@ func fieldOfLower(name string) field {
 		return unknown
 	case "cookie":
 		return cookies
-	case "user-agent", "referer", "dnt", "priority", "upgrade-insecure-requests",
+	case "user-agent":
+		return userAgent
+	case "referer", "dnt", "priority", "upgrade-insecure-requests",
 		"sec-fetch-dest", "sec-fetch-site", "sec-fetch-user", "sec-gpc":
 		return harmless
 	case "trailer", "expect", "upgrade", "http2-settings", "keep-alive", // framing and connection management

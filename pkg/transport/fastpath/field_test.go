@@ -34,7 +34,7 @@ var responseHeaders = strings.Fields(`Accept-Ranges Age Alt-Svc Cache-Status Cac
 	Ensembl-Data Ensembl-Release Expires Last-Modified Link Location Referrer-Policy Repr-Digest Retry-After Server-Timing
 	Surrogate-Control Timing-Allow-Origin Vary X-Content-Type-Options X-Frame-Options X-Rate-Limit X-Ratelimit X-Runtime
 	Ensembl-Fingerprint Ensembl-Input Ensembl-Missing Ensembl-Source X-RateLimit-Limit X-Squid-Error
-	X-Ensembl-Rest-Version`)
+	X-Ensembl-Rest-Version X-RateLimit-Period X-RateLimit-Remaining X-RateLimit-Reset`)
 
 // unlocated reads headers for a warning, on both paths, and never affects a response.
 const unlocated = "pkg/route/unlocated"
@@ -47,7 +47,7 @@ var reviewedUses = map[string][]string{
 	"Cookie": {"pkg/edge", "pkg/edge/miss", "pkg/protocol/provenance", "pkg/cache/httpcache",
 		"pkg/transport/fastpath"},
 
-	// For logs, traces and the node's own requests, and for htslib and mirrored files, which leave the fast path.
+	// For logs, usage, traces and the node's own requests, and for htslib and mirrored files, which leave the fast path.
 	"Referer": {"pkg/edge"},
 	"User-Agent": {"pkg/edge", "pkg/edge/filesite", "pkg/cache/warm", "pkg/transport/fetch", "pkg/route/health",
 		"pkg/protocol/provenance", "pkg/transport/egress", "pkg/protocol/rfc9111", "pkg/util/observe/tracing", unlocated},
@@ -71,6 +71,9 @@ var reviewedUses = map[string][]string{
 
 	// For traces and requests to sources.
 	"Traceparent": {"pkg/edge", "pkg/util/observe/tracing"}, "Tracestate": {"pkg/edge", "pkg/util/observe/tracing"},
+
+	// Values of User-Agent, for the count of usage.
+	"HTTP-Tiny": {"pkg/edge/usage"}, "Apache-HttpClient": {"pkg/edge/usage"},
 
 	// The type of a GeoIP database, which only looks like a header.
 	"Demo-City-With-Visitors": {"pkg/protocol/status"},
@@ -106,7 +109,7 @@ func TestRequestPathReadsKnownHeaders(t *testing.T) {
 				return cmp.Or(literalOf[use], use)
 			})
 			for _, name := range usedHeaders(spelt) {
-				if f := fieldOf(name); f != harmless && skippedBy(f) == 0 {
+				if f := fieldOf(name); f != harmless && f != userAgent && skippedBy(f) == 0 {
 					known++
 				} else if !slices.Contains(responseHeaders, name) && !slices.Contains(reviewedUses[name], packages[i]) {
 					t.Errorf("%s uses %s, which the fast path skips; add it to fieldOf, responseHeaders or reviewedUses", file, name)

@@ -45,9 +45,8 @@ func forwardedRule(trusted bool) keyRule {
 
 // sender is the client of one request. A proxy's connection carries the requests of many clients.
 type sender struct {
-	client     netip.AddrPort
-	class      uint32
-	generation uint64 // for which class is valid
+	client netip.AddrPort
+	Classification
 }
 
 // senderOf identifies the client of a request with this X-Forwarded-For. It returns false if net/http must handle the
@@ -59,18 +58,18 @@ func (c *conn) senderOf(forwardedFor []byte, now time.Time) (sender, bool) {
 	}
 
 	generation := c.l.Generation.Load()
-	if !c.classified || c.generation != generation {
-		c.class, c.generation, c.ok = c.l.Class(c.client)
+	if !c.classified || c.peer.Generation != generation {
+		c.peer = c.l.Class(c.client)
 		c.trusted = c.l.Trusts != nil && c.l.Trusts(c.client)
 		c.classified = true
 	}
 
-	from, ok := sender{c.client, c.class, c.generation}, c.ok
+	from := sender{c.client, c.peer}
 	if named := c.namedClient(forwardedFor); named.IsValid() {
 		from.client = netip.AddrPortFrom(named, 0)
-		from.class, from.generation, ok = c.l.Class(from.client)
+		from.Classification = c.l.Class(from.client)
 	}
-	return from, ok && from.generation == generation
+	return from, !from.Bypass && from.Generation == generation
 }
 
 // namedClient returns the client in X-Forwarded-For if the peer may name one, or the zero Addr.

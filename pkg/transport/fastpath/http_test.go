@@ -181,7 +181,7 @@ func TestOtherListenersBypassFastPath(t *testing.T) {
 		var hits atomic.Int64
 		table := NewTable(1 << 20)
 		ts := httptest.NewUnstartedServer(&site{table: table, generation: new(atomic.Uint64)})
-		l, err := Wrap(ts.Listener, ts.Config, Config{Table: table, Hit: func(netip.AddrPort, *Alias, []byte, int64) {
+		l, err := Wrap(ts.Listener, ts.Config, Config{Table: table, Hit: func(Hit) {
 			hits.Add(1)
 		}})
 		if err != nil {
@@ -235,12 +235,12 @@ func TestGeneration(t *testing.T) {
 	serves.Store(true)
 	s := serve(t, true, func(_ *http.Server, c *Config) {
 		c.Generation = generation
-		c.Class = func(client netip.AddrPort) (uint32, uint64, bool) {
+		c.Class = func(client netip.AddrPort) Classification {
 			if !client.Addr().Is4() || client.Port() == 0 {
 				t.Errorf("classified %v", client)
 			}
 			asked.Add(1)
-			return class.Load(), generation.Load(), serves.Load()
+			return Classification{Class: class.Load(), Generation: generation.Load(), Bypass: !serves.Load()}
 		}
 	})
 	s.warm(t, "/a")

@@ -66,7 +66,7 @@ func (k keyRule) without(vary []string) (keyRule, bool) {
 // varies on any other header, or on "*", must not become an alias.
 func Decides(name string) bool {
 	f := fieldOf(name)
-	return f != harmless && f != connection && name != "*"
+	return f != harmless && f != userAgent && f != connection && name != "*"
 }
 
 func hasRangeOrDate(h http.Header) bool {
@@ -85,7 +85,7 @@ func appendKey(b []byte, r *http.Request, target string, rule keyRule) ([]byte, 
 		trusted: rule.trusted}
 	for name, values := range r.Header {
 		switch f := fieldOf(name); {
-		case f == harmless && !slices.ContainsFunc(values, htslib.IsAgent[string]):
+		case f == harmless, f == userAgent && !slices.ContainsFunc(values, htslib.IsAgent[string]):
 		case f == unknown, f == forwardedFor, f == via, f == proxyDetail:
 			q.skipped |= skippedBy(f)
 		case f == traceParent && !slices.ContainsFunc(values, maySample):
@@ -128,6 +128,7 @@ type head[T string | []byte] struct {
 	has          uint16 // bit set of the deciding headers present
 	values       [deciding]T
 	cookie       T    // value of the single Cookie header, or nil
+	userAgent    T    // value of the first such header, or nil; no part of the key
 	forwardedFor T    // all X-Forwarded-For lines, joined by commas
 	trusted      bool // the peer is a trusted proxy
 }

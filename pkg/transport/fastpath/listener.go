@@ -30,10 +30,9 @@ type Config struct {
 	// Generation is read for each request. Aliases of other generations are ignored. If it is nil, the generation is
 	// always 0.
 	Generation *atomic.Uint64
-	// Class returns a client's class and the generation for which the result is valid. For the peer, it is called at
-	// most once per connection and generation. If ok is false, the client bypasses the fast path until the generation
-	// changes. If Class is nil, all clients have class 0.
-	Class func(netip.AddrPort) (class uint32, generation uint64, ok bool)
+	// Class classifies a client. For the peer, it is called at most once per connection and generation. If it is nil,
+	// all clients have class 0.
+	Class func(netip.AddrPort) Classification
 	// Trusts reports whether a peer is a proxy that may name its clients. It is called once per connection and
 	// generation. If it is nil, no peer is trusted.
 	Trusts func(peer netip.AddrPort) bool
@@ -41,10 +40,8 @@ type Config struct {
 	// X-Forwarded-For lines, joined by commas, and is valid only during the call. For that request, Class and Hit
 	// get this client with port 0 instead of the peer.
 	ForwardedFor func(list []byte) netip.Addr
-	// Hit, if not nil, is called after each response is handed to the kernel. It must not block or allocate. bytes
-	// counts the body bytes that were sent. head holds the request line and the headers, and is valid only during the
-	// call.
-	Hit func(client netip.AddrPort, a *Alias, head []byte, bytes int64)
+	// Hit, if not nil, is called after each response is handed to the kernel. It must not block or allocate.
+	Hit func(Hit)
 	// Closing, if not nil, is called before a connection is closed, unless its socket leads to a proxy.
 	Closing func(*net.TCPConn)
 	// Suspended, if not nil, is called for each request. If it returns true, the handler gets the request.
@@ -58,6 +55,24 @@ type Config struct {
 	// Now is called once for all requests of one read. The default is time.Now. Connection deadlines always use
 	// time.Now.
 	Now func() time.Time
+}
+
+// Classification is the result of Config.Class.
+type Classification struct {
+	Class      uint32
+	Bypass     bool   // the client gets no alias until the generation changes
+	Generation uint64 // for which the result is valid
+	Data       any    // for use by Config.Hit
+}
+
+// Hit describes a response from an alias. Its slices are valid only during the call of Config.Hit.
+type Hit struct {
+	Alias      *Alias
+	Client     netip.AddrPort
+	ClientData any    // from the client's [Classification]
+	Head       []byte // the request line and the headers
+	UserAgent  []byte // the value of the first such header
+	Bytes      int64  // of the body, as far as it was sent
 }
 
 // Listener accepts connections whose hits are served by the fast path. Connections other than *net.TCPConn and those of
@@ -95,10 +110,10 @@ func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 	}
 	c.Generation = cmp.Or(c.Generation, new(atomic.Uint64))
 	if c.Class == nil {
-		c.Class = func(netip.AddrPort) (uint32, uint64, bool) { return 0, c.Generation.Load(), true }
+		c.Class = func(netip.AddrPort) Classification { return Classification{Generation: c.Generation.Load()} }
 	}
 	if c.Hit == nil {
-		c.Hit = func(netip.AddrPort, *Alias, []byte, int64) {}
+		c.Hit = func(Hit) {}
 	}
 	l := &Listener{Listener: ln, Config: c, head: timeoutOr(srv.ReadHeaderTimeout, srv.ReadTimeout),
 		idle:  timeoutOr(srv.IdleTimeout, srv.ReadTimeout),

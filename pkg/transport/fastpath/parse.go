@@ -25,6 +25,7 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 	h.has = 0
 	h.host = nil
 	h.cookie = nil
+	h.userAgent = nil
 	h.forwardedFor = nil
 	h.skipped = 0
 
@@ -68,7 +69,11 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 		value = trim(value)
 
 		switch f := fieldOf(line[:colon]); {
-		case f == harmless && !htslib.IsAgent(value): // the handler validates its requests
+		case f == harmless:
+		case f == userAgent && !htslib.IsAgent(value): // the handler validates its requests
+			if h.userAgent == nil {
+				h.userAgent = value
+			}
 		case f == unknown:
 			h.skipped |= skippedUnknown
 		case f == forwardedFor:

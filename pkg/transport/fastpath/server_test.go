@@ -11,7 +11,6 @@ import (
 	"log"
 	"net"
 	"net/http"
-	"net/netip"
 	"slices"
 	"sort"
 	"strconv"
@@ -228,7 +227,7 @@ func serveWithAnyGo(t testing.TB, withFastPath bool, setup func(*http.Server, *C
 		gone: make(chan struct{}, 100)}, addr: ln.Addr().String(), done: make(chan struct{})}
 	s.http = &http.Server{Handler: s.site, ErrorLog: log.New(io.Discard, "", 0)}
 	c := Config{Table: NewTable(64 << 20), Generation: new(atomic.Uint64), Now: func() time.Time { return epoch },
-		Hit: func(_ netip.AddrPort, _ *Alias, _ []byte, n int64) { s.sent.Add(n); s.hits.Add(1) }}
+		Hit: func(h Hit) { s.sent.Add(h.Bytes); s.hits.Add(1) }}
 	c.CallHandler = strings.Contains(t.Name(), "Calling")
 	wrap := Wrap
 	if s.secure = strings.Contains(t.Name(), "OverTLS"); s.secure {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"net/netip"
 	"runtime"
 	"strings"
 	"sync"
@@ -263,9 +262,9 @@ func TestEvictionDuringWrite(t *testing.T) {
 func TestAliasServesManyTargets(t *testing.T) {
 	told := make(chan string, 100)
 	s := serve(t, true, func(_ *http.Server, c *Config) {
-		c.Hit = func(_ netip.AddrPort, a *Alias, head []byte, n int64) {
-			target := strings.Fields(string(head))[1]
-			told <- fmt.Sprintf("%d %s %d", a.Status, target, n)
+		c.Hit = func(h Hit) {
+			target := strings.Fields(string(h.Head))[1]
+			told <- fmt.Sprintf("%d %s %d", h.Alias.Status, target, h.Bytes)
 		}
 	})
 	c := s.dial(t)

@@ -173,7 +173,7 @@ func TestAliasStaysWithinScheme(t *testing.T) {
 	}
 	srv, config := &http.Server{Handler: plain.site, TLSConfig: serverTLS()}, plain.fastPath.Config
 	var peer atomic.Value
-	config.Hit = func(client netip.AddrPort, _ *Alias, _ []byte, _ int64) { peer.Store(client.String()) }
+	config.Hit = func(h Hit) { peer.Store(h.Client.String()) }
 	l, err := WrapTLS(&proxyproto.Listener{Listener: ln, Trusted: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")},
 		Timeout: testTimeout, Logger: slog.Default()}, srv, config)
 	if err != nil {

@@ -2,7 +2,6 @@ package fastpath
 
 import (
 	"net"
-	"net/netip"
 	"time"
 
 	"mirrornet/pkg/util/limit/spill"
@@ -24,19 +23,24 @@ type responseBatch struct {
 	out     []byte
 	records []byte // encrypted output
 	timed   bool   // the write deadline is set
-	hits    [32]hit
+	hits    [32]pendingHit
 	count   int
 	pieces  [2][]byte
 	buffers net.Buffers
 	backlog backlog
 }
 
-type hit struct {
-	alias  *Alias
-	head   []byte // of the request
-	length int    // body length
-	end    int    // offset of the response's end in the batch
-	client netip.AddrPort
+// pendingHit is a response that is yet to be written.
+type pendingHit struct {
+	Hit
+	length int // body length
+	end    int // offset of the response's end in the batch
+}
+
+// hit describes the response to the batch's current request, whose text is head.
+func (batch *responseBatch) hit(a *Alias, head []byte) Hit {
+	return Hit{Alias: a, Client: batch.from.client, ClientData: batch.from.Data, Head: head,
+		UserAgent: batch.request.userAgent}
 }
 
 // serveHits serves the hits at the start of b and returns the number of bytes consumed. rest is more if the remaining
@@ -100,7 +104,7 @@ func (c *conn) find(batch *responseBatch, now time.Time) *Alias {
 
 	batch.request.transport, batch.request.trusted = c.transport, c.trusted
 	batch.key = batch.request.appendKey(batch.key[:0])
-	a, cookie := c.l.Table.Get(batch.key, batch.from.class, batch.from.generation, now), batch.request.cookie
+	a, cookie := c.l.Table.Get(batch.key, batch.from.Class, batch.from.Generation, now), batch.request.cookie
 	if a != nil && (cookie == nil || (a.Cookie != nil && a.Cookie(cookie))) {
 		return a
 	}
@@ -116,7 +120,7 @@ func (c *conn) redirectAlias(batch *responseBatch, now time.Time) *Alias {
 	batch.request.target = nil
 	batch.key = batch.request.appendKey(batch.key[:0])
 	batch.request.target = target
-	a := c.l.Table.Get(batch.key, batch.from.class, batch.from.generation, now)
+	a := c.l.Table.Get(batch.key, batch.from.Class, batch.from.Generation, now)
 	if a == nil || a.Alike == nil || !a.Alike(target, batch.request.cookie) {
 		return nil
 	}
@@ -135,7 +139,7 @@ func (c *conn) add(fd uintptr, batch *responseBatch, a *Alias, body []byte, at t
 		batch.out = append(batch.out, body...)
 		body = nil
 	}
-	batch.hits[batch.count] = hit{a, batch.raw, length, len(batch.out) + len(body), batch.from.client}
+	batch.hits[batch.count] = pendingHit{batch.hit(a, batch.raw), length, len(batch.out) + len(body)}
 	batch.count++
 	if body == nil && len(batch.out) < flushBytes && batch.count < len(batch.hits) {
 		return nil
@@ -171,9 +175,9 @@ func (c *conn) send(fd uintptr, batch *responseBatch, body []byte) error {
 
 	for i := range batch.hits[:batch.count] {
 		h := &batch.hits[i]
-		sent := int64(min(h.length, max(0, n-h.end+h.length)))
-		c.l.Hit(h.client, h.alias, h.head, sent)
-		*h = hit{}
+		h.Bytes = int64(min(h.length, max(0, n-h.end+h.length)))
+		c.l.Hit(h.Hit)
+		*h = pendingHit{}
 	}
 
 	batch.out, batch.count = batch.out[:0], 0

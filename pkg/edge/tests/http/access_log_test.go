@@ -82,10 +82,12 @@ func TestFastPathAccessLogDoesNotAllocate(t *testing.T) {
 	key, _ := fastpath.AppendForwardedKey(nil, r, nil, false)
 	a := edgetest.AliasOf(e, r, key)
 	head := []byte("GET /thing/x HTTP/1.1\r\nHost: h\r\nUser-Agent: é\r\n\r\n")
+	peer := netip.MustParseAddrPort("127.0.0.1:1")
+	hit := fastpath.Hit{Alias: a, Client: peer, ClientData: e.FastPath().Class(peer).Data, Head: head,
+		UserAgent: []byte("é"), Bytes: 1}
 	for _, f := range []observe.Format{observe.JSON, observe.Combined} {
 		logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: f})
-		peer := netip.MustParseAddrPort("127.0.0.1:1")
-		if count := testing.AllocsPerRun(1000, func() { log(peer, a, head, 1) }); count > 0 && !race.Enabled {
+		if count := testing.AllocsPerRun(1000, func() { log(hit) }); count > 0 && !race.Enabled {
 			t.Errorf("%s: %v allocations", f, count)
 		}
 	}

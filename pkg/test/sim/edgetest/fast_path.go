@@ -99,7 +99,7 @@ func (b *BothPaths) Fast(t *testing.T, peer, head string) (Result, bool) {
 		return Result{}, false
 	}
 	text, body := match.AppendHead(nil)
-	b.Connections[peer].Served(match, []byte(head), int64(len(body)))
+	b.Connections[peer].Served(match, int64(len(body)))
 
 	resp, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(text)), nil)
 	if err != nil {
@@ -130,6 +130,6 @@ func AliasOf(e *rig.Edge, r *http.Request, key []byte) *fastpath.Alias {
 		e.Send(r)
 	}
 
-	class, generation, _ := e.FastPath().Class(netip.MustParseAddrPort(r.RemoteAddr))
-	return e.Aliases.Get(key, class, generation, e.Now())
+	client := e.FastPath().Class(netip.MustParseAddrPort(r.RemoteAddr))
+	return e.Aliases.Get(key, client.Class, client.Generation, e.Now())
 }

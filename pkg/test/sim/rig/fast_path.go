@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -68,8 +67,8 @@ func (e *Edge) listenWithFastPath() *fastPathListener {
 
 	config := e.FastPath()
 	count := config.Hit
-	config.Hit = func(client netip.AddrPort, a *fastpath.Alias, head []byte, sent int64) {
-		count(client, a, head, sent)
+	config.Hit = func(hit fastpath.Hit) {
+		count(hit)
 		l.report(true)
 	}
 

@@ -71,7 +71,7 @@ func (c *conn) serve(stream uint32, r *request) bool {
 		return false
 	}
 	copy(s.request[len(r.method)+len(" ")+len(r.path):], " HTTP/2.0")
-	c.client.Served(match, s.request, int64(len(body)))
+	c.client.Served(match, int64(len(body)))
 	c.lastHit = stream
 	if step := c.layer.idleStep; c.doubtful || (step > 0 && c.now.Sub(c.announced) >= step) {
 		c.announceHits()

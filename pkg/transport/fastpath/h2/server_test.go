@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/netip"
 	"strconv"
 	"strings"
 	"sync"
@@ -55,8 +54,8 @@ func newServer(t testing.TB) *server {
 	var err error
 	s.fastPath, err = fastpath.Wrap(nil, s.http, fastpath.Config{Table: fastpath.NewTable(4 << 20),
 		Now: func() time.Time { return start },
-		Hit: func(_ netip.AddrPort, _ *fastpath.Alias, head []byte, _ int64) {
-			s.logged.Store(string(head))
+		Hit: func(h fastpath.Hit) {
+			s.logged.Store(string(h.Head))
 			s.hits.Add(1)
 		}})
 	must(t, err)

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"net"
 	"net/http"
-	"net/netip"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -56,7 +55,7 @@ func startWholeServer(t *testing.T, setup func(*http.Server)) *wholeServer {
 	must(t, err)
 
 	s.fastPath, err = fastpath.WrapTLS(socket, s.http, fastpath.Config{Table: helloTable(), CallHandler: true,
-		Hit: func(netip.AddrPort, *fastpath.Alias, []byte, int64) { s.hits.Add(1) }})
+		Hit: func(fastpath.Hit) { s.hits.Add(1) }})
 	must(t, err)
 
 	layer, err := h2.New(s.http, s.fastPath)
