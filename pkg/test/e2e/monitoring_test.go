@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -69,7 +70,7 @@ func dashboardQueries(t *testing.T) (queries []monitoringQuery) {
 			Targets []struct{ Expr, LegendFormat string }
 		}
 	}
-	text := strings.NewReplacer("$__rate_interval", "1m", "$instance", ".+", "$region", ".+").
+	text := strings.NewReplacer("$__rate_interval", "5m", "$__range", "6h", "$instance", ".+", "$region", ".+").
 		Replace(monitoringFile(t, "dashboard.json"))
 	if err := json.Unmarshal([]byte(text), &file); err != nil || len(file.Panels) == 0 {
 		t.Fatalf("dashboard.json has no panels: %v", err)
@@ -109,17 +110,32 @@ func TestMonitoringFilesPassPromtool(t *testing.T) {
 	promtool(t, rules, "check", "rules", "/dev/stdin")
 }
 
-// checkMonitoring lets Prometheus scrape the programs with the example configuration, and runs all queries.
-func (c chain) checkMonitoring(t *testing.T) {
+func needPrometheus(t *testing.T) {
 	if _, err := exec.LookPath("prometheus"); err != nil {
 		t.Skip("prometheus is not installed; run .ci/tools all")
 	}
-	c = chain{&Network{Dir: c.Dir, t: t, offset: c.offset}}
+}
+
+// startPrometheus runs Prometheus with the example configuration. edges are the admin ports to scrape.
+func (c chain) startPrometheus(t *testing.T, interval string, edges ...int) {
+	var targets []string
+	for _, port := range edges {
+		targets = append(targets, strconv.Quote(c.addr(port)))
+	}
+
 	c.write("alerts.yml", "%s", monitoringFile(t, "alerts.yml"))
-	config := strings.NewReplacer("15s", "1s", "127.0.0.1:9081", c.addr(9081), "127.0.0.1:9082", c.addr(9082),
-		`, "127.0.0.1:9083"`, "", "127.0.0.1:9000", c.addr(chainOriginAdmin)).Replace(monitoringFile(t, "prometheus.yml"))
+	config := strings.NewReplacer("15s", interval, "127.0.0.1:9000", c.addr(chainOriginAdmin),
+		`"127.0.0.1:9081", "127.0.0.1:9082", "127.0.0.1:9083"`, strings.Join(targets, ", "),
+	).Replace(monitoringFile(t, "prometheus.yml"))
 	c.Process("prometheus", "--config.file", c.write("prometheus.yml", "%s", config),
 		"--storage.tsdb.path", t.TempDir(), "--web.listen-address", c.addr(chainPrometheus))
+}
+
+// checkMonitoring lets Prometheus scrape the programs with the example configuration, and runs all queries.
+func (c chain) checkMonitoring(t *testing.T) {
+	needPrometheus(t)
+	c = chain{&Network{Dir: c.Dir, t: t, offset: c.offset}}
+	c.startPrometheus(t, "1s", 9081, 9082)
 	for range 3 { // a miss and hits
 		c.Get(europe, "/info/species")
 	}
@@ -128,6 +144,7 @@ func (c chain) checkMonitoring(t *testing.T) {
 	}
 	dashboard := dashboardQueries(t)
 	Within(t, time.Minute, "data in every panel", func() error {
+		c.Get(europe, "/info/species") // the tables of usage show only what has grown between two scrapes
 		for _, q := range append(dashboard, monitoringQuery{name: "all targets", expr: "sum(up) == 3"}) {
 			if series, err := c.query(q.expr); len(series) == 0 {
 				return fmt.Errorf("%s has no data (error: %v)", q.name, err)
@@ -140,10 +157,21 @@ func (c chain) checkMonitoring(t *testing.T) {
 	}
 }
 
-type promSeries struct{ Metric map[string]string }
+type promSeries struct {
+	Metric map[string]string
+	Value  [2]any // the time, and the number as text
+}
 
-func (c chain) query(expr string) ([]promSeries, error) {
-	r, err := c.Ask("GET", chainPrometheus, "/api/v1/query?query="+url.QueryEscape(expr), "")
+func (s promSeries) number() float64 {
+	number, _ := strconv.ParseFloat(fmt.Sprint(s.Value[1]), 64)
+	return number
+}
+
+func (c chain) query(expr string) ([]promSeries, error) { return c.queryAt(expr, time.Now()) }
+
+func (c chain) queryAt(expr string, at time.Time) ([]promSeries, error) {
+	query := url.Values{"query": {expr}, "time": {at.Format(time.RFC3339Nano)}}
+	r, err := c.Ask("GET", chainPrometheus, "/api/v1/query?"+query.Encode(), "")
 	if err != nil {
 		return nil, err
 	}
