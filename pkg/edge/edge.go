@@ -199,7 +199,8 @@ func (e *Edge) Run(ctx context.Context) error {
 	wg.Go(func() { e.keepCatalogues(ctx) })
 	wg.Go(func() { e.keepLinks(ctx) })
 	wg.Go(func() { wake.Every(ctx, filesite.RecheckEvery, func() { e.recheckSites(ctx) }) })
-	wg.Go(func() { e.keepErasing(ctx) })
+	wg.Go(func() { e.keepErasing(ctx, e.eraseResponses) })
+	wg.Go(func() { e.keepErasing(ctx, e.eraseFiles) })
 	e.topology.Run(ctx)
 	e.mu.Lock()
 	e.background = nil

@@ -25,15 +25,16 @@ const (
 	eraseRetry = time.Minute
 )
 
-// keepErasing removes hard-purged responses from the node's disk until ctx ends.
-func (e *Edge) keepErasing(ctx context.Context) {
+// keepErasing removes hard-purged responses from one of the node's stores until ctx ends. Each store has its own
+// loop, so that a long pass over the API's responses does not keep a purged file in its room.
+func (e *Edge) keepErasing(ctx context.Context, erase func(context.Context) error) {
 	pause := eraseEvery
 	for wake.After(ctx, pause) {
 		// A stamp counts as purged until the log has the purges that it stands for.
 		e.deps.Purges.Wait(ctx)
 
 		began := time.Now()
-		err := e.erasePurged(ctx)
+		err := erase(ctx)
 		pause = max(eraseEvery, min(eraseRest*time.Since(began), httpcache.EraseWithin))
 
 		if err != nil && ctx.Err() == nil && !errors.Is(err, disk.ErrSuspended) {
@@ -43,20 +44,32 @@ func (e *Edge) keepErasing(ctx context.Context) {
 	}
 }
 
-func (e *Edge) erasePurged(ctx context.Context) (err error) {
-	if e.cache.Disk != nil {
-		err = e.cache.ErasePurged(ctx)
+func (e *Edge) eraseResponses(ctx context.Context) error {
+	if e.cache.Disk == nil {
+		return nil
+	}
+	return e.cache.ErasePurged(ctx)
+}
+
+func (e *Edge) eraseFiles(ctx context.Context) error {
+	isOpen := e.deps.Files.IsOpen != nil && e.deps.Files.IsOpen()
+	if !isOpen || e.files.cache().Disk == nil {
+		return nil
 	}
 
-	// The disk's copy of the log has not been read yet, and the files need it too.
-	if errors.Is(err, disk.ErrSuspended) {
-		return err
+	// The other disk's copy of the log has not been read yet, and the files need it too.
+	if e.cache.Disk != nil && e.cache.Disk.IsSuspended() {
+		return disk.ErrSuspended
 	}
 
-	if e.deps.Files.IsOpen != nil && e.deps.Files.IsOpen() && e.files.cache().Disk != nil {
-		err = errors.Join(err, e.files.cache().ErasePurged(ctx))
+	// One file may be a large share of the store. If it stayed, the next download would evict a wanted one.
+	var urgent []string
+	for _, ds := range e.datasets.all() {
+		if ds.holdsFiles {
+			urgent = append(urgent, ds.namespace)
+		}
 	}
-	return err
+	return e.files.cache().ErasePurged(ctx, urgent...)
 }
 
 // requestOf is [httpcache.Config.RequestOf] for the keys of the planner.

@@ -72,16 +72,18 @@ const EraseWithin = 50 * time.Minute
 
 // erasure describes the last time at which the disk was known to hold no purged response.
 type erasure struct {
-	at          time.Time
-	hard, broad purge.Stamp // [purge.Log.LastHard] and [purge.Log.LastBroad] at that time
+	at           time.Time
+	hard, urgent purge.Stamp // [purge.Log.LastHard] and [purge.Log.LastUrgent] at that time
 }
 
 // ErasePurged removes the responses that hard purges match from the disk tier, which must exist. One pass serves all
 // purges so far. The disk records which those were, so a call without a new one does nothing, also after a restart.
 // Call it every few seconds. Calls must not overlap.
-func (c *Cache) ErasePurged(ctx context.Context) error {
-	// broad is read first. A purge between the two reads then leads to a pass too many, and not to one too few.
-	wanted := erasure{at: time.Now(), broad: c.Purges.LastBroad(), hard: c.Purges.LastHard()}
+//
+// A purge of URLs or tags waits for [EraseWithin], unless it belongs to one of the urgent datasets.
+func (c *Cache) ErasePurged(ctx context.Context, urgent ...string) error {
+	// urgent is read first. A purge between the two reads then leads to a pass too many, and not to one too few.
+	wanted := erasure{at: time.Now(), urgent: c.Purges.LastUrgent(urgent...), hard: c.Purges.LastHard()}
 	if wanted.hard == c.erased.hard {
 		c.erased = wanted
 		return nil
@@ -89,8 +91,8 @@ func (c *Cache) ErasePurged(ctx context.Context) error {
 
 	// A pass opens every file, because a URL or a tag may have records under many keys. A site may purge such items all
 	// day, so they share a pass. A process's first call does not wait, or frequent restarts would put it off for good.
-	hasOnlyItems := wanted.broad == c.erased.broad
-	if hasOnlyItems && wanted.at.Sub(c.erased.at) < EraseWithin {
+	mayWait := wanted.urgent == c.erased.urgent
+	if mayWait && wanted.at.Sub(c.erased.at) < EraseWithin {
 		return nil
 	}
 

@@ -47,6 +47,12 @@ type applied struct {
 	at    time.Time
 }
 
+// mark is a point in one node's order of purges.
+type mark struct {
+	step  uint64
+	stamp Stamp
+}
+
 // Log holds the recent purges. It is safe for concurrent use.
 type Log struct {
 	config   LogConfig
@@ -59,9 +65,10 @@ type Log struct {
 	step      uint64 // counts the changes of version
 	floor     uint64 // responses from before this step count as purged
 	floorName Stamp
-	lastHard  Stamp     // see LastHard
-	lastBroad Stamp     // see LastBroad
-	records   []applied // oldest first
+	lastHard  Stamp           // see LastHard
+	lastBroad mark            // see LastUrgent
+	lastItems map[string]mark // the last hard purge of a URL or a tag, by dataset
+	records   []applied       // oldest first
 	steps     map[Stamp]uint64
 	forgotten map[string]uint64 // the highest forgotten number of each issuer
 	index     index
@@ -142,11 +149,19 @@ func (l *Log) LastHard() Stamp {
 	return l.lastHard
 }
 
-// LastBroad is like [Log.LastHard], but a purge of only URLs and tags does not change it.
-func (l *Log) LastBroad() Stamp {
+// LastUrgent is like [Log.LastHard], but a purge of only URLs and tags changes it only if one of them belongs to one of
+// the datasets. The default dataset has the empty name.
+func (l *Log) LastUrgent(datasets ...string) Stamp {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	return l.lastBroad
+
+	last := l.lastBroad
+	for _, dataset := range datasets {
+		if items := l.lastItems[dataset]; items.step > last.step {
+			last = items
+		}
+	}
+	return last.stamp
 }
 
 // issue appends a new purge and returns its ID.
@@ -178,15 +193,25 @@ func (l *Log) appendAt(r *record, at time.Time) {
 	if r.Only == "" || r.Only == l.config.Node {
 		l.index.add(a)
 		if !r.Soft {
-			l.lastHard = a.stamp
-		}
-		if !r.Soft && (r.All || len(r.Prefixes) > 0) {
-			l.lastBroad = a.stamp
+			l.noteHard(a)
 		}
 	}
 	l.stats.Applied++
 	for l.stats.Bytes += r.weight(); l.stats.Bytes > l.config.Bytes; {
 		l.forgetOldest()
+	}
+}
+
+// noteHard keeps what LastHard and LastUrgent return.
+func (l *Log) noteHard(a applied) {
+	l.lastHard = a.stamp
+	if a.All || len(a.Prefixes) > 0 {
+		l.lastBroad = mark{a.step, a.stamp}
+	}
+
+	for _, item := range slices.Concat(a.URLs, a.Tags) {
+		dataset, _ := cutDataset(item)
+		l.lastItems[dataset] = mark{a.step, a.stamp}
 	}
 }
 
@@ -218,7 +243,7 @@ func (l *Log) setFloor(step uint64, stamp Stamp) {
 // dropAllBefore makes all earlier responses count as purged, because the log lacks purges that may match them.
 func (l *Log) dropAllBefore() {
 	l.setFloor(l.step, l.digest.stamp())
-	l.lastHard, l.lastBroad = l.floorName, l.floorName
+	l.lastHard, l.lastBroad = l.floorName, mark{l.floor, l.floorName}
 }
 
 func (l *Log) reset(epoch uint64) {
@@ -226,6 +251,7 @@ func (l *Log) reset(epoch uint64) {
 	l.records = nil
 	l.steps = map[Stamp]uint64{}
 	l.forgotten = map[string]uint64{}
+	l.lastItems = map[string]mark{}
 	l.index = newIndex()
 	l.stats.Bytes = 0
 }

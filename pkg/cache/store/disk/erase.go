@@ -11,13 +11,16 @@ import (
 // ErrSuspended is the refusal of [Store.Erase] during [Store.SuspendReads].
 var ErrSuspended = errors.New("store: the disk tier's reads are suspended")
 
+// IsSuspended reports whether [Store.SuspendReads] is in force.
+func (d *Store) IsSuspended() bool { return d.suspended.Load() }
+
 // Erase removes each record for which isUnwanted returns true, with its long body, and returns their number. It also
 // removes expired and damaged records, because they hold what clients have sent too. isUnwanted is called as in
 // [Store.Survey], and may see a record twice.
 //
 // A record that is written meanwhile may be left out. After an error, some files may remain.
 func (d *Store) Erase(ctx context.Context, isUnwanted func(RecordHead) bool) (erased int, err error) {
-	if d.suspended.Load() {
+	if d.IsSuspended() {
 		return 0, ErrSuspended
 	}
 

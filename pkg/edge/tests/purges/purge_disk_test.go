@@ -250,8 +250,6 @@ func TestHardPurgeClearsFilesAndTheirParts(t *testing.T) {
 		edgetest.MustPurge(t, e, purge.Request{URLs: []string{pub + "AGAIN", pub + "PARTS", pub + "WHOLE"}})
 		e.Get(pub+"AGAIN", "Range", fmt.Sprintf("bytes=%d-%d", size-2, size-1))
 
-		time.Sleep(time.Hour)
-
 		// The header and three parts of one file are left, and the new header and last part of the other.
 		left, records := folder.shows("KEPT", "AGAIN", "PARTS", "WHOLE"), len(folder.records())
 		if left != "KEPT AGAIN" || records != 6 {
@@ -260,5 +258,38 @@ func TestHardPurgeClearsFilesAndTheirParts(t *testing.T) {
 
 		site.Kill()
 		site.Want("in an outage", e.Get(pub+"KEPT"))
+	})
+}
+
+func TestPurgeOfAURLReadsOnlyItsOwnStoreAtOnce(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		const pub = edgetest.SiteListing
+		site, files, responses := edgetest.NewMirroredSite(t, n, 100), newCacheFolder(t), newCacheFolder(t)
+		e := site.Edge("europe-1", responses.belowMemory,
+			func(c *rig.Config) { c.Files.Open = func() *disk.Store { return files.Store } })
+
+		for _, name := range []string{"HARD", "SOFT", "KEPT"} {
+			e.Get(pub + name)
+		}
+		time.Sleep(time.Minute)
+
+		// A pass would remove an expired record.
+		expired := &store.Response{Key: "EXPIRED", Status: 200}
+		files.Put(t.Context(), expired, time.Nanosecond)
+		responses.Put(t.Context(), expired, time.Nanosecond)
+
+		edgetest.MustPurge(t, e, purge.Request{URLs: []string{"/thing/x"}})
+		edgetest.MustPurge(t, e, purge.Request{URLs: []string{pub + "SOFT"}, Soft: true})
+		if files.shows("EXPIRED") == "" {
+			t.Error("a purge that frees no file has started a pass over the files")
+		}
+
+		edgetest.MustPurge(t, e, purge.Request{URLs: []string{pub + "HARD"}})
+		if got := files.shows("HARD", "SOFT", "KEPT"); got != "SOFT KEPT" {
+			t.Errorf("%q are left, want SOFT and KEPT", got)
+		}
+		if responses.shows("EXPIRED") == "" {
+			t.Error("the purge of a file has started a pass over the API's responses")
+		}
 	})
 }
