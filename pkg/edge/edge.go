@@ -124,7 +124,7 @@ func (e *Edge) newCache(db store.Store, diskTier *disk.Store, settings func() ht
 	return httpcache.New(httpcache.Config{
 		Store: db, Now: e.deps.Now, Logger: e.deps.Logger, Metrics: e.deps.Metrics,
 		Settings: settings, Purges: e.deps.Purges.Log(), RequestOf: requestOf, OriginsOf: e.originsOf,
-		Background: e.inBackground, LimitsClients: e.limitsClients,
+		Background: e.inBackground, LimitsClients: e.limitsClients, IsOffline: e.isOffline,
 		Budget: &e.bodies, Disk: diskTier, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", header.Region, header.Nearest, "Server",
 			header.Purges, header.Withdrawn, header.Dataset},

@@ -1,13 +1,16 @@
 package edge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/rollout"
+	"mirrornet/pkg/transport/fetch"
 )
 
 // This file fails a purge that would leave a mirror's old answers. The mirror keeps its answers, and only the edges'
@@ -17,6 +20,12 @@ import (
 func (ds *dataset) isOfflineMirror() bool {
 	current := ds.keeper.Current()
 	return current != nil && current.Index.Catalogue().Offline
+}
+
+// isOffline is [httpcache.Config.IsOffline].
+func (e *Edge) isOffline(origin fetch.Source) bool {
+	ds, served := e.datasets.byName(cmp.Or(region.DatasetName(origin.Dataset), region.DefaultDataset))
+	return served && ds.keeper.View().IsOffline(origin.Name)
 }
 
 // hasMirror reports whether an origin of a dataset serves another server's answers.
@@ -73,11 +82,19 @@ func (e *Edge) judgeMirrorPurge(receipt *rollout.Receipt, r purge.Request, purge
 		return
 	}
 
+	if r.All || len(r.Prefixes) > 0 {
+		warn("the mirror is offline, so --all and --prefix empty only the edges, and its stored answers still serve; " +
+			"to withdraw an answer, purge it with --url")
+	}
+	if len(r.URLs)+len(r.Tags) == 0 {
+		return
+	}
+
 	if r.Soft {
 		receipt.Unconfirm("applied, but the mirror cannot renew its answers")
 		warn("the mirror is offline, so clients get its old answers until it runs with --upstream; " +
 			"to give them errors instead, purge without --soft")
 		return
 	}
-	warn("the mirror is offline, so clients get errors for the purged answers until it runs with --upstream")
+	warn("the mirror is offline, so clients get errors for the purged URLs and tags until it runs with --upstream")
 }

@@ -61,6 +61,8 @@ type Config struct {
 	RequestOf func(key string) Request
 	// OriginsOf, if not nil, returns the present [Request.Origins] of a dataset.
 	OriginsOf func(dataset string) *Origins
+	// IsOffline, if not nil, reports whether an origin is a mirror that serves only what it has stored.
+	IsOffline func(origin fetch.Source) bool
 	// Background runs a background revalidation on another goroutine. It returns false if it declines to.
 	Background func(func(context.Context)) bool
 	// Adapt, if not nil, edits a source's response header before the cache evaluates it.

@@ -83,8 +83,11 @@ func (ad *Adopter) Adopt(ctx context.Context, req *Request, header http.Header, 
 	c, outer := ad.cache, ad.outer
 
 	age, cached := cachedFor(header, c.Now().Sub(outer.RequestTime))
-	if cached && !outer.Source.Kind.Edge() && req.purgedWithin(age, &store.Response{Tags: req.Tags, Header: header}) {
-		return nil // only a request for the whole batch gets past the origin's own cache
+	if cached && !outer.Source.Kind.Edge() {
+		held := c.subjectAt(outer.Source, req, &store.Response{Tags: req.Tags, Header: header})
+		if req.purgedWithin(age, held) {
+			return nil // only a request for the whole batch gets past the origin's own cache
+		}
 	}
 
 	resp := ad.reuseVerdict(req, header, body)

@@ -42,12 +42,20 @@ func (req *Request) subject(r *store.Response) purge.Subject {
 
 // purged returns the effect of the purges after stamp on a response to req.
 func (req *Request) purged(stamp purge.Stamp, r *store.Response) purge.Verdict {
+	return req.purgedAs(stamp, req.subject(r))
+}
+
+// purgedAs is purged for a response that the caller has described.
+func (req *Request) purgedAs(stamp purge.Stamp, s purge.Subject) purge.Verdict {
 	if req.purges == nil || stamp == req.purges.Position().Stamp() {
 		return purge.Valid
 	}
-	verdict := req.purges.Check(stamp, req.subject(r))
+
+	verdict := req.purges.Check(stamp, s)
 	if req.InBatch.ID != "" {
-		verdict = max(verdict, req.purges.Check(stamp, req.InBatch.subject(req.Dataset)))
+		element := req.InBatch.subject(req.Dataset)
+		element.OnlyItems = s.OnlyItems
+		verdict = max(verdict, req.purges.Check(stamp, element))
 	}
 	return verdict
 }

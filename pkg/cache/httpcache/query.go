@@ -51,7 +51,7 @@ func (q *Query) Evaluate(a *fetch.Answer) (got Fetched, askAgain bool) {
 	l, req := &q.cache.loader, q.req
 
 	got = Fetched{Answer: a, request: req, sent: q.sent, deadline: q.deadline, PassedOldCopy: q.passedOldCopy}
-	bypass := req.bypassFor(q.header, q.lookup, a, l.Now())
+	bypass := l.bypassFor(req, q.header, q.lookup, a)
 	notModified := a.Response.StatusCode == http.StatusNotModified
 	askPlain := l.mustAskPlain(req, q.header, a)
 

@@ -94,7 +94,7 @@ func (l *Log) CheckAge(age time.Duration, s Subject) Verdict {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 
-	last := l.index.match(s.Dataset, selectors)
+	last := l.index.match(&s, selectors)
 	switch {
 	case isRecent(last.issuedHard):
 		return Hard

@@ -83,3 +83,30 @@ func TestNoOtherRecordHidesARecentPurge(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyItemsCount(t *testing.T) {
+	url, all := record{URLs: []string{"/lookup/id/A"}}, record{All: true}
+	softURL := record{URLs: url.URLs, Soft: true}
+
+	for name, c := range map[string]struct {
+		records []record
+		want    Verdict
+	}{
+		"everything":                {[]record{all}, Valid},
+		"prefix":                    {[]record{{Prefixes: []string{"/lookup/"}}}, Valid},
+		"tag":                       {[]record{{Tags: []string{"lookup"}}}, Hard},
+		"URL, then everything":      {[]record{url, all}, Hard},
+		"soft URL, then everything": {[]record{softURL, all}, Soft},
+	} {
+		l := NewLog(LogConfig{})
+		for _, r := range c.records {
+			l.issue(r)
+		}
+		l.dropAllBefore()
+
+		s := Subject{Target: "/lookup/id/A", Tags: []string{"lookup"}, OnlyItems: true}
+		if byStamp, byAge := l.Check("", s), l.CheckAge(time.Hour, s); byStamp != c.want || byAge != c.want {
+			t.Errorf("%s: got %d by stamp and %d by age, want %d", name, byStamp, byAge, c.want)
+		}
+	}
+}

@@ -77,10 +77,14 @@ func (idx index) remove(r Request, step uint64) {
 	}
 }
 
-func (idx index) match(dataset string, selectors []selector) (latest lastPurge) {
-	latest = idx.last[scoped{kind: everything}]
+// match returns the latest purges of a subject with the given selectors.
+func (idx index) match(subject *Subject, selectors []selector) (latest lastPurge) {
+	if !subject.OnlyItems {
+		latest = idx.last[scoped{kind: everything}]
+	}
+
 	try := func(s selector) {
-		last := idx.last[scoped{dataset, s}]
+		last := idx.last[scoped{subject.Dataset, s}]
 		latest.hard = max(latest.hard, last.hard)
 		latest.soft = max(latest.soft, last.soft)
 		latest.issued = max(latest.issued, last.issued)
@@ -92,6 +96,10 @@ func (idx index) match(dataset string, selectors []selector) (latest lastPurge) 
 			try(s)
 			continue
 		}
+		if subject.OnlyItems {
+			continue
+		}
+
 		for n := range idx.lengths {
 			if n <= len(s.text) {
 				try(selector{byPrefix, s.text[:n]})

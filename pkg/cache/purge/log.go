@@ -132,8 +132,14 @@ func (l *Log) Check(stamp Stamp, s Subject) Verdict {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	since := l.steps[stamp]
-	switch last := l.index.match(s.Dataset, selectors); {
-	case since < l.floor, since < last.hard:
+
+	// The log lacks purges that may match, and treats them as one of everything.
+	if since < l.floor && !s.OnlyItems {
+		return Hard
+	}
+
+	switch last := l.index.match(&s, selectors); {
+	case since < last.hard:
 		return Hard
 	case since < last.soft:
 		return Soft

@@ -25,6 +25,9 @@ type Subject struct {
 	Header http.Header // of the response
 
 	Dataset string // empty for the default dataset
+
+	// OnlyItems leaves out the purges of everything and of prefixes, so that only those of URLs and tags count.
+	OnlyItems bool
 }
 
 // selectors returns what the Request of a record purges.

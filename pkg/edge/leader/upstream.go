@@ -1,6 +1,7 @@
 package leader
 
 import (
+	"cmp"
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
@@ -35,6 +36,13 @@ func (v *View) UpstreamLimit(origin string) time.Duration {
 		return limitOf(v.Current.Index.Catalogue().Upstream)
 	}
 	return limitOf(s.upstream)
+}
+
+// IsOffline reports whether an origin is a mirror that serves only what it has stored. The catalogue in use stands in
+// for that of an origin which has not been polled yet.
+func (v *View) IsOffline(origin string) bool {
+	version := cmp.Or(v.originStatus(origin).version, v.Current)
+	return version != nil && version.Index.Catalogue().Offline
 }
 
 func limitOf(u *apispec.Upstream) time.Duration {

@@ -234,8 +234,10 @@ func TestPurgeThatWouldLeaveAMirrorsAnswerFails(t *testing.T) {
 		"prefix":        {purge: purge.Request{Prefixes: things}, want: confirmed},
 		"no state":      {purge: purge.Request{Prefixes: things}, forgets: true, want: unconfirmed, alternative: "--state"},
 		"all, no state": {purge: purge.Request{All: true}, forgets: true, want: unconfirmed, alternative: "--state"},
-		"offline":       {purge: purge.Request{All: true}, offline: true, want: confirmed},
-		"offline, soft": {purge: purge.Request{All: true, Soft: true}, offline: true, want: unconfirmed,
+		"offline":       {purge: purge.Request{All: true}, offline: true, want: confirmed, alternative: "--url"},
+		"offline, soft": {purge: purge.Request{Prefixes: things, Soft: true}, offline: true, want: confirmed,
+			alternative: "--url"},
+		"offline, soft URL": {purge: purge.Request{URLs: []string{"/thing/x"}, Soft: true}, offline: true, want: unconfirmed,
 			alternative: "without --soft"},
 	} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
