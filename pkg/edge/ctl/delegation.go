@@ -1,9 +1,11 @@
 package ctl
 
 import (
+	"cmp"
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/edge/ctl/livecheck"
@@ -71,18 +73,39 @@ func (r *reviser) askForDelegation() (livecheck.Delegation, error) {
 	return r.runningDelegation(where, node)
 }
 
-// delegationAdvice tells a newcomer's operator which records to add, if the network answers DNS. m has the newcomer's
-// region, and isNew is set if this join has added it.
-func (i *invitation) delegationAdvice(m *region.Map, isNew bool) (lines []string) {
-	if !i.AnswersDNS {
-		return nil
+// dnsAdvice tells the operator of a new node which records to add, if the network answers DNS. m has the node's region.
+func (s *setup) dnsAdvice(cfg settings.Config, m *region.Map) (lines []string) {
+	if s.network == nil {
+		if cfg.DNS.Listen != "" {
+			lines = append(lines, strings.TrimSpace(cfg.FailoverAdvice(m, nil)))
+		}
+		return lines
 	}
 
-	if zone := settings.ZoneOf(m, i.Region); zone != "" && isNew {
-		names := settings.WithoutServerOf(i.Region, settings.ServerNames(m, i.DNSNames))
-		lines = append(lines, settings.NewZonesAdvice([]string{zone}, names))
+	i := cmp.Or(s.invitation, &invitation{})
+	names := listItems(s.inEffect("listen-dns-names"))
+	if len(names) == 0 && !i.AnswersDNS {
+		return nil
 	}
-	return append(lines,
-		"DNS gives this node no clients until you add its public addresses to edge.yaml, as in addresses: [192.0.2.10].",
-		"Once this node answers DNS too, edge check prints the records that make it a name server.")
+	if len(names) == 0 {
+		names = i.DNSNames
+	}
+	names = settings.ServerNames(m, names)
+
+	// After a killed join, the network already has the region that the first run added.
+	isNew := !s.knownRegion() || i.Resumed
+	if zone := settings.ZoneOf(m, cfg.Region); zone != "" && isNew {
+		lines = append(lines, settings.NewZonesAdvice([]string{zone}, settings.WithoutServerOf(cfg.Region, names)))
+	}
+
+	if len(cfg.Addresses) == 0 {
+		lines = append(lines,
+			"DNS gives this node no clients until you add its public addresses to edge.yaml, as in addresses: [192.0.2.10].")
+	}
+
+	records := cfg.NameServerRecords(m)
+	if records == "" {
+		return append(lines, "Once this node answers DNS too, edge check prints the records that make it a name server.")
+	}
+	return append(lines, "Once the node runs, make it a name server too. Add this, and keep the name's other records:"+records)
 }

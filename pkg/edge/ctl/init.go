@@ -40,8 +40,9 @@ func initCommand() *cobra.Command {
 required flag is missing, the command prompts for the values. It leaves no files
 behind if the result fails edge check. If it is killed, run it again.
 
-The command prints the flags with which an origin accepts the new origin.key.
-An origin without them counts all clients of this node as one.
+What all nodes share goes under defaults in regions/network.yaml: the origins,
+unless they are on loopback, GeoIP, ACME and the names of the name servers.
+Give each origin the new origin.key, or it counts all clients of a node as one.
 
 With --dir /etc/mirrornet, root sets up the installed service. The command then
 replaces the package's unchanged edge.yaml, and no other file.
@@ -50,6 +51,11 @@ To add nodes, run edge invite on this node and edge join on the new machine.`,
 		Example: `  edge init
   edge init --origins http://198.51.100.2:8000 --region europe --country GB \
     --url http://europe.example.org:8080 --gossip-listen 198.51.100.7:7946
+  # With DNS, automatic certificates and GeoIP.
+  edge init --origins http://198.51.100.2:8000 --region europe --country GB \
+    --url https://europe.example.org --gossip-listen 198.51.100.7:7946 \
+    --listen-dns-names ns1.example.org,ns2.example.org \
+    --listen-https-acme-email ops@example.org --geo-update dbip
   # Behind NAT, as in most clouds, the public address is on no interface.
   edge init --origins http://198.51.100.2:8000 --region europe --country GB \
     --url http://europe.example.org:8080 --gossip-listen 0.0.0.0:7946 \
@@ -84,12 +90,14 @@ To add nodes, run edge invite on this node and edge join on the new machine.`,
 var setupGroups = []flaggroup.Group{
 	{Title: "Describe the region", Flags: "region url country title lat lon canonical"},
 	{Title: "Set up this node",
-		Flags: "origins dir node listen-http admin-listen state cache-memcached catalogue origin-key-file"},
+		Flags: "origins dir node listen-http admin-listen state cache-memcached catalogue origin-key-file " +
+			"trusted-proxies"},
 	{Title: "Reach the other nodes",
 		Flags: "gossip-listen gossip-advertise advertise gossip-join gossip-key-file gossip-label regions"},
 	{Title: "Serve HTTPS", Flags: "listen-https-listen listen-https-cert-file listen-https-key-file advertise-ca-file " +
 		"listen-https-acme-email listen-https-acme-directory listen-https-acme-ca-file listen-https-acme-eab-key-id " +
 		"listen-https-acme-eab-key-file listen-https-acme-profile"},
+	{Title: "Answer DNS queries", Flags: "listen-dns-names addresses listen-dns-listen"},
 	{Title: "Locate clients", Flags: "geo-update geo-database"},
 }
 
@@ -171,6 +179,8 @@ func (s *setup) collect(p *prompter) error {
 	if s.invitation != nil {
 		maps.Copy(s.values, s.invitation.Settings)
 		s.network = s.invitation.regions
+	} else if dir := s.given["regions"]; dir != "" {
+		s.network, _ = region.Load(dir) // its defaults spare the first question; a later one reports the error
 	}
 
 	var missing []error

@@ -16,13 +16,23 @@ import (
 
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/gossip/revision"
+	"mirrornet/pkg/protocol/region"
 )
 
 const keyFile, tokenFile = "gossip.key", "admin.token"
 
 // files returns the files to create. edge.yaml comes last, so it exists only if the others do.
 func (s *setup) files() ([]newFile, error) {
-	files, err := s.regionFiles()
+	if err := s.makePathsAbsolute(); err != nil {
+		return nil, err
+	}
+
+	own, defaults, err := s.divide()
+	if err != nil {
+		return nil, err
+	}
+
+	files, err := s.regionFiles(defaults)
 	if err != nil {
 		return nil, err
 	}
@@ -54,16 +64,12 @@ func (s *setup) files() ([]newFile, error) {
 		files = append(files, newFile{name: tokenFile, data: newSecret(), mode: serviceMode})
 	}
 
-	if err := s.makePathsAbsolute(); err != nil {
-		return nil, err
-	}
-
 	mode := publicMode
 	if strings.ContainsAny(s.values["geo-update"], "@?") { // the URL may hold a password or a licence key
 		mode = serviceMode
 	}
 
-	text := []byte(s.settingsText(key != nil, originKey != nil, token))
+	text := []byte(s.settingsText(own, key != nil, originKey != nil, token))
 	files = append(files, s.installation.files(s.values["listen-http"])...)
 	return append(files, newFile{settings.DefaultFile, text, mode, s.installation.packaged}), nil
 }
@@ -135,8 +141,11 @@ announced:
   urls: [%q]
 `
 
-// regionFiles returns the file of a new region, and either a new network.yaml or copies of the network's files.
-func (s *setup) regionFiles() (files []newFile, err error) {
+const defaultsText = "# Settings of edge.yaml for all nodes. A node's own value wins. Change them with edge regions apply.\n"
+
+// regionFiles returns the file of a new region, and either a new network.yaml with the defaults, or copies of the
+// network's files.
+func (s *setup) regionFiles(defaults region.Defaults) (files []newFile, err error) {
 	add := func(name string, data []byte) {
 		files = append(files, newFile{name: "regions/" + name, data: data, mode: publicMode})
 	}
@@ -149,6 +158,9 @@ func (s *setup) regionFiles() (files []newFile, err error) {
 		pattern := announcedFor(s.values["url"])
 		if pattern != "" {
 			text = fmt.Appendf(text, announcedText, pattern)
+		}
+		if len(defaults) > 0 {
+			text = append(text, defaultsText+defaults.Text()...)
 		}
 
 		add("network.yaml", text)
@@ -189,8 +201,8 @@ func listItems(value string) []string {
 	return strings.FieldsFunc(value, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 }
 
-// settingsText returns edge.yaml. key, originKey and token tell whether the node has these files.
-func (s *setup) settingsText(key, originKey, token bool) string {
+// settingsText returns edge.yaml with the values v. key, originKey and token tell whether the node has these files.
+func (s *setup) settingsText(v map[string]string, key, originKey, token bool) string {
 	line := func(name, value string) string { return textIf(value != "", name+": "+scalar(value)+"\n") }
 	list := func(name, value string) string {
 		items := listItems(value)
@@ -207,7 +219,7 @@ func (s *setup) settingsText(key, originKey, token bool) string {
 		return textIf(body != "", name+":\n"+body)
 	}
 
-	v, kept := s.values, s.installation.kept
+	kept := s.installation.kept
 	state := cmp.Or(v["state"], "state")
 
 	disk, diskSize := filepath.Join(state, "cache"), packagedDiskSize
@@ -221,13 +233,15 @@ func (s *setup) settingsText(key, originKey, token bool) string {
 		line("profile", v["listen-https-acme-profile"]))
 	https := section("https", line("listen", v["listen-https-listen"]), line("cert_file", v["listen-https-cert-file"]),
 		line("key_file", v["listen-https-key-file"]), acme)
+	dns := section("dns", line("listen", v["listen-dns-listen"]), list("names", v["listen-dns-names"]))
 
 	return "# edge serve --help-all lists the settings. Paths are relative to this file.\n" +
 		line("node", v["node"]) + line("region", v["region"]) + line("regions", "regions") +
 		line("state", state) +
-		list("origins", v["origins"]) + line("catalogue", v["catalogue"]) +
+		list("origins", v["origins"]) + list("replicas", v["replicas"]) + line("catalogue", v["catalogue"]) +
 		line(originKeySetting, textIf(originKey, originKeyFile)) +
-		section("listen", line("http", v["listen-http"]), https) +
+		section("listen", line("http", v["listen-http"]), https, dns) +
+		list("addresses", v["addresses"]) + list("trusted_proxies", v["trusted-proxies"]) +
 		section("admin", line("listen", v["admin-listen"]), line("token_file", textIf(token, tokenFile)),
 			textIf(token, "guard_reads: true\n")) +
 		section("cache", line("memory", kept["memory"]), list("memcached", v["cache-memcached"]),

@@ -26,15 +26,12 @@ func TestJoinWithAnAddressThatTheMachineLacks(t *testing.T) {
 	}
 }
 
-func TestOriginBehindTheSameNATTrustsTheNode(t *testing.T) {
-	for origin, want := range map[string]string{
-		"http://10.0.0.5:8000":   "192.0.2.10,10.0.0.5",
-		"http://192.0.2.10:8000": "192.0.2.10",
-	} {
+func TestOriginBehindTheSameNATIsLocal(t *testing.T) {
+	for _, origin := range []string{"http://10.0.0.5:8000", "http://192.0.2.10:8000"} {
 		s := setup{values: map[string]string{"origins": origin, "gossip-listen": "10.0.0.5:7946",
 			"gossip-advertise": "192.0.2.10:7946"}}
-		if got := s.edgeAddresses(); got != want || !s.hasLocalOrigin() {
-			t.Errorf("%s: got --edges %s, local: %t; want %s", origin, got, s.hasLocalOrigin(), want)
+		if !s.hasLocalOrigin() {
+			t.Errorf("%s counts as another machine's", origin)
 		}
 	}
 }

@@ -31,7 +31,7 @@ const (
 )
 
 const originFlagsText = `# Written by edge init or edge join. origin.service adds these flags to those of origin.env.
-# Add the address of each further edge to --edges, with commas. Apply changes with: systemctl restart origin
+# Apply changes with: systemctl restart origin
 ` + originFlagsVariable + `="%s"
 `
 
@@ -84,7 +84,7 @@ func (s *setup) originFiles(key []byte) (files []newFile, err error) {
 		}
 
 		files = append(files, newFile{name: originKeyFile, data: key, mode: serviceMode})
-		flags = append(flags, "--edges", s.edgeAddresses(), "--edge-key-file", path)
+		flags = append(flags, "--edge-key-file", path)
 	}
 
 	needed := key != nil && s.hasLocalOrigin() && s.existingFile(originFlagsFile) == ""
@@ -100,9 +100,9 @@ func (s *setup) originFiles(key []byte) (files []newFile, err error) {
 	return append(files, newFile{name: originFlagsFile, data: text, mode: publicMode}), nil
 }
 
-// originHosts returns the hosts of --origins.
+// originHosts returns the hosts of the node's origins.
 func (s *setup) originHosts() (hosts []string) {
-	for _, text := range listItems(s.values["origins"]) {
+	for _, text := range listItems(s.inEffect("origins")) {
 		origin, err := url.Parse(text)
 		if err == nil {
 			hosts = append(hosts, origin.Hostname())
@@ -137,41 +137,18 @@ func (s *setup) addressBehindNAT() string {
 	return textIf(address != s.ownAddress(), address)
 }
 
-// edgeAddresses returns the addresses from which the origins see this node, or "" if none is known.
-func (s *setup) edgeAddresses() string {
-	var addresses []string
-	if slices.ContainsFunc(s.originHosts(), isLoopbackHost) {
-		addresses = append(addresses, "127.0.0.1", "::1")
-	}
-
-	own := s.ownAddress()
-	if own != "" {
-		addresses = append(addresses, own)
-	}
-
-	// A request to an origin on this machine does not pass the NAT.
-	if inner := s.addressBehindNAT(); inner != "" && slices.Contains(s.originHosts(), inner) {
-		addresses = append(addresses, inner)
-	}
-	return strings.Join(addresses, ",")
-}
-
 // printOriginFlags tells the operator how the origins come to trust this node.
 func (s *setup) printOriginFlags(out io.Writer, cfg settings.Config) {
 	if cfg.OriginKeyFile == "" {
 		return
 	}
 
-	const purpose = "So that the origins can tell this node's clients apart"
-	addresses := s.edgeAddresses()
-	fmt.Fprintf(out, "%s, give each of them this key file and these flags:\n  --edges %s --edge-key-file %s\n",
-		purpose, cmp.Or(addresses, "ADDRESS"), shellquote.Word(cfg.OriginKeyFile))
-
-	if addresses == "" {
-		fmt.Fprintln(out, "ADDRESS is the IP address from which this machine connects to them.")
-	}
-	if s.network != nil {
-		fmt.Fprintln(out, "An origin that has the key needs only this node's address in its --edges.")
+	if s.network == nil {
+		fmt.Fprintf(out, "So that the origins can tell the edges' clients apart, give each of them this key file:\n"+
+			"  --edge-key-file %s\n", shellquote.Word(cfg.OriginKeyFile))
+	} else {
+		fmt.Fprintf(out, "The origins need no change. Only if one has the flag --edges, add %s there.\n",
+			cmp.Or(s.ownAddress(), "this machine's address"))
 	}
 
 	flags := s.existingFile(originFlagsFile)

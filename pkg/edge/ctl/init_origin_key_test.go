@@ -88,10 +88,10 @@ func TestJoinTakesTheOriginKey(t *testing.T) {
 func TestOnlyAnInstalledOriginThatTheNodeUsesGetsFlags(t *testing.T) {
 	id := new(int)
 
-	for origins, edges := range map[string]string{
-		"http://localhost:8000":                   "127.0.0.1,::1,192.0.2.1",
-		"http://192.0.2.1:8000,http://192.0.2.2":  "192.0.2.1",
-		"http://192.0.2.2,http://api.example.org": "",
+	for origins, isLocal := range map[string]bool{
+		"http://localhost:8000":                   true,
+		"http://192.0.2.1:8000,http://192.0.2.2":  true,
+		"http://192.0.2.2,http://api.example.org": false,
 	} {
 		s := setup{dir: t.TempDir(), installation: installation{group: id, originUser: id},
 			values: map[string]string{"origins": origins, "gossip-listen": "192.0.2.1:7946"}}
@@ -102,7 +102,7 @@ func TestOnlyAnInstalledOriginThatTheNodeUsesGetsFlags(t *testing.T) {
 
 		last := files[len(files)-1]
 		_, got, _ := strings.Cut(string(last.data), "\nORIGIN_EDGE_FLAGS=")
-		want := textIf(edges != "", `"--edges `+edges+" --edge-key-file "+s.dir+"/origin.key\"\n")
+		want := textIf(isLocal, `"--edge-key-file `+s.dir+"/origin.key\"\n")
 		if got != want {
 			t.Errorf("with --origins %s, the origin gets the flags %q, want %q", origins, got, want)
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"net"
 	"net/netip"
 	"net/url"
@@ -22,8 +21,8 @@ import (
 
 // questions returns all questions, with the defaults that follow from the values so far.
 func (s *setup) questions() []question {
-	list := slices.Concat(s.nodeQuestions(), s.networkQuestions(), s.regionQuestions(), httpsQuestions(),
-		[]question{s.geoQuestion()})
+	list := slices.Concat(s.nodeQuestions(), s.networkQuestions(), s.regionQuestions(), s.httpsQuestions(),
+		s.dnsQuestions(), []question{s.geoQuestion()})
 	if s.invitation != nil {
 		for i, q := range list {
 			list[i] = s.adaptForJoin(q)
@@ -41,9 +40,11 @@ func textIf(condition bool, text string) string {
 }
 
 func (s *setup) nodeQuestions() []question {
+	needsOrigins := s.fromNetwork("origins") == ""
+
 	return []question{
-		{flag: "origins", help: "`URLs` of the origins, like http://127.0.0.1:8000", required: true,
-			prompt: "URL of the API to cache, like http://127.0.0.1:8000"},
+		{flag: "origins", help: "`URLs` of the origins, like http://127.0.0.1:8000", required: needsOrigins,
+			prompt: textIf(needsOrigins, "URL of the API to cache, like http://127.0.0.1:8000")},
 		{flag: "node", help: "`name` of this node (default: the hostname)", required: true,
 			prompt: "Name of this node", preset: settings.DefaultNode()},
 		{flag: "listen-http", help: "`address` of the HTTP listener (default " + settings.DefaultHTTP + ")",
@@ -57,24 +58,8 @@ func (s *setup) nodeQuestions() []question {
 		{flag: "cache-memcached", help: "memcached `servers`, each host:port or a Unix socket path, or none",
 			aliases: map[string]string{"none": ""}},
 		{flag: "geo-database", help: "`file` of a GeoIP City or Country database, for locating clients"},
+		{flag: "trusted-proxies", help: "`networks` of the proxies in front of this node, whose X-Forwarded-For is trusted"},
 		originKeyQuestion(),
-	}
-}
-
-// httpsQuestions have no defaults, not even from the inviting node, because a proxy may handle a node's TLS.
-func httpsQuestions() []question {
-	return []question{
-		{flag: "listen-https-listen", help: "`address` of the HTTPS listener, like 0.0.0.0:443"},
-		{flag: "listen-https-cert-file", help: "PEM `file` with the certificate and its chain"},
-		{flag: "listen-https-key-file", help: "PEM `file` with the certificate's private key"},
-		{flag: "advertise-ca-file", help: "PEM `file` with the private authority of other nodes' certificates"},
-		{flag: "listen-https-acme-email",
-			help: "contact `address`; enables automatic certificates and accepts the authority's terms"},
-		{flag: "listen-https-acme-directory", help: "`URL` of the ACME directory (default: Let's Encrypt)"},
-		{flag: "listen-https-acme-ca-file", help: "PEM `file` with extra authorities for HTTPS to the ACME directory"},
-		{flag: "listen-https-acme-eab-key-id", help: "key `ID` for external account binding"},
-		{flag: "listen-https-acme-eab-key-file", help: "`file` with the HMAC key for external account binding"},
-		{flag: "listen-https-acme-profile", help: "`name` of a certificate profile, such as shortlived"},
 	}
 }
 
@@ -202,8 +187,10 @@ func (s *setup) checkSetting(flag string) error {
 	// Gossip is enabled, because only then are the node's name and the addresses to join validated.
 	flags := map[string]string{"node": "node", "region": settings.DefaultRegion, "gossip-listen": "127.0.0.1:0",
 		"advertise": "http://127.0.0.1", "listen-http": s.values["listen-http"], "admin-listen": s.values["admin-listen"]}
-	if s.invitation != nil { // the origins may need the network's timeouts
-		maps.Copy(flags, s.invitation.Settings)
+
+	// The origins may need the network's timeouts.
+	for _, timeout := range []string{"timeouts-answer", "timeouts-unsafe-answer"} {
+		flags[timeout] = s.inEffect(timeout)
 	}
 	flags["state"] = cmp.Or(s.values["state"], filepath.Join(s.dir, "state")) // geo.update needs one
 	flags[flag] = s.values[flag]
@@ -213,7 +200,7 @@ func (s *setup) checkSetting(flag string) error {
 	for _, p := range problems {
 		field, text, _ := strings.Cut(p, ": ")
 		field, _, _ = strings.Cut(field, "[")
-		if strings.NewReplacer(".", "-", "_", "-").Replace(field) == flag {
+		if settings.Flag(field) == flag {
 			return errors.New(text)
 		}
 	}

@@ -320,15 +320,13 @@ func (s *setup) printNextSteps(c *cobra.Command, cfg settings.Config, m *region.
 		fmt.Fprintf(out, "The user %s must be able to read %s and %s.\n", serviceUser, cfg.CertFile, cfg.CertKeyFile)
 	}
 	if cfg.GeoDatabase == "" && cfg.Gossip.IsValid() {
-		fmt.Fprintln(out, "To send clients to their nearest region, add geo: {update: dbip} to edge.yaml.")
+		fmt.Fprintln(out, "To send clients to their nearest region, add geo: {update: dbip} to edge.yaml, "+
+			"or for all nodes under defaults in network.yaml.")
 	}
 	s.printOriginFlags(out, cfg)
 
-	if s.invitation != nil {
-		// After a killed join, the network already has the region that the first run added.
-		for _, text := range s.invitation.delegationAdvice(m, !s.knownRegion() || s.invitation.Resumed) {
-			fmt.Fprintln(out, text)
-		}
+	for _, text := range s.dnsAdvice(cfg, m) {
+		fmt.Fprintln(out, text)
 	}
 
 	thisNode := "--config " + shellquote.Word(cfg.File) // the machine may have other nodes

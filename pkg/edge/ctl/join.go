@@ -23,10 +23,11 @@ func joinCommand() *cobra.Command {
 To keep it out of the shell's history, write - and paste it, or use --token-file.
 
 The command verifies the inviting node, and fetches the keys, the origins and the
-region files from it. It finds this machine's address and a local memcached. The
-inviting node checks that it reaches this machine's ports. After an error,
-nothing is written and the token stays valid. If the command is killed, run it
-again within an hour.
+region files from it. It finds this machine's address and a local memcached. If
+network.yaml has ACME or DNS names under defaults, it sets up HTTPS or DNS, and
+prints the DNS records to add. The inviting node checks that it reaches this
+machine's ports. After an error, nothing is written and the token stays valid.
+If the command is killed, run it again within an hour.
 
 The flags are those of edge init, and override what the command finds. A new
 region needs --url and --country. In a large country, add --lat and --lon.

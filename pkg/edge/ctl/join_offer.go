@@ -41,6 +41,7 @@ func fetchInvitation(ctx context.Context, client *invite.Client) (*invitation, e
 		return nil, fmt.Errorf("this version of edge cannot read the region files of %s; upgrade it:\n%w", offer.Inviter, err)
 	}
 
+	i.Settings = withoutDefaults(offer.Settings, i.regions.Network().Defaults)
 	if offer.Encrypted {
 		i.standInKey = newSecret()
 	}
@@ -58,6 +59,8 @@ func (s *setup) adaptForJoin(q question) question {
 			q.prompt = ""
 			q.check = func(string) error { return nil }
 		}
+		return q
+	case "addresses": // the inviting node may see only a private one
 		return q
 	case "region":
 		q.preset, q.check = string(i.Region), mustEqual(string(i.Region), "the token is for region")

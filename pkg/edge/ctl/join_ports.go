@@ -8,6 +8,8 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"net/url"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -25,7 +27,47 @@ func (s *setup) application() invite.Application {
 	v := s.values
 	gossip, _ := netip.ParseAddrPort(cmp.Or(v["gossip-advertise"], v["gossip-listen"])) // collect has checked it
 	return invite.Application{Node: v["node"], Gossip: gossip, URL: v["advertise"],
-		RegionFile: textIf(!s.knownRegion(), s.regionText())}
+		RegionFile: textIf(!s.knownRegion(), s.regionText()), HTTPS: s.httpsEntrances(gossip.Addr())}
+}
+
+// httpsEntrances returns where clients will come in by HTTPS, as far as the inviting node can try it. Nothing else
+// would notice a closed port, because an entrance that no node has ever reached keeps its clients.
+func (s *setup) httpsEntrances(gossip netip.Addr) (list []netip.AddrPort) {
+	listenHost, listenPort, _ := net.SplitHostPort(s.httpsAddress())
+	port := cmp.Or(s.publicHTTPSPort(), listenPort)
+
+	// DNS will lead to these, even if a proxy or nothing at all listens there.
+	hosts := listItems(s.values["addresses"])
+
+	// If the two ports differ, a proxy stands in front, whose address is unknown.
+	if len(hosts) == 0 && port == listenPort {
+		own, _ := netip.ParseAddrPort(s.values["gossip-listen"])
+		if listenHost == "" || net.ParseIP(listenHost).IsUnspecified() || listenHost == own.Addr().String() {
+			hosts = []string{gossip.String()}
+		}
+	}
+
+	for _, host := range hosts {
+		entrance, err := netip.ParseAddrPort(net.JoinHostPort(host, port))
+
+		// The inviting node may have no route to the other family of addresses.
+		if err == nil && entrance.Addr().Unmap().Is4() == s.invitation.Seen.Is4() {
+			list = append(list, entrance)
+		}
+	}
+	return list
+}
+
+// publicHTTPSPort returns the port of the region's URL or else of the canonical one. It is "" if neither is https.
+func (s *setup) publicHTTPSPort() string {
+	known, _ := s.network.Region(s.invitation.Region)
+
+	for _, base := range []string{cmp.Or(known.URL, s.values["url"]), s.network.CanonicalURL()} {
+		if u, err := url.Parse(base); err == nil && u.Scheme == "https" {
+			return cmp.Or(u.Port(), "443")
+		}
+	}
+	return ""
 }
 
 // checkApplication asks the inviting node whether it would admit this one, and whether the two reach each other.
@@ -42,8 +84,13 @@ func (s *setup) checkApplication(c *cobra.Command, client *invite.Client, skipPo
 	}
 	defer responder.Close()
 
-	for _, flag := range []string{"listen-http", "listen-https-listen", "admin-listen"} {
-		listener, err := s.holdPort(s.values[flag])
+	for _, flag := range []string{"listen-http", "listen-https-listen", "listen-dns-listen", "admin-listen"} {
+		address := s.values[flag]
+		if flag == "listen-https-listen" {
+			address = s.httpsAddress()
+		}
+
+		listener, err := s.holdPort(address)
 		if err != nil {
 			return s.cannotListen(flag, err)
 		}
@@ -61,14 +108,32 @@ func (s *setup) checkApplication(c *cobra.Command, client *invite.Client, skipPo
 	problems := append(closedPorts(s.invitation.Inviter, ports), s.invitation.unreachable(c.Context())...)
 	if len(problems) > 0 {
 		return fmt.Errorf("%s\nOpen each port in the firewall, and run the command again; the token is still valid.\n"+
-			"If an address is wrong, give --gossip-listen, --gossip-advertise or --advertise", strings.Join(problems, "\n"))
+			"%sIf an address is wrong, give --gossip-listen, --gossip-advertise, --advertise or --addresses",
+			strings.Join(problems, "\n"), s.adviseOnHTTPS(ports))
 	}
 
 	printOpenPorts(c.OutOrStdout(), s.invitation.Inviter, ports)
 	return nil
 }
 
+// adviseOnHTTPS returns a line if the HTTPS port is closed, and the node would not open it either.
+func (s *setup) adviseOnHTTPS(ports []invite.Port) string {
+	closed := slices.ContainsFunc(ports, func(p invite.Port) bool { return p.Use == invite.UseHTTPS && p.Problem != "" })
+
+	return textIf(closed && s.httpsAddress() == "", "DNS would send clients to that HTTPS port. Start the proxy that "+
+		"serves it, or give --listen-https-listen :443 with --listen-https-cert-file and --listen-https-key-file.\n")
+}
+
 func (s *setup) cannotListen(flag string, err error) error {
+	// The network's defaults may have asked for these two, and not the operator.
+	isOptional := flag == "listen-https-listen" || flag == "listen-dns-listen"
+	if isOptional && errors.Is(err, syscall.EACCES) {
+		return fmt.Errorf("--%s: %w; run the command as root, or give another address, or none", flag, err)
+	}
+	if isOptional && errors.Is(err, syscall.EADDRINUSE) {
+		return fmt.Errorf("--%s: %w; free the port, or give another address, or none", flag, err)
+	}
+
 	if !errors.Is(err, syscall.EADDRNOTAVAIL) {
 		return fmt.Errorf("--%s: %w; free the port, or give another address", flag, err)
 	}
@@ -125,6 +190,7 @@ func printOpenPorts(out io.Writer, inviter string, ports []invite.Port) {
 	for _, p := range ports {
 		names = append(names, p.Protocol+" "+p.Number)
 	}
+	names = slices.Compact(names) // each address has an HTTPS port
 
 	last := len(names) - 1
 	if last > 0 {

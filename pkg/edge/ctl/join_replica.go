@@ -139,12 +139,18 @@ func (s *setup) appendReplica() error {
 	}
 
 	address := adminapi.LocalAddress(s.replica.listen)
-	for _, text := range listItems(s.values["origins"]) {
+	for _, text := range listItems(s.inEffect("origins")) {
 		origin, err := url.Parse(text)
 		if err == nil && adminapi.LocalAddress(origin.Host) == address {
 			return fmt.Errorf("--replica: %s is already the address of one of the node's origins; give --origins with "+
 				"only the leading origin, as this machine reaches it, or move the replica with --replica-listen", address)
 		}
+	}
+
+	// A line with origins would hide each later change of the network's.
+	if s.networkDefaults() != nil {
+		s.values["replicas"] = "http://" + address
+		return nil
 	}
 
 	s.values["origins"] += ",http://" + address
@@ -184,8 +190,7 @@ func (s *setup) printStart(c *cobra.Command, cfg settings.Config) {
 
 	flags := r.followFlags(cfg.HTTP, filepath.Join(parent, replicaFolder))
 	if cfg.OriginKeyFile != "" {
-		edges := cmp.Or(s.edgeAddresses(), "127.0.0.1,::1")
-		flags += " --edges " + edges + " --edge-key-file " + shellquote.Word(cfg.OriginKeyFile)
+		flags += " --edge-key-file " + shellquote.Word(cfg.OriginKeyFile)
 	}
 	fmt.Fprintf(out, "Start its replica: %s serve --listen %s %s\n", program, shellquote.Word(r.listen), flags)
 }

@@ -25,7 +25,7 @@ func TestAdviceWithAutomaticCertificates(t *testing.T) {
 	c := Config{Region: "asia", HTTPS: ":443", ACME: ACME{Directory: letsEncrypt},
 		Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")},
 		DNS:       DNS{Listen: ":53", Names: []string{"Asia.rest.example.org."}}}
-	_, got, _ := strings.Cut(c.FailoverAdvice(m, nil), "under listen.dns:")
+	_, got, _ := strings.Cut(c.FailoverAdvice(m, nil), "listen.dns:")
 	want := `
   names: [ns-asia.rest.example.org, ns-local.example.org]
 and add these records to the parent zones:

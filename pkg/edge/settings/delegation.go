@@ -39,7 +39,7 @@ func (c Config) delegation(m *region.Map, regional []string, running RegionAddre
 		for _, server := range servers {
 			names = append(names, server.name)
 		}
-		fmt.Fprintf(&text, "write in each edge.yaml, under listen.dns:\n  names: [%s]\nand ", strings.Join(names, ", "))
+		fmt.Fprintf(&text, "write in network.yaml, under defaults.listen.dns:\n  names: [%s]\nand ", strings.Join(names, ", "))
 	}
 	text.WriteString("add these records to the parent zones:")
 

@@ -257,7 +257,10 @@ func (doc *document) all() []setting {
 
 var toHyphens = strings.NewReplacer(".", "-", "_", "-")
 
-func (s setting) flag() string { return toHyphens.Replace(s.path) }
+// Flag returns the name of a setting's flag, without its dashes.
+func Flag(path string) string { return toHyphens.Replace(path) }
+
+func (s setting) flag() string { return Flag(s.path) }
 
 func (s setting) env() string {
 	return "EDGE_" + strings.ToUpper(strings.ReplaceAll(s.path, ".", "_"))

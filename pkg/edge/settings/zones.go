@@ -50,3 +50,21 @@ func NewZonesAdvice(zones, servers []string) string {
 	}
 	return text
 }
+
+// NameServerRecords returns the address records that make a new node one of the network's name servers. A newline
+// precedes each. It is empty if the node answers no DNS, or if the name servers have no usable names.
+//
+// Any node can answer under any name, so the regions take the names in turn as they join. The records of earlier
+// regions then stay as they are.
+func (c Config) NameServerRecords(m *region.Map) string {
+	names := ServerNames(m, c.DNS.Names)
+	if c.DNS.Listen == "" || len(names) == 0 {
+		return ""
+	}
+
+	turn := slices.IndexFunc(names, func(name string) bool { return isServerOf(c.Region, name) })
+	if turn < 0 {
+		turn = (len(m.Regions()) - 1) % len(names)
+	}
+	return c.addressRecords(nameServer{strings.TrimSuffix(names[turn], "."), []region.Name{c.Region}}, nil)
+}

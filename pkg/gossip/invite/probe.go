@@ -21,6 +21,7 @@ const (
 	probeTime   = 5 * time.Second
 	resendEvery = 250 * time.Millisecond
 	maxNonce    = 64
+	maxHTTPS    = 16 // addresses
 
 	// datagramPrefix keeps a newcomer from choosing the first bytes of the inviter's datagram.
 	datagramPrefix = "mirrornet port check "
@@ -48,6 +49,9 @@ func probe(ctx context.Context, a Application, from netip.Addr) ([]Port, error) 
 	if err != nil || u.Hostname() == "" || !a.Gossip.IsValid() || len(a.Nonce) > maxNonce {
 		return nil, errors.New("the request lacks a valid gossip address, URL or nonce")
 	}
+	if len(a.HTTPS) > maxHTTPS {
+		return nil, fmt.Errorf("the request has more than %d HTTPS addresses", maxHTTPS)
+	}
 
 	host, number := a.Gossip.Addr().String(), strconv.Itoa(int(a.Gossip.Port()))
 	httpNumber := cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
@@ -64,8 +68,15 @@ func probe(ctx context.Context, a Application, from netip.Addr) ([]Port, error) 
 	wg.Go(func() {
 		ports[2].Problem = explain(probeTCP(ctx, net.JoinHostPort(u.Hostname(), httpNumber), from, ""))
 	})
+
+	https := make([]Port, len(a.HTTPS))
+	for i, at := range a.HTTPS {
+		https[i] = Port{Protocol: "TCP", Use: UseHTTPS, Host: at.Addr().String(), Number: strconv.Itoa(int(at.Port()))}
+		wg.Go(func() { https[i].Problem = explain(probeTCP(ctx, at.String(), from, "")) })
+	}
+
 	wg.Wait()
-	return ports, nil
+	return append(ports, https...), nil
 }
 
 // explain returns the cause of a failed connection in a few words, or "" if err is nil.

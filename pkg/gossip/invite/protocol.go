@@ -72,6 +72,8 @@ type Application struct {
 	RegionFile string         `json:"region_file,omitempty"` // empty for a further node of a region
 	Gossip     netip.AddrPort `json:"gossip"`                // as advertised
 	URL        string         `json:"url"`                   // at which other edges reach it
+	// HTTPS lists the addresses at which clients will reach it.
+	HTTPS []netip.AddrPort `json:"https,omitempty"`
 	// Nonce is what the newcomer's gossip port replies during the check. If it is empty, no port is checked.
 	Nonce string `json:"nonce,omitempty"`
 }
@@ -79,11 +81,14 @@ type Application struct {
 // A Port is the result of the inviter's try to reach the newcomer.
 type Port struct {
 	Protocol string `json:"protocol"` // TCP or UDP
-	Use      string `json:"use"`      // gossip or HTTP
+	Use      string `json:"use"`      // gossip, HTTP or UseHTTPS
 	Host     string `json:"host"`
 	Number   string `json:"number"`
 	Problem  string `json:"problem,omitempty"` // empty if the port is open
 }
+
+// UseHTTPS marks the result for one of [Application.HTTPS].
+const UseHTTPS = "HTTPS"
 
 // A Welcome is the response that uses up the token.
 type Welcome struct {

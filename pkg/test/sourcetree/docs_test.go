@@ -170,7 +170,7 @@ func checkWords(t *testing.T, files tree) {
 	for pages, most := range map[string]int{
 		`README`:     1_300,
 		guidePages:   12_000,
-		`docs/[^/]*`: 53_000,
+		`docs/[^/]*`: 56_000,
 	} {
 		counted := regexp.MustCompile(`^` + pages + `\.md$`)
 

@@ -3,6 +3,7 @@
 package world
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"time"
@@ -22,6 +23,8 @@ func asiaMoves(x *example) {
 	if err := asia.ns.do(func() error { return up("world", asia.spare) }); err != nil {
 		x.Fatal(err)
 	}
+
+	x.output(asia, fmt.Sprintf("sed -i 's/%s/%s/g' edge.yaml /etc/nginx/conf.d/mirrornet.conf", x.fronts[1].addr, asia.spare))
 
 	var changed time.Time
 	for _, block := range shellBlock.FindAllStringSubmatch(x.section(moveHeading), -1) {

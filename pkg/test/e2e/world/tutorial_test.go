@@ -166,7 +166,7 @@ func (u *tutorial) checkOriginKey() {
 		}
 	}
 
-	const flags = "--edges 192.0.2.10,198.51.100.10,203.0.113.10 --edge-key-file /etc/mirrornet/origin.key"
+	const flags = "--edge-key-file /etc/mirrornet/origin.key"
 	running := u.output(europe, "xargs -0 </proc/$(systemctl show --property=MainPID --value origin)/cmdline")
 	if !strings.Contains(running, flags) {
 		u.Errorf("the origin runs as %q, want %s", running, flags)
