@@ -2,7 +2,6 @@ package ctl
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"net/url"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/geoip/geoupdate"
+	"mirrornet/pkg/util/cli"
 )
 
 const acmeEmailFlag = "listen-https-acme-email"
@@ -143,7 +143,7 @@ func (s *setup) dropDefaults(own map[string]string) error {
 
 	// The node's own account would open port 443.
 	if own[acmeEmailFlag] != "" && strings.EqualFold(s.given["listen-https-listen"], noListener) {
-		return errors.New("--listen-https-acme-email has no use with --listen-https-listen none; remove one of them")
+		return cli.Usagef("--listen-https-acme-email has no use with --listen-https-listen none; remove one of them")
 	}
 	return nil
 }
