@@ -270,6 +270,7 @@ type stageHealth struct{ stage *stage }
 
 func (h stageHealth) ReportFailure(string, error) {}
 func (h stageHealth) ReportSuccess(string)        {}
+func (h stageHealth) EndHold(string)              {}
 
 func (h stageHealth) View() *health.View {
 	h.stage.mu.Lock()

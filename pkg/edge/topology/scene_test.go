@@ -67,6 +67,7 @@ func (s *scene) Members() []Member           { return s.members }
 func (s *scene) View() *health.View          { return &health.View{Status: maps.Clone(s.probes)} }
 func (s *scene) ReportFailure(string, error) {}
 func (s *scene) ReportSuccess(string)        {}
+func (s *scene) EndHold(string)              {}
 
 func (s *scene) Share(topic, subject string, value []byte) error {
 	s.statements = slices.DeleteFunc(s.statements, func(o Statement) bool {

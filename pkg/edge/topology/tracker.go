@@ -42,6 +42,7 @@ type Health interface {
 	View() *health.View
 	ReportFailure(id string, err error)
 	ReportSuccess(id string)
+	EndHold(id string)
 }
 
 // Maps supplies the current region map.
@@ -175,7 +176,11 @@ func (tr *Tracker) Run(ctx context.Context) {
 }
 
 // Refresh takes a new snapshot for each dataset and publishes this node's votes.
-func (tr *Tracker) Refresh() { tr.publishVotes(tr.renewAll()) }
+func (tr *Tracker) Refresh() {
+	snap := tr.renewAll()
+	tr.endHolds(snap)
+	tr.publishVotes(snap)
+}
 
 func (tr *Tracker) renewAll() *Snapshot {
 	tr.observing.Lock()

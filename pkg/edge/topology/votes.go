@@ -106,6 +106,15 @@ func (tr *Tracker) countVotes(snap *Snapshot, now time.Time) (map[string]health.
 	return v.Own, verdicts
 }
 
+// endHolds gives clients back to the nodes that only seemed to fail, because this one was cut off.
+func (tr *Tracker) endHolds(snap *Snapshot) {
+	for node, verdict := range snap.verdicts {
+		if verdict.Vouched {
+			tr.Health.EndHold(NodeID(node))
+		}
+	}
+}
+
 // heldUntil returns when a node that answers again will get clients. It is zero unless the node only waits for that.
 func (snap *Snapshot) heldUntil(n Member) time.Time {
 	_, isDrained := snap.drained["node "+n.Node]

@@ -36,6 +36,32 @@ func (m *machine) countOutage(now time.Time) {
 	m.outages++
 }
 
+// EndHold lets a target serve at once if it only waits for its hold time. The caller has learned that the outage was
+// not the target's; see [Verdict.Vouched]. EndHold does not block, and ignores unknown IDs.
+func (h *Health) EndHold(id string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	// The target may have failed again since the caller's view.
+	t := h.targets[id]
+	if t == nil || !t.machine.progress.back {
+		return
+	}
+
+	t.machine.excuse(time.Now())
+	h.logState(t, string(Serving), string(Unreachable), "why", "other regions have seen it serve meanwhile")
+	h.publish(true)
+}
+
+// excuse ends an outage as if it had not happened, so that it lengthens no later hold time.
+func (m *machine) excuse(now time.Time) {
+	lastRecovery := m.lastRecovery
+	m.startServing(now)
+
+	m.lastRecovery = lastRecovery
+	m.outages--
+}
+
 // hasWaitedEnough reports whether a target that has had enough successes may serve again.
 func (m *machine) hasWaitedEnough(now time.Time) bool {
 	return !now.Before(m.endOfWait())

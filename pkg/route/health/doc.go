@@ -28,7 +28,9 @@
 // because a target recovers sooner from one long outage than from two short ones.
 //
 // Failure detection must never be late, so only recovery is damped. The hold time costs little, because the next
-// region serves meanwhile. In n minutes, the state changes at most n+2 times.
+// region serves meanwhile. In n minutes, the state changes at most n+2 times. The exception is a node whose own link
+// has failed: it believes two other regions that have kept each other, or it would take all their clients. They still
+// hold that node back.
 //
 // Probes overlap, which halves the time to detect a target that drops packets. A late probe is not yet a
 // failure. It starts further probes every Config.Fast, each on its own connection. Recovery is probed every

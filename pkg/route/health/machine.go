@@ -15,7 +15,8 @@ import "time"
 //	Unreachable  after Failures consecutive failures    any state
 //	Draining     when it tells a probe that it drains   any state
 //
-// Each return to Serving, even from a drain, must also lie at least two minutes after the previous return.
+// Each return to Serving, even from a drain, must also lie at least two minutes after the previous return. Only
+// [Health.EndHold] shortens the wait.
 type State string
 
 const (

@@ -51,6 +51,12 @@ func TestProbesNeededToServeAgain(t *testing.T) {
 		want    int
 	}{
 		{"an outage", func(m *timeline) { m.feed(3, badProbe) }, 61},
+		{"an outage after one that was excused", func(m *timeline) {
+			m.feed(3, badProbe)
+			m.feed(4, goodProbe)
+			m.excuse(m.now)
+			m.feed(3, badProbe)
+		}, 61},
 		{"an outage with cache hits", func(m *timeline) {
 			m.feed(3, badProbe)
 			m.feed(100, goodRequest)

@@ -33,6 +33,9 @@ type Verdict struct {
 	Isolated bool
 	// HeldUntil is the Unix time at which a node that answers again will get clients. It is 0 unless it only waits.
 	HeldUntil int64
+	// Vouched is true if Self holds the node back for an outage that was Self's own. The caller then calls
+	// [Health.EndHold].
+	Vouched bool
 }
 
 // maxRounds limits the recounts of Verdicts. If half of several hundred nodes die, the verdicts settle in four rounds.
@@ -66,7 +69,57 @@ func Verdicts(e Electorate) map[string]Verdict {
 		observers = alive
 		verdicts = e.count(observers)
 	}
+
+	for _, n := range e.Nodes {
+		if e.isVouchedFor(n) {
+			v := verdicts[n.Name]
+			v.Vouched = true
+			verdicts[n.Name] = v
+		}
+	}
 	return verdicts
+}
+
+// isVouchedFor reports whether Self holds a node back although the fault was in Self's own link. That is so if the node
+// and one of a third region have kept each other, and that one has lost Self.
+//
+// A vote for a node covers the time of the outage, because its observer would otherwise hold that node back too.
+func (e *Electorate) isVouchedFor(n Node) bool {
+	isHeld := e.Own[n.Name] == Unreachable && e.OwnHeld[n.Name] > 0
+	if !isHeld {
+		return false
+	}
+
+	// A sibling shares Self's link to the other regions, so that link does not explain its outage.
+	self := slices.IndexFunc(e.Nodes, func(other Node) bool { return other.Name == e.Self })
+	if self < 0 || e.Nodes[self].Region == n.Region {
+		return false
+	}
+
+	return slices.ContainsFunc(e.Nodes, func(third Node) bool {
+		if third.Region == n.Region || third.Region == e.Nodes[self].Region {
+			return false
+		}
+
+		// The last votes of a dead node stay in gossip for a while.
+		responds := e.Own[third.Name] == Serving || e.OwnHeld[third.Name] > 0
+		if !responds {
+			return false
+		}
+
+		// Either only the path between Self and the node has failed, and it may fail again. Or these votes are from
+		// before the outage, and say nothing about it.
+		if e.votesFor(third.Name, e.Self) {
+			return false
+		}
+		return e.votesFor(third.Name, n.Name) && e.votesFor(n.Name, third.Name)
+	})
+}
+
+// votesFor reports whether an observer says that a node serves.
+func (e *Electorate) votesFor(observer, node string) bool {
+	said, hasVoted := e.Said[observer]
+	return hasVoted && said.of(node) == Serving
 }
 
 // SelfHeldUntil is the Verdict.HeldUntil that the other nodes reach on Self. It decides nothing, because a node serves

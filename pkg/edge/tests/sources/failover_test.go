@@ -152,7 +152,45 @@ func TestPartition(t *testing.T) {
 	})
 }
 
-// A flapping link changes a node's routing at most once a minute.
+// A node whose own link has failed must not take the clients of regions that have served all the time.
+func TestReturningNodeBelievesTheOthers(t *testing.T) {
+	for name, c := range map[string]struct {
+		nodes    []string
+		cutOff   []string
+		believes bool
+	}{
+		"three regions":       {[]string{"europe", "asia", "useast"}, []string{"europe"}, true},
+		"two regions":         {[]string{"europe", "asia"}, []string{"europe"}, false},
+		"asia has failed too": {[]string{"europe", "asia", "useast"}, []string{"europe", "asia"}, false},
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			startRegions(n, 100*time.Millisecond, c.nodes...)
+			time.Sleep(10 * time.Second)
+
+			for _, node := range c.cutOff {
+				n.Node(node).Isolate()
+			}
+			time.Sleep(10 * time.Second)
+			for _, node := range c.cutOff {
+				n.Node(node).Rejoin()
+			}
+			time.Sleep(10 * time.Second)
+
+			watchFor(70*time.Second, func(passed time.Duration) {
+				isHoldTime := passed < 45*time.Second
+				if got := routesTo(n, "europe", "asia"); got != c.believes && (c.believes || isHoldTime) {
+					t.Fatalf("after %v, europe sends clients to asia: %v", passed, got)
+				}
+				if isHoldTime && routesTo(n, "asia", "europe") {
+					t.Fatalf("after %v, asia does not hold europe back", passed)
+				}
+			})
+		})
+	}
+}
+
+// A flapping link changes the other nodes' routing at most once a minute. The same holds for the node behind that link,
+// unless it has two other regions to believe.
 func TestFlappingLink(t *testing.T) {
 	race.SkipCostly(t)
 
@@ -161,6 +199,12 @@ func TestFlappingLink(t *testing.T) {
 		nodes, length = fiveNodes[:3], 12*time.Second
 	}
 
+	flapLink(t, nodes, length)
+	flapLink(t, []string{"europe", "asia"}, length)
+}
+
+// flapLink cuts asia off again and again.
+func flapLink(t *testing.T, nodes []string, length time.Duration) {
 	for _, half := range []time.Duration{time.Second, 3 * time.Second, 8 * time.Second, 20 * time.Second,
 		45 * time.Second} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
@@ -192,7 +236,9 @@ func TestFlappingLink(t *testing.T) {
 							}
 						}
 					}
-					note("isolated asia", n.Node("asia").World().Isolated)
+					if len(nodes) == 2 {
+						note("isolated asia", n.Node("asia").World().Isolated)
+					}
 				})
 			}
 			for key, at := range changes {

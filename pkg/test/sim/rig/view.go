@@ -218,6 +218,7 @@ func (v *view) View() *health.View {
 }
 
 func (v *view) ReportSuccess(string) {}
+func (v *view) EndHold(string)       {}
 
 func (v *view) ReportFailure(id string, _ error) {
 	v.mu.Lock()
