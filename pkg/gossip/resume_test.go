@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"os"
 	"testing"
 	"time"
 
@@ -111,4 +112,55 @@ func TestResumeOutlastsTheAbsenceOfTheDrainsAuthor(t *testing.T) {
 			}
 		})
 	}
+}
+
+// europe-1 changes its orders after a snapshot of its state folder, dies, and comes back from that snapshot.
+func TestRestoredNodeYieldsToItsOwnLaterOrders(t *testing.T) {
+	simulate(t, func(t *testing.T, cl *cluster) {
+		check := func(_ any, err error) {
+			t.Helper()
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		state, snapshot := t.TempDir(), t.TempDir()
+		asia := cl.restore("asia-1", t.TempDir())
+		europe := cl.restore("europe-1", state, asia.peer)
+
+		// The block is older than the drains, but is restored after them.
+		check(europe.blocks.Block(drain.Block{Kind: drain.Agent, Name: "ended"}, time.Hour))
+		check(nil, os.CopyFS(snapshot, os.DirFS(state)))
+		check(nil, europe.blocks.Unblock(drain.Agent, "ended"))
+
+		for _, name := range []string{"ended", "kept", "again"} {
+			check(europe.drains.Drain(drain.Node, name, time.Hour, ""))
+		}
+		check(nil, europe.drains.Resume(drain.Node, "again"))
+		drains, err := os.ReadFile(state + "/drains.json")
+		check(nil, err)
+		check(nil, os.WriteFile(snapshot+"/drains.json", drains, 0o600))
+
+		check(nil, europe.drains.Resume(drain.Node, "ended"))
+		check(europe.drains.Drain(drain.Node, "again", time.Hour, ""))
+		meet(asia, europe)
+		europe.stop()
+
+		europe = cl.restore("europe-1", snapshot, asia.peer)
+		europe.run()
+		time.Sleep(3 * time.Second)
+
+		for _, node := range []operated{asia, europe} {
+			node.drains.Changed()
+			node.blocks.Changed()
+
+			drains, blocks := node.drains.List(), node.blocks.List()
+			if len(drains) != 2 || drains[0].Name != "again" || drains[1].Name != "kept" || len(blocks) > 0 {
+				t.Errorf("got %+v and %+v, want only the drains again and kept", drains, blocks)
+			}
+		}
+
+		if alone := cl.restore("europe-1", snapshot); len(alone.blocks.List()) > 0 {
+			t.Error("the ended block is still in the state folder")
+		}
+	})
 }

@@ -72,10 +72,23 @@ func (g *Gossip) Withdraw(topic, subject string) {
 	g.delegate.do(func(now time.Time, t *statements.Table) { t.Withdraw(now, topic, subject) })
 }
 
-// WithdrawFor is like Withdraw, for a statement that this node may not hold, as after a restart. For at least ttl, it
-// keeps a node that has been away from bringing the statement back.
-func (g *Gossip) WithdrawFor(topic, subject string, ttl time.Duration) {
-	g.delegate.do(func(now time.Time, t *statements.Table) { t.WithdrawFor(now, topic, subject, ttl) })
+// Restore shares a statement with a lifetime that an earlier process of this node has saved. It keeps its version, so
+// it overrides what came before it and yields to what came after it, even from this node. Version 0 is an unknown one.
+func (g *Gossip) Restore(topic, subject string, value []byte, ttl time.Duration, version uint64) error {
+	var err error
+	g.delegate.do(func(now time.Time, t *statements.Table) {
+		err = t.Restore(now, topic, subject, slices.Clone(value), ttl, version)
+	})
+	if err != nil {
+		return fmt.Errorf("gossip: restore %s of %q: %w", topic, subject, err)
+	}
+	return nil
+}
+
+// RestoreWithdrawal is like Restore, for a withdrawal. For at least ttl, it keeps a node that has been away from
+// bringing the statement back. Like Withdraw, it does nothing at a limit.
+func (g *Gossip) RestoreWithdrawal(topic, subject string, ttl time.Duration, version uint64) {
+	g.delegate.do(func(now time.Time, t *statements.Table) { _ = t.RestoreWithdrawal(now, topic, subject, ttl, version) })
 }
 
 // Statements returns a new slice of the topic's current statements, sorted by subject.
@@ -131,12 +144,4 @@ func (g *Gossip) Clock() uint64 {
 	g.delegate.mu.Lock()
 	defer g.delegate.mu.Unlock()
 	return g.delegate.table.Clock()
-}
-
-// Witness makes this node's later statements newer than version. A node uses it to keep the rank of statements that it
-// restores after a restart.
-func (g *Gossip) Witness(version uint64) {
-	g.delegate.mu.Lock()
-	defer g.delegate.mu.Unlock()
-	g.delegate.table.AdvanceClock(version)
 }

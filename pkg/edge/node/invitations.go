@@ -48,6 +48,7 @@ func newInviter(c settings.Config, logger *slog.Logger, set *sockets.Set, node i
 
 	inv.service = invite.New(invite.Config{
 		Dir: filepath.Join(c.State, "invitations"), Network: node, Logger: logger,
+		Node: c.Node, Board: node.cluster.gossip,
 		Address: address, Advertise: advertise, Listen: set.Listen,
 	})
 	return inv

@@ -69,6 +69,9 @@ func (s *Service) guard(step func(context.Context, call) (any, error)) http.Hand
 
 // redeemable returns an invitation that is open, or that the sender of the claim has just used.
 func (s *Service) redeemable(id string, claim []byte) (Invitation, error) {
+	if err := s.adoptEnd(id); err != nil {
+		return Invitation{}, err
+	}
 	s.EndRemoved()
 
 	now := s.config.now()
@@ -240,6 +243,7 @@ func (s *Service) redeem(ctx context.Context, c call) (any, error) {
 	}
 
 	s.store.dropGrant(i.ID)
+	s.announceEnd(i.ID)
 	s.config.Logger.Info("a newcomer redeemed an invitation", "id", i.ID, "region", string(i.Region),
 		"newcomer", a.Node, "from", c.from.String())
 	return welcome, nil

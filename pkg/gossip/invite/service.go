@@ -60,7 +60,9 @@ type Network interface {
 // Config configures [New].
 type Config struct {
 	Dir     string // folder of the invitations and the TLS key
+	Node    string // this node's name
 	Network Network
+	Board   Board // if it is nil, only the folder knows which invitations have ended
 	Logger  *slog.Logger
 
 	// Address is the address to listen on. Port 0 means DefaultPort if no other node needs it, or else a free port.
@@ -140,6 +142,7 @@ func (p *port) close() {
 
 // refresh removes old invitations, and opens or closes the port for the others.
 func (s *Service) refresh(accept bool) {
+	unsaved := s.compareEnds()
 	s.EndRemoved()
 
 	s.mu.Lock()
@@ -147,6 +150,7 @@ func (s *Service) refresh(accept bool) {
 
 	now := s.config.now()
 	all, err := s.store.list(now)
+	err = errors.Join(err, unsaved)
 	for _, i := range all {
 		s.store.prune(i, now)
 	}
@@ -291,6 +295,11 @@ func (s *Service) Revoke(id string) (Invitation, error) {
 	s.redeeming.Lock()
 	defer s.redeeming.Unlock()
 
+	// The operator must learn that the token was used, even if this node's folder has forgotten it.
+	if err := s.adoptEnd(id); err != nil {
+		return Invitation{}, err
+	}
+
 	now := s.config.now().UTC()
 	r, err := s.store.read(id, now)
 	switch {
@@ -309,6 +318,7 @@ func (s *Service) Revoke(id string) (Invitation, error) {
 		return Invitation{}, err
 	}
 	s.store.dropGrant(id)
+	s.announceEnd(id)
 
 	s.config.Logger.Info("revoked an invitation", "id", id, "region", string(r.Region))
 	r.State, r.Ended = Revoked, now
@@ -339,6 +349,7 @@ func (s *Service) EndRemoved() {
 		}
 
 		s.store.dropGrant(i.ID)
+		s.announceEnd(i.ID)
 		s.config.Logger.Info("revoked an invitation of a removed region", "id", i.ID, "region", string(i.Region))
 	}
 }

@@ -37,6 +37,7 @@ type rig struct {
 	t       *testing.T
 	dir     string
 	stop    func()
+	board   board
 	elapsed atomic.Int64 // added to the clock
 	admits  atomic.Int32
 	failing atomic.Bool // Admit fails
@@ -65,6 +66,7 @@ func (r *rig) Admit(_ context.Context, _ region.Name, grant []byte, _ Applicatio
 
 func newRig(t *testing.T) *rig {
 	r := &rig{t: t, dir: t.TempDir()}
+	r.board.forget()
 	r.start()
 	return r
 }
@@ -79,6 +81,7 @@ func listen(address string) (net.Listener, error) {
 
 func (r *rig) config() Config {
 	return Config{Dir: r.dir, Network: r, Logger: slog.New(slog.DiscardHandler), Listen: listen,
+		Node: issuer, Board: &r.board,
 		Address: netip.AddrPortFrom(loopback, 0), Advertise: loopback,
 		now: func() time.Time { return time.Now().Add(time.Duration(r.elapsed.Load())) }}
 }

@@ -68,6 +68,11 @@ func (i Invitation) needsPort(now time.Time) bool {
 	return i.State == Open || now.Sub(i.Ended) < recentFor
 }
 
+// mayReopen reports whether the admission of the invitation's newcomer may still fail.
+func (i Invitation) mayReopen(now time.Time) bool {
+	return i.State == Used && now.Sub(i.Ended) < requestTime
+}
+
 // refusal returns nil if the invitation is open.
 func (i Invitation) refusal() error {
 	const remedy = "run edge invite again for a new one"
@@ -106,6 +111,14 @@ type ending struct {
 
 	ClaimHash     []byte `json:"claim_sha256,omitempty"`
 	RegionRemoved bool   `json:"region_removed,omitempty"`
+}
+
+// parseEnding takes damaged data for a revocation, because it must not open the invitation again.
+func parseEnding(data []byte) (e ending) {
+	if json.Unmarshal(data, &e) != nil || e.State != Used {
+		e.State = Revoked
+	}
+	return e
 }
 
 var (
@@ -184,11 +197,7 @@ func (s store) read(id string, now time.Time) (record, error) {
 	data, err = os.ReadFile(s.path(id, endFile))
 	switch {
 	case err == nil:
-		var e ending
-		if json.Unmarshal(data, &e) != nil || e.State != Used { // a damaged file must not open the invitation again
-			e.State = Revoked
-		}
-
+		e := parseEnding(data)
 		r.State = e.State
 		r.Ended = cmp.Or(e.Time, r.Expires)
 		r.Node = e.Node
@@ -271,8 +280,7 @@ func (s store) list(now time.Time) ([]Invitation, error) {
 
 // prune deletes what an ended invitation no longer needs. It is tried again later, so it ignores errors.
 func (s store) prune(i Invitation, now time.Time) {
-	mayReopen := i.State == Used && now.Sub(i.Ended) < requestTime
-	if i.State == Open || mayReopen {
+	if i.State == Open || i.mayReopen(now) {
 		return
 	}
 

@@ -6,6 +6,7 @@
 //
 // table.go has the node's own reads and writes, and merge.go applies the records of other nodes. entry.go says when an
 // entry is in force and when it is deleted. usage.go enforces the limits, and queue.go sends the changes.
+// restore.go takes back what an earlier process has saved.
 //
 // # Words
 //

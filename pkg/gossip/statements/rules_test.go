@@ -279,7 +279,7 @@ func TestWithdrawalLastsAsLongAsAsked(t *testing.T) {
 		time.Minute: tombstoneTime, 100 * time.Hour: 100 * time.Hour, 2 * MaxTTL: MaxTTL,
 	} {
 		table := holding()
-		table.WithdrawFor(noon, "drain", "x", ttl)
+		must(t, table.RestoreWithdrawal(noon, "drain", "x", ttl, 1))
 		if !isSent(table, noon.Add(want-time.Second)) || isSent(table, noon.Add(want)) {
 			t.Errorf("a withdrawal for %s does not last %s", ttl, want)
 		}

@@ -58,7 +58,7 @@ func TestNewStatementWinsOverOneFromBeforeARestart(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 
-	table.AdvanceClock(3)
+	must(t, table.Restore(later, "drain", "y", nil, time.Hour, 3))
 	if table.Clock() != 8 {
 		t.Errorf("an old version set the clock to %d", table.Clock())
 	}

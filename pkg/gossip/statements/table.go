@@ -11,6 +11,8 @@ import (
 
 // This file holds the table, and what this node writes to it and reads from it.
 
+var errTooMany = errors.New("too many statements")
+
 // A Table is one node's copy of all statements. It is not safe for concurrent use.
 type Table struct {
 	self       string
@@ -55,7 +57,7 @@ func (t *Table) Share(now time.Time, topic, subject string, value []byte, ttl ti
 	}
 
 	if !t.fits(&rec, stored) {
-		return errors.New("too many statements")
+		return errTooMany
 	}
 
 	t.publish(now, rec)
@@ -82,13 +84,7 @@ func (rec *record) isRedundant(stored *entry) bool {
 //
 // The table need not hold the statement. One that arrives later is suppressed only if it is older than the tombstone.
 func (t *Table) Withdraw(now time.Time, topic, subject string) {
-	t.WithdrawFor(now, topic, subject, tombstoneTime)
-}
-
-// WithdrawFor is like Withdraw, with a tombstone that lasts for at least ttl.
-func (t *Table) WithdrawFor(now time.Time, topic, subject string, ttl time.Duration) {
 	tombstone := t.newTombstone(key{topic, subject})
-	tombstone.left = min(max(ttl, tombstoneTime), MaxTTL)
 	if err := tombstone.check(); err != nil {
 		return
 	}
@@ -232,6 +228,3 @@ func (t *Table) Changed() bool { return len(t.changed) > 0 }
 
 // Clock returns the highest version seen.
 func (t *Table) Clock() uint64 { return t.clock }
-
-// AdvanceClock makes this node's later statements newer than version.
-func (t *Table) AdvanceClock(version uint64) { t.clock = max(t.clock, min(version, maxVersion-1)) }

@@ -8,7 +8,7 @@
 //
 // A node stores only its own drains and resumes, and does so before it reports success. After a restart it shares them
 // with their original versions before it joins. They therefore override older statements from other nodes, but not
-// newer ones.
+// newer ones. That holds for its own newer ones too, which it lacks if it was restored from a snapshot.
 package drain
 
 import (

@@ -41,16 +41,13 @@ func (r record) expiry() time.Time {
 }
 
 // A versionedBoard orders statements by version. A restored statement needs its original version. With a lower one, an
-// older resume that other nodes remember would end a newer drain.
+// older resume that other nodes remember would end a newer drain. With a higher one, a node that is restored from a
+// snapshot would bring back a drain that has ended since.
 type versionedBoard interface {
-	Clock() uint64          // the highest version known
-	Witness(version uint64) // makes later statements newer than version
-}
-
-// A lastingBoard can be told how long to remember a withdrawal. After a restart, it no longer knows how long the
-// withdrawn statement would have lasted.
-type lastingBoard interface {
-	WithdrawFor(topic, subject string, ttl time.Duration)
+	Clock() uint64 // the highest version known
+	Restore(topic, subject string, value []byte, ttl time.Duration, version uint64) error
+	// RestoreWithdrawal needs ttl, because the board no longer knows how long the withdrawn statement would have lasted.
+	RestoreWithdrawal(topic, subject string, ttl time.Duration, version uint64)
 }
 
 func (l *ledger) file() string { return filepath.Join(l.cfg.State, l.fileName) }
@@ -80,13 +77,10 @@ func (l *ledger) restore() error {
 			continue
 		}
 
-		if b, ok := l.cfg.Board.(versionedBoard); ok && r.Version > 0 {
-			b.Witness(r.Version - 1)
-		}
 		if r.Resumed {
 			l.withdrawAgain(r, left)
 		} else {
-			if err := l.share(r.order, left); err != nil {
+			if err := l.shareAgain(r, left); err != nil {
 				return fmt.Errorf("%ss: %s: %w", l.topic, l.file(), err)
 			}
 			l.cfg.Logger.Info("restored a "+l.topic, "subject", r.subject(),
@@ -98,11 +92,25 @@ func (l *ledger) restore() error {
 	return nil
 }
 
+// shareAgain shares a stored order for the time that it has left.
+func (l *ledger) shareAgain(r record, left time.Duration) error {
+	b, ok := l.cfg.Board.(versionedBoard)
+	if !ok {
+		return l.share(r.order, left)
+	}
+
+	subject, text, err := r.statement()
+	if err != nil {
+		return err
+	}
+	return b.Restore(l.topic, subject, text, left, r.Version)
+}
+
 // withdrawAgain shares a stored resume for the time that it has left.
 func (l *ledger) withdrawAgain(r record, left time.Duration) {
 	subject := StatementSubject(r.subject())
-	if b, ok := l.cfg.Board.(lastingBoard); ok {
-		b.WithdrawFor(l.topic, subject, left)
+	if b, ok := l.cfg.Board.(versionedBoard); ok {
+		b.RestoreWithdrawal(l.topic, subject, left, r.Version)
 		return
 	}
 	l.cfg.Board.Withdraw(l.topic, subject)

@@ -67,13 +67,19 @@ func (l *ledger) check(o order) error {
 	return nil
 }
 
-func (l *ledger) share(o order, left time.Duration) error {
+// statement returns the subject and the value of an order's statement.
+func (o order) statement() (subject string, text []byte, err error) {
 	subject, v := StatementSubject(o.subject()), value{Why: o.Why, PerSecond: o.PerSecond}
 	if subject != o.subject() {
 		v.Subject = o.subject()
 	}
 
-	text, err := json.Marshal(v)
+	text, err = json.Marshal(v)
+	return subject, text, err
+}
+
+func (l *ledger) share(o order, left time.Duration) error {
+	subject, text, err := o.statement()
 	if err != nil {
 		return err
 	}

@@ -21,8 +21,17 @@ func newRecordingBoard(clock uint64) *recordingBoard {
 	return &recordingBoard{Board: nodeBoard{newBoard(), "asia-1"}, clock: clock}
 }
 
-func (b *recordingBoard) Clock() uint64          { return b.clock }
-func (b *recordingBoard) Witness(version uint64) { b.clock = max(b.clock, version) }
+func (b *recordingBoard) Clock() uint64 { return b.clock }
+
+func (b *recordingBoard) Restore(topic, subject string, value []byte, ttl time.Duration, version uint64) error {
+	b.clock = max(version, 1) - 1
+	return b.Share(topic, subject, value, ttl)
+}
+
+func (b *recordingBoard) RestoreWithdrawal(topic, subject string, _ time.Duration, version uint64) {
+	b.clock = version - 1
+	b.Withdraw(topic, subject)
+}
 
 func (b *recordingBoard) Share(topic, subject string, value []byte, ttl time.Duration) error {
 	b.clock++
