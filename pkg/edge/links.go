@@ -1,13 +1,14 @@
 package edge
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/link"
 	"mirrornet/pkg/util/wake"
@@ -24,10 +25,10 @@ const (
 	checkLinksEvery = time.Second
 )
 
-// linkFaults holds the reachable nodes to which no link opens, with the warning for each.
+// linkFaults holds the reachable nodes to which no link opens, with the problem of each.
 type linkFaults struct {
 	mu     sync.Mutex
-	byNode map[string]string
+	byNode map[string]problem.Problem
 }
 
 // A spareLinks is the number of idle links that a server should have.
@@ -122,19 +123,22 @@ func (e *Edge) noteLink(to fetch.Source, err error) {
 			"address", address, "error", err)
 	}
 	if f.byNode == nil {
-		f.byNode = map[string]string{}
+		f.byNode = map[string]problem.Problem{}
 	}
-	f.byNode[node] = fmt.Sprintf("links: %s at %s gets no requests or purges from this node: %v", node, address, err)
+	f.byNode[node] = problem.New(problem.LinkFails, node, "links: %s at %s gets no requests or purges from this node: %v",
+		node, address, link.Refusal(err)).Advise("%s", link.Advice(err))
 }
 
 func (f *linkFaults) keepOnly(wanted map[string]spareLinks) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	maps.DeleteFunc(f.byNode, func(node, _ string) bool { return wanted[node].count == 0 })
+	maps.DeleteFunc(f.byNode, func(node string, _ problem.Problem) bool { return wanted[node].count == 0 })
 }
 
-func (f *linkFaults) warnings() []string {
+func (f *linkFaults) problems() []problem.Problem {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return slices.Sorted(maps.Values(f.byNode))
+	return slices.SortedFunc(maps.Values(f.byNode), func(a, b problem.Problem) int {
+		return cmp.Compare(a.Subject, b.Subject)
+	})
 }

@@ -9,7 +9,7 @@ import (
 
 // Unlocated returns the share of recent requests whose client has no location, and the likely cause. Both are zero
 // unless that is over 90% of at least 200 requests. The cause holds addresses, so only operators may see it.
-func (e *Edge) Unlocated() (share float64, cause string) {
+func (e *Edge) Unlocated() (share float64, cause unlocated.Cause) {
 	known := unlocated.Routing{Map: e.topology.Snapshot().Map, Locate: e.deps.Locator.Locate, Trusted: e.clients.isProxy}
 	return e.clients.watch.Judge(known, e.deps.Now())
 }

@@ -36,8 +36,8 @@ type Gossip struct {
 	addr        netip.AddrPort
 	interval    time.Duration // between rounds of gossip
 	leaving     atomic.Bool
-	returning   atomic.Bool           // the departure is temporary
-	joinError   atomic.Pointer[error] // of the last try to join; nil after a success
+	returning   atomic.Bool               // the departure is temporary
+	joinError   atomic.Pointer[JoinError] // of the last try to join; nil after a success
 	joinFails   atomic.Bool
 	updating    sync.Mutex    // memberlist's UpdateNode is not safe for concurrent use
 	skipLeave   atomic.Bool   // stop without a leave message

@@ -71,9 +71,9 @@ func (g *Gossip) isSelf(a netip.AddrPort) bool {
 func (g *Gossip) pushPull(a netip.AddrPort) error {
 	_, err := g.swim.Join([]string{a.String()})
 	if err != nil {
-		err = explainJoin(a, err)
-		g.joinError.Store(&err)
-		return err
+		failure := explainJoin(a, err)
+		g.joinError.Store(failure)
+		return failure
 	}
 
 	g.joinError.Store(nil)
@@ -100,8 +100,21 @@ var joinAdvice = []struct {
 	{"connection refused", "%v refuses the connection", "start that node, or open its gossip port"},
 }
 
-// explainJoin turns a join error into one line. A remedy follows the cause after a semicolon.
-func explainJoin(a netip.AddrPort, err error) error {
+// A JoinError tells in one line why a try to join has failed.
+type JoinError struct {
+	Cause  string
+	Remedy string // empty if none is known
+}
+
+func (e *JoinError) Error() string {
+	if e.Remedy == "" {
+		return e.Cause
+	}
+	return e.Cause + "; " + e.Remedy
+}
+
+// explainJoin puts an error of memberlist into an operator's words.
+func explainJoin(a netip.AddrPort, err error) *JoinError {
 	// memberlist wraps the cause in a list of several lines.
 	text := err.Error()
 	if _, cause, ok := strings.Cut(text, fmt.Sprintf("failed to join %v: ", a)); ok {
@@ -110,8 +123,8 @@ func explainJoin(a netip.AddrPort, err error) error {
 
 	for _, known := range joinAdvice {
 		if strings.Contains(text, known.symptom) {
-			return fmt.Errorf(known.cause+" (%s); %s", a, text, known.remedy)
+			return &JoinError{fmt.Sprintf(known.cause+" (%s)", a, text), known.remedy}
 		}
 	}
-	return errors.New(text)
+	return &JoinError{Cause: text}
 }

@@ -103,12 +103,7 @@ func (g *Gossip) rejoin(ctx context.Context) {
 func (g *Gossip) JoinFails() bool { return g.joinFails.Load() }
 
 // JoinError returns why the last try to join another node has failed, or nil.
-func (g *Gossip) JoinError() error {
-	if err := g.joinError.Load(); err != nil {
-		return *err
-	}
-	return nil
-}
+func (g *Gossip) JoinError() *JoinError { return g.joinError.Load() }
 
 // ExpectReturn makes the departure at the end of Run a temporary one. See [Node.Returning].
 func (g *Gossip) ExpectReturn() { g.returning.Store(true) }

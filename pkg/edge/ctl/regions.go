@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/edge/dashboard/network"
+	"mirrornet/pkg/edge/problems"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/drain"
@@ -47,9 +48,9 @@ func regionsCommand() *cobra.Command {
 			Denials   []status.Denial       `json:"denials,omitempty"`
 
 			Data []network.RegionData `json:"data,omitempty"`
-			List []network.Problem    `json:"problems,omitempty"`
+			List problems.List        `json:"problems,omitempty"`
 		}{r.Revision, r.Regions, r.Nodes, r.Announcements, r.Drains, r.Problems, countries, r.Applied, r.Denials,
-			network.DataOfRegions(r.Report), network.Problems(r.Report, r.Warnings)}
+			network.DataOfRegions(r.Report), r.List()}
 		return cl.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) {
 			regionsTable(t, r)
 			if len(r.Regions) != 1 || r.Regions[0].URL != "" { // a single edge serves every country
@@ -144,11 +145,11 @@ func dataTable(t *tabwriter.Writer, r adminapi.Status) {
 
 // printProblems prints the list of problems, as a paragraph.
 func printProblems(t *tabwriter.Writer, r adminapi.Status) {
-	for i, problem := range network.Problems(r.Report, r.Warnings) {
+	for i, p := range r.List() {
 		if i == 0 {
 			fmt.Fprintln(t)
 		}
-		fmt.Fprintln(t, "warning:", problem)
+		fmt.Fprintln(t, "warning:", p)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/net/html"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )
@@ -269,9 +270,11 @@ func TestNothingInline(t *testing.T) {
 }
 
 func TestWarnings(t *testing.T) {
-	const text = "geo.database: clients cannot be placed; set <one>"
-	p, _ := networkAt(t, "", world(), &status.Operators{Warnings: []string{text}})
+	const text = "geo.database: clients cannot be placed"
+	missing := problem.New(problem.GeoIPMissing, "", text).Advise("set <one>")
+	p, _ := networkAt(t, "", world(), &status.Operators{NodeProblems: []problem.Problem{missing}})
 	p.contains(t, text)
+	p.contains(t, missing.Advice)
 	public, _ := networkAt(t, "", world(), nil)
 	public.lacks(t, text)
 }

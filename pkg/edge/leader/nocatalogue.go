@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/protocol/header"
+	"mirrornet/pkg/protocol/problem"
 )
 
 // maxBackoff is the longest time between two polls of a server that has no catalogue.
@@ -96,45 +97,46 @@ func (k *Keeper) recordBackoff(o *origin, err error) {
 	before := o.backoff
 	o.backoff = before.after(err, time.Now())
 
-	warning := o.warning(k.Current())
-	if before.interval == 0 && o.backoff.interval > 0 && warning != "" {
-		k.Logger.Warn(warning, "error", err)
+	p, found := o.problem(k.Current())
+	if before.interval == 0 && o.backoff.interval > 0 && found {
+		k.Logger.Warn(p.String(), "error", err)
 	}
 }
 
-// warning returns advice about a server without a catalogue, or "".
-func (o *origin) warning(current *Version) string {
+// problem describes a server without a catalogue. The subject is its URL. It returns false if all is well.
+func (o *origin) problem(current *Version) (problem.Problem, bool) {
 	advice := fmt.Sprintf(`to mirror Ensembl's server, run "origin serve --upstream %s --cache-dir DIR" `+
 		"and list that in origins", o.name)
+	says := func(code problem.Code, what string) problem.Problem {
+		return problem.New(code, o.name, "origins: %s %s", o.name, what)
+	}
 
 	// A replica and a mirror tell why they have no catalogue yet.
 	isUnexplained := o.gotError && o.pull == nil && o.mirror == nil
 
 	switch {
 	case o.backoff.interval == 0 && current == nil && isUnexplained:
-		return fmt.Sprintf("origins: %s has not yet told which data and endpoints it serves; "+
-			"check that it runs, and that it has data from --db, --follow or --upstream", o.name)
+		return says(problem.OriginWithoutData, "has not yet told which data and endpoints it serves").
+			Advise("check that it runs, and that it has data from --db, --follow or --upstream"), true
 	case o.backoff.interval == 0:
-		return ""
 	case current == nil:
-		return fmt.Sprintf("origins: %s has no endpoint catalogue, so this edge caches nothing; %s; "+
-			"for an API that sends Cache-Control, write catalogue: none", o.name, advice)
+		return says(problem.OriginWithoutCatalogue, "has no endpoint catalogue, so this edge caches nothing").
+			Advise("%s; for an API that sends Cache-Control, write catalogue: none", advice), true
 	case o.backoff.metered:
-		return fmt.Sprintf("origins: %s has no endpoint catalogue and limits its requests; %s", o.name, advice)
-	default:
-		return ""
+		return says(problem.OriginWithoutCatalogue, "has no endpoint catalogue and limits its requests").
+			Advise("%s", advice), true
 	}
+	return problem.Problem{}, false
 }
 
-// Warnings returns advice about the origins that have no catalogue.
-func (v *View) Warnings() (warnings []string) {
+// Problems describes the origins that have no catalogue.
+func (v *View) Problems() (list []problem.Problem) {
 	for i := range v.origins {
-		warning := v.origins[i].warning(v.Current)
-		if warning != "" {
-			warnings = append(warnings, warning)
+		if p, found := v.origins[i].problem(v.Current); found {
+			list = append(list, p)
 		}
 	}
-	return warnings
+	return list
 }
 
 // Metered reports whether an origin has no catalogue and a rate limit. Probes of its endpoints would use up the limit.

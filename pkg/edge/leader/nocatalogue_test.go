@@ -2,6 +2,7 @@ package leader_test
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -83,10 +84,10 @@ func TestServerWithoutCatalogue(t *testing.T) {
 				}
 
 				view := keeper.View()
-				warned := strings.Contains(strings.Join(view.Warnings(), ""), "origin serve --upstream api")
+				warned := strings.Contains(fmt.Sprint(view.Problems()), "origin serve --upstream api")
 				logged := strings.Count(log.String(), "caches nothing") == 1
 				if warned != c.absent || logged != c.absent || view.Metered("api") != c.metered {
-					t.Errorf("warnings %q, metered %v, log %s", view.Warnings(), view.Metered("api"), log.String())
+					t.Errorf("warnings %q, metered %v, log %s", view.Problems(), view.Metered("api"), log.String())
 				}
 				if c.absent && server.polls.Load() > 150 {
 					t.Errorf("%d polls in an hour", server.polls.Load())
@@ -103,8 +104,8 @@ func TestServerWithoutCatalogue(t *testing.T) {
 				}
 
 				view = keeper.View()
-				if view.Current == nil || len(view.Warnings()) > 0 || view.Metered("api") {
-					t.Errorf("with a catalogue: in use %v, warnings %q", view.Current != nil, view.Warnings())
+				if view.Current == nil || len(view.Problems()) > 0 || view.Metered("api") {
+					t.Errorf("with a catalogue: in use %v, warnings %q", view.Current != nil, view.Problems())
 				}
 			})
 		})

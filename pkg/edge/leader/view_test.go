@@ -243,7 +243,7 @@ func TestPollsOfAServerWithoutCatalogueBackOff(t *testing.T) {
 		}
 	}
 
-	if !strings.Contains(o.warning(new(Version)), "limits its requests") {
+	if p, _ := o.problem(new(Version)); !strings.Contains(p.Text, "limits its requests") {
 		t.Error("a standby with a rate limit gets no warning")
 	}
 	if got := o.backoff.after(&net.OpError{Op: "dial"}, time.Time{}).interval; got != retryInterval {

@@ -5,11 +5,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 
 	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/util/bytesize"
 	"mirrornet/pkg/util/observe"
 )
@@ -46,22 +46,26 @@ func (t *tiers) close(logger *slog.Logger) {
 	}
 }
 
-func (t *tiers) warnings() []string {
+func (t *tiers) problems() []problem.Problem {
+	fails := func(err error, advice string) []problem.Problem {
+		return []problem.Problem{problem.New(problem.DiskFails, "", "cache.disk: %v", err).Advise("%s", advice)}
+	}
+
 	if t.diskError != nil {
-		return []string{"cache.disk: " + t.diskError.Error() + "; repair the folder and restart the node"}
+		return fails(t.diskError, "repair the folder and restart the node")
 	}
 	if t.disk == nil {
 		return nil
 	}
 
 	if err := t.diskFailure(); err != nil {
-		return []string{"cache.disk: " + err.Error() + "; free space, or repair the folder or its disk"}
+		return fails(err, "free space, or repair the folder or its disk")
 	}
 
 	if stats := t.disk.Stats(); stats.Full {
-		return []string{fmt.Sprintf("cache.disk: the disk is full, so responses are evicted or not kept: it has room for "+
-			"%s of the %s of cache.disk_size; %s", bytesize.Binary(stats.Room), bytesize.Binary(stats.Limit),
-			fullDiskAdvice)}
+		return []problem.Problem{problem.New(problem.DiskFull, "cache.disk_size", "cache.disk: the disk is full, so "+
+			"responses are evicted or not kept: it has room for %s of the %s of cache.disk_size",
+			bytesize.Binary(stats.Room), bytesize.Binary(stats.Limit)).Advise(fullDiskAdvice)}
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/protocol/problem"
 )
 
 const (
@@ -177,22 +178,24 @@ func (c *certificate) Run(ctx context.Context) error {
 // until returns the expiry time of the current certificate.
 func (c *certificate) until() time.Time { return c.current.Load().Leaf.NotAfter }
 
-// warnings lists the problems of the current certificate and of its files.
-func (c *certificate) warnings(now time.Time) (list []string) {
-	const field = "listen.https.cert_file: "
+// problems lists what is wrong with the current certificate and its files.
+func (c *certificate) problems(now time.Time) (list []problem.Problem) {
+	add := func(code problem.Code, text string) {
+		list = append(list, problem.New(code, "", "%s", text).Of("listen.https.cert_file"))
+	}
 
 	switch leaf := c.current.Load().Leaf; {
 	case now.After(leaf.NotAfter):
-		list = append(list, field+"the certificate expired on "+leaf.NotAfter.UTC().Format(time.DateOnly))
+		add(problem.CertificateExpired, "the certificate expired on "+leaf.NotAfter.UTC().Format(time.DateOnly))
 	case now.Before(leaf.NotBefore):
-		list = append(list, field+"the certificate is valid only from "+leaf.NotBefore.UTC().Format(time.RFC3339))
+		add(problem.CertificateExpired, "the certificate is valid only from "+leaf.NotBefore.UTC().Format(time.RFC3339))
 	}
 
 	if damage := c.current.Load().Damage; damage != nil {
-		list = append(list, field+damage.Error())
+		add(problem.CertificateDamaged, damage.Error())
 	}
 	if rejection := c.rejection.Load(); rejection != nil {
-		list = append(list, field+"the previous certificate stays in use: "+*rejection)
+		add(problem.CertificateNotRenewed, "the previous certificate stays in use: "+*rejection)
 	}
 	return list
 }

@@ -112,12 +112,12 @@ func TestRejectedCertificateIsRetried(t *testing.T) {
 
 		pairFile(t, file, start.Add(time.Minute), start.Add(2*time.Hour))
 		time.Sleep(30 * time.Second)
-		if s := c.status(); s.Expiry.Sub(start) != time.Hour || len(s.Warnings) != 1 {
+		if s := c.status(); s.Expiry.Sub(start) != time.Hour || len(s.Problems) != 1 {
 			t.Errorf("before the new certificate is valid: %+v", s)
 		}
 
 		synctest.Sleep(35 * time.Second)
-		if s := c.status(); s.Expiry.Sub(start) != 2*time.Hour || len(s.Warnings) != 0 {
+		if s := c.status(); s.Expiry.Sub(start) != 2*time.Hour || len(s.Problems) != 0 {
 			t.Errorf("after that: %+v", s)
 		}
 		if strings.Count(log.String(), "rejected") != 1 {
@@ -219,8 +219,8 @@ func TestDamagedChainNeverReplacesAGoodOne(t *testing.T) {
 
 			renew(test.chain)
 			err = c.Reload(time.Now())
-			if replaced := c.current.Load() != old; replaced != test.replaces || (c.warnings(time.Now()) == nil) != replaced {
-				t.Errorf("replaced = %v, %v, with the warnings %q", replaced, err, c.warnings(time.Now()))
+			if replaced := c.current.Load() != old; replaced != test.replaces || (c.problems(time.Now()) == nil) != replaced {
+				t.Errorf("replaced = %v, %v, with the warnings %q", replaced, err, c.problems(time.Now()))
 			}
 
 			if err := c.Reload(time.Now().Add(2 * time.Hour)); err != nil {
@@ -228,7 +228,7 @@ func TestDamagedChainNeverReplacesAGoodOne(t *testing.T) {
 			}
 
 			c, err = openCertificate(certFile, keyFile, logger)
-			if err != nil || (c.warnings(time.Now()) != nil) != test.isDamaged {
+			if err != nil || (c.problems(time.Now()) != nil) != test.isDamaged {
 				t.Errorf("at the start: %v, want a warning = %v", err, test.isDamaged)
 			}
 		})

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/edge/dashboard"
 	"mirrornet/pkg/edge/eventstream"
 	"mirrornet/pkg/edge/traffichistory"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/util/observe"
 )
@@ -27,7 +28,7 @@ func newHub(logger *slog.Logger, transport http.RoundTripper, r *reporter) *even
 		Operators:    func() any { return r.operators() },
 		Figures:      r.figures,
 		FiguresEvery: observe.SampleEvery,
-		Refused:      r.problems,
+		Refused:      r.regionErrors,
 		Ask:          r.figuresOf(transport),
 		Idle:         func() bool { return r.node.history.Idle() },
 		Detail:       r.eventDetail,
@@ -119,8 +120,8 @@ func (u *memcachedUsage) next(now memcached.Usage, err error) *status.CacheSize 
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// problems returns the errors in this node's region files.
-func (r *reporter) problems() (list []string) {
+// regionErrors returns the errors in this node's region files.
+func (r *reporter) regionErrors() (list []string) {
 	for _, p := range r.node.regions.Refused() {
 		list = append(list, p.String())
 	}
@@ -171,7 +172,7 @@ func (r *reporter) eventDetail(e status.Event) string {
 		}
 	case status.ConfigRefused:
 		if e.Node == n.config.Node {
-			return strings.Join(r.problems(), "\n")
+			return strings.Join(r.regionErrors(), "\n")
 		}
 	}
 	return ""
@@ -180,8 +181,10 @@ func (r *reporter) eventDetail(e status.Event) string {
 // operators returns the network details that only operators may see.
 func (r *reporter) operators() status.Operators {
 	n := r.node
-	o := status.Operators{RegionsFolder: n.config.Regions, Problems: r.problems(), Warnings: r.warnings(),
+	o := status.Operators{RegionsFolder: n.config.Regions, Problems: r.regionErrors(), NodeProblems: r.ownProblems(),
 		Addresses: map[string]string{}, AppliedRevision: string(n.revisions.Applied())}
+	o.Warnings = problem.Sentences(o.NodeProblems)
+
 	for _, m := range n.cluster.remembered() {
 		if m.URL != "" {
 			o.Addresses[m.Name] = m.URL

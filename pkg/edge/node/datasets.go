@@ -1,20 +1,21 @@
 package node
 
 import (
-	"fmt"
 	"slices"
 	"strings"
+
+	"mirrornet/pkg/protocol/problem"
 )
 
-// datasetWarnings compares this node's settings with the datasets in force. A revision changes them without an edge
+// datasetProblems compares this node's settings with the datasets in force. A revision changes them without an edge
 // check on this machine.
-func (r *reporter) datasetWarnings() []string {
-	return slices.Concat(r.node.reloader.current().DatasetWarnings(r.node.maps.Map()), r.datasetCertificateWarnings())
+func (r *reporter) datasetProblems() []problem.Problem {
+	return slices.Concat(r.node.reloader.current().DatasetProblems(r.node.maps.Map()), r.datasetCertificateProblems())
 }
 
-// datasetCertificateWarnings lists the datasets' hostnames that a certificate from files lacks. With ACME, the node
+// datasetCertificateProblems lists the datasets' hostnames that a certificate from files lacks. With ACME, the node
 // orders their certificates.
-func (r *reporter) datasetCertificateWarnings() (list []string) {
+func (r *reporter) datasetCertificateProblems() (list []problem.Problem) {
 	n := r.node
 	m := n.maps.Map()
 
@@ -27,8 +28,9 @@ func (r *reporter) datasetCertificateWarnings() (list []string) {
 	for _, d := range m.Datasets() {
 		for _, hostname := range d.Hostnames {
 			if leaf.VerifyHostname(hostname) != nil {
-				list = append(list, fmt.Sprintf("listen.https.cert_file: the certificate does not name %s, a hostname of "+
-					"dataset %s; get a certificate that names it", hostname, d.Name))
+				list = append(list, problem.New(problem.CertificateMissing, hostname,
+					"the certificate does not name %s, a hostname of dataset %s", hostname, d.Name).
+					Of("listen.https.cert_file").Advise("get a certificate that names it"))
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/edge/dashboard"
 	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/route/geoip"
 	"mirrornet/pkg/route/geoip/geoupdate"
 	"mirrornet/pkg/util/observe"
@@ -77,9 +78,9 @@ func (g *geoDatabases) prepareReload(settings.Config) (change, error) {
 	return change{apply: g.updates.Wake}, nil
 }
 
-// warnings returns the warnings about the GeoIP databases in use and about their updates.
-func (g *geoDatabases) warnings() []string {
-	return append(g.config.DatabaseWarnings(g.locator, time.Now()), g.updateStatus().Warnings()...)
+// problems returns what is wrong with the GeoIP databases in use and with their updates.
+func (g *geoDatabases) problems() []problem.Problem {
+	return append(g.config.DatabaseProblems(g.locator, time.Now()), g.updateStatus().Problems()...)
 }
 
 // updateStatus returns the zero Status if updates are off.
@@ -93,7 +94,7 @@ func (g *geoDatabases) updateStatus() geoupdate.Status {
 func (g *geoDatabases) registerMetrics(m *observe.Metrics) {
 	m.Gauge("mirrornet_geo_warnings",
 		"Number of warnings about missing or outdated GeoIP databases; /readyz?verbose lists them.", nil,
-		func() float64 { return float64(len(g.config.DatabaseWarnings(g.locator, time.Now()))) })
+		func() float64 { return float64(len(g.config.DatabaseProblems(g.locator, time.Now()))) })
 
 	if g.config.GeoDatabase != "" {
 		registerDatabaseMetrics(m, "place", g.locator.Info)

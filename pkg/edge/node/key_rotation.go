@@ -2,7 +2,6 @@ package node
 
 import (
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/gossip/keyrotation"
 	"mirrornet/pkg/gossip/revision"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/util/observe"
 )
@@ -99,13 +99,14 @@ func (k *keyRotation) acceptedKeys() []string {
 	return slices.Compact(accepted)
 }
 
-func (k *keyRotation) warnings() []string {
+func (k *keyRotation) problems() []problem.Problem {
 	accepted := k.acceptedKeys()
 	if len(accepted) <= 1 {
 		return nil
 	}
-	return []string{fmt.Sprintf("the rotation of the gossip key is unfinished, so %d keys are valid; "+
-		"if edge keys list keeps showing that, run edge keys rotate gossip", len(accepted))}
+	return []problem.Problem{problem.New(problem.KeyRotationUnfinished, "gossip",
+		"the rotation of the gossip key is unfinished, so %d keys are valid", len(accepted)).
+		Advise("if edge keys list keeps showing that, run edge keys rotate gossip")}
 }
 
 func registerRotationMetrics(m *observe.Metrics, rotation *keyRotation, revisions *revision.Store) {

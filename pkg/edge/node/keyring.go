@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/gossip/keyrotation"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/link"
 )
@@ -95,9 +96,9 @@ func (k *keyring) reload() error {
 	return k.store.Reload()
 }
 
-func (k *keyring) warnings() []string {
+func (k *keyring) problems() []problem.Problem {
 	if k.store == nil {
 		return nil
 	}
-	return k.store.Warnings()
+	return k.store.Problems()
 }

@@ -70,7 +70,7 @@ func (r *reporter) registerMetrics(m *observe.Metrics) {
 		n.cert.registerMetrics(m)
 	}
 	m.Gauge("mirrornet_settings_warnings", "Changed settings that need a restart, plus 1 after a failed reload.",
-		nil, func() float64 { return float64(len(n.reloader.warnings())) })
+		nil, func() float64 { return float64(len(n.reloader.problems())) })
 
 	registerOriginMetrics(m, n.edge.Status)
 	n.geo.registerMetrics(m)

@@ -1,53 +1,53 @@
 package node
 
 import (
-	"fmt"
-
 	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/originfault"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/util/observe"
 )
 
-// originWarnings describes the faults of origins that still respond, the unused replicas, and the origins and nodes in
+// originProblems describes the faults of origins that still respond, the unused replicas, and the origins and nodes in
 // whose place another program answers.
-func originWarnings(report status.Report) (warnings []string) {
+func originProblems(report status.Report) (list []problem.Problem) {
 	for _, fault := range originfault.InReport(report) {
-		warnings = append(warnings, fault.Warning())
+		list = append(list, fault.Problem(report.Node))
 	}
-	return append(warnings, originfault.ForeignNodes(report)...)
+	return append(list, originfault.ForeignNodes(report)...)
 }
 
-// unpublishedWarnings names the origins with loads that wait for their publication. That is how a release is tried, but
+// unpublishedProblems names the origins with loads that wait for their publication. That is how a release is tried, but
 // nobody should wait in vain for its data.
-func unpublishedWarnings(report status.Report) (warnings []string) {
-	add := func(ofDataset string, origins []status.Origin) {
+func unpublishedProblems(report status.Report) (list []problem.Problem) {
+	add := func(dataset region.DatasetName, origins []status.Origin) {
 		for _, o := range origins {
 			if o.UnpublishedSince.IsZero() {
 				continue
 			}
 
-			warnings = append(warnings, fmt.Sprintf("Origin %d of %s%s has had unpublished changes since %s, "+
-				"so clients and replicas do not get its new loads; run origin publish again there",
-				o.Order, report.Node, ofDataset, display.Moment(report.Time, o.UnpublishedSince)))
+			list = append(list, problem.New(problem.DataUnpublished, originfault.Subject(report.Node, dataset, o.Order),
+				"Origin %d of %s%s has had unpublished changes since %s, so clients and replicas do not get its new loads",
+				o.Order, report.Node, display.Suffix(" for the dataset ", string(dataset)),
+				display.Moment(report.Time, o.UnpublishedSince)).Advise("run origin publish again there"))
 		}
 	}
 
 	add("", report.Origins)
 	for _, d := range report.Datasets {
 		if d.Name != region.DefaultDataset {
-			add(" for the dataset "+string(d.Name), d.Origins)
+			add(d.Name, d.Origins)
 		}
 	}
-	return warnings
+	return list
 }
 
 func registerOriginMetrics(m *observe.Metrics, report func() status.Report) {
-	gauge := func(name, help string, kind originfault.Kind) {
+	gauge := func(name, help string, code problem.Code) {
 		m.Gauge(name, help, nil, func() (count float64) {
 			for _, fault := range originfault.InReport(report()) {
-				if fault.Kind == kind {
+				if fault.Code == code {
 					count++
 				}
 			}
@@ -56,11 +56,11 @@ func registerOriginMetrics(m *observe.Metrics, report func() status.Report) {
 	}
 
 	gauge("mirrornet_replicas_behind", "Responding origins with a lower serial than another of their dataset.",
-		originfault.Behind)
+		problem.OriginBehind)
 	gauge("mirrornet_replicas_failing", "Responding replicas that fail to pull or to serve a publication.",
-		originfault.PullFails)
+		problem.PullFails)
 	gauge("mirrornet_replicas_unused", "Replicas of the region that this node does not ask first.",
-		originfault.Unused)
+		problem.ReplicaUnused)
 	gauge("mirrornet_origins_other_limits", "Responding origins with other limits than the leading origin.",
-		originfault.OtherLimits)
+		problem.OriginOtherLimits)
 }

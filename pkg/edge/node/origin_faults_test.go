@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge/dashboard/network"
+	"mirrornet/pkg/edge/problems"
 	"mirrornet/pkg/protocol/status"
 )
 
@@ -16,7 +16,7 @@ func TestOnlyOperatorsLearnOfAnUnpublishedLoad(t *testing.T) {
 	report := status.Report{Node: "europe-1", Time: loaded.Add(time.Hour), Origins: waiting,
 		Datasets: []status.Dataset{{Name: "default", Origins: waiting}, {Name: "grch37", Origins: waiting}}}
 
-	list := network.Problems(report, unpublishedWarnings(report))
+	list := problems.ForOperators(report, unpublishedProblems(report))
 	if len(list) != 2 || !strings.Contains(list[0].Text, "09:30") || !strings.Contains(list[1].Text, "grch37") {
 		t.Errorf("got %q, want one entry for each dataset", list)
 	}

@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/gossip/revision"
 	"mirrornet/pkg/protocol/clientsig"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/dns"
 	"mirrornet/pkg/transport/fetch"
@@ -154,14 +155,16 @@ func (r *reloader) logRestart() {
 	}
 }
 
-// warnings returns the differences between the settings, as last read, and those in effect.
-func (r *reloader) warnings() (list []string) {
+// problems returns the differences between the settings, as last read, and those in effect.
+func (r *reloader) problems() (list []problem.Problem) {
 	if err := r.rejected.Load(); err != nil {
-		list = append(list, "the last reload failed, so the previous settings stay in use: "+
-			strings.ReplaceAll((*err).Error(), "\n", "; "))
+		list = append(list, problem.New(problem.ReloadFailed, "",
+			"the last reload failed, so the previous settings stay in use: %s",
+			strings.ReplaceAll((*err).Error(), "\n", "; ")))
 	}
 	for _, path := range r.needRestart() {
-		list = append(list, path+": the setting has changed; restart the node to apply it")
+		list = append(list, problem.New(problem.RestartNeeded, "", "the setting has changed").Of(path).
+			Advise("restart the node to apply it"))
 	}
 	return list
 }

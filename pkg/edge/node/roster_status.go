@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/gossip/roster"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
@@ -85,61 +86,54 @@ func onOtherRevision(r status.Report) (names []string) {
 	return names
 }
 
-// warnings returns the warnings about this node's place in the network.
-func (cl *cluster) warnings(r status.Report) (warnings []string) {
+// problems returns what is wrong with this node's place in the network.
+func (cl *cluster) problems(r status.Report) (list []problem.Problem) {
 	if cl.roster == nil {
 		return nil
 	}
 
-	members := cl.remembered()
-	switch {
-	case !cl.aloneAmong(members):
-	case len(members) > 0:
-		warnings = append(warnings, fmt.Sprintf("this node is alone: it cannot reach %s, so it may miss purges and "+
-			"revisions%s. For a node that is gone, run edge members forget NAME",
-			abridgedList(roster.AbsentNames(members)), cl.joinAdvice()))
-	case cl.gossip.JoinFails():
-		warnings = append(warnings, "this node is alone: it cannot join through gossip.join, so it may miss purges and "+
-			"revisions"+cl.joinAdvice()+". If no other node is left, remove gossip.join")
-	default:
-		warnings = append(warnings, "this node is alone: it could not read its list of nodes, so it may miss purges and "+
-			"revisions; start another node or name one in gossip.join, or restart this node if it is the only one")
+	if members := cl.remembered(); cl.aloneAmong(members) {
+		list = append(list, cl.aloneProblem(members))
 	}
-
 	if names := onOtherRevision(r); len(names) > 0 {
-		warnings = append(warnings, fmt.Sprintf("the region map differs between this node and %s, "+
-			"so clients may be routed differently; edge regions shows the revisions", abridgedList(names)))
+		list = append(list, problem.New(problem.RegionMapDiffers, "", "the region map differs between this node and %s, "+
+			"so clients may be routed differently", abridgedList(names)).Advise("edge regions shows the revisions"))
 	}
 	if err := cl.roster.SaveError(); err != nil {
-		warnings = append(warnings, "state: cannot save the list of nodes, so a restart may lose some: "+err.Error())
+		list = append(list, problem.New(problem.StateUnsaved, "nodes",
+			"state: cannot save the list of nodes, so a restart may lose some: %v", err))
 	}
-	return warnings
+	return list
 }
 
-// joinError returns why the node's last try to join has failed, or "".
-func (cl *cluster) joinError() string {
+// joinError returns why the node's last try to join has failed. It is the zero value if none has.
+func (cl *cluster) joinError() gossip.JoinError {
 	if cl.gossip == nil {
-		return ""
+		return gossip.JoinError{}
 	}
-	if err := cl.gossip.JoinError(); err != nil {
-		return err.Error()
-	}
-	return ""
+	return *cmp.Or(cl.gossip.JoinError(), &gossip.JoinError{})
 }
 
-// joinAdvice continues a sentence with joinError, and with a remedy after a semicolon.
-func (cl *cluster) joinAdvice() string {
-	const usualRemedy = "; check the other nodes and the gossip port"
+// aloneProblem returns the problem of a node that has no contact with the members that it remembers.
+func (cl *cluster) aloneProblem(members []roster.Member) problem.Problem {
+	const text = "this node is alone: %s, so it may miss purges and revisions%s"
 
-	cause := cl.joinError()
-	if cause == "" {
-		return usualRemedy
+	failure, lastTry := cl.joinError(), ""
+	if failure.Cause != "" {
+		lastTry = ". Its last try to join failed: " + failure.Cause
 	}
+	remedy := cmp.Or(failure.Remedy, "check the other nodes and the gossip port")
 
-	if hasRemedy := strings.Contains(cause, "; "); !hasRemedy {
-		cause += usualRemedy
+	switch {
+	case len(members) > 0:
+		return problem.New(problem.NodeAlone, "", text, "it cannot reach "+abridgedList(roster.AbsentNames(members)),
+			lastTry).Advise("%s. For a node that is gone, run edge members forget NAME", remedy)
+	case cl.gossip.JoinFails():
+		return problem.New(problem.NodeAlone, "", text, "it cannot join through gossip.join", lastTry).
+			Advise("%s. If no other node is left, remove gossip.join", remedy)
 	}
-	return ". Its last try to join failed: " + cause
+	return problem.New(problem.NodeAlone, "", text, "it could not read its list of nodes", "").
+		Advise("start another node or name one in gossip.join, or restart this node if it is the only one")
 }
 
 // unlisted tells why the network may have members that knownPeers lacks, or returns "". It waits for a list of nodes

@@ -2,7 +2,6 @@ package node
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"mirrornet/pkg/edge/admin/admintoken"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/gossip/revision"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/drain"
@@ -40,11 +40,14 @@ type adminStatus struct {
 	ASNs     geoip.Info            `json:"geo_asn"`
 	Health   []health.TargetStatus `json:"health"`
 	Gossip   []gossip.Node         `json:"gossip"`
-	Warnings []string              `json:"warnings,omitempty"`
+	Warnings []string              `json:"warnings,omitempty"` // the sentences of NodeProblems
+	// NodeProblems holds what the node's own parts report.
+	NodeProblems []problem.Problem `json:"node_problems,omitempty"`
 	// PlainOrigins has the URLs of the origins that get plain HTTP from this node.
 	PlainOrigins []string `json:"plain_origins,omitempty"`
-	// JoinError tells why a node that is alone has failed to join.
-	JoinError string `json:"join_error,omitempty"`
+	// JoinError tells why a node that is alone has failed to join, and JoinAdvice what to do.
+	JoinError  string `json:"join_error,omitempty"`
+	JoinAdvice string `json:"join_advice,omitempty"`
 	gossipStatus
 	FastPath  fastPathStats    `json:"lane"`
 	Memory    *memory.Stats    `json:"memory,omitempty"`
@@ -62,15 +65,19 @@ func (r *reporter) status() status.Report { return r.node.cluster.withAbsent(r.n
 func (r *reporter) adminStatus() any {
 	n := r.node
 	report := r.status()
-	d := adminStatus{Report: n.hub.Operators(report), Regions: n.config.Regions, Problems: r.problems(),
-		Geo: n.geo.locator.Info(), ASNs: n.geo.locator.ASNInfo(), Warnings: r.warnings(), Applied: n.revisions.Applied()}
+	d := adminStatus{Report: n.hub.Operators(report), Regions: n.config.Regions, Problems: r.regionErrors(),
+		Geo: n.geo.locator.Info(), ASNs: n.geo.locator.ASNInfo(), Applied: n.revisions.Applied()}
+
+	d.NodeProblems = r.ownProblems()
+	d.Warnings = problem.Sentences(d.NodeProblems)
 
 	d.Health = slices.AppendSeq(d.Health, maps.Values(n.health.View().Status))
 	if n.cluster.gossip != nil {
 		d.Gossip = n.cluster.gossip.Nodes()
 	}
 	if report.Alone {
-		d.JoinError = n.cluster.joinError()
+		failure := n.cluster.joinError()
+		d.JoinError, d.JoinAdvice = failure.Cause, failure.Remedy
 	}
 
 	d.PlainOrigins = n.edge.PlainOrigins()
@@ -97,44 +104,6 @@ func (r *reporter) adminStatus() any {
 	return d
 }
 
-// warnings returns the conditions that need an operator's attention.
-func (r *reporter) warnings() []string {
-	n := r.node
-	report := n.edge.Status()
-	disk := append(n.cache.warnings(), r.fileWarnings(report)...)
-
-	return slices.Concat(n.geo.warnings(), n.reloader.warnings(), n.cert.warnings(), n.edge.Warnings(),
-		n.revisions.Warnings(), disk, n.cluster.warnings(report), n.keys.warnings(), n.rotation.warnings(),
-		r.datasetWarnings(), originWarnings(report), r.unlocatedWarnings(), report.EntranceWarnings(),
-		n.config.CityWarnings(n.geo.locator, n.maps.Map()), r.tokenWarnings(), unpublishedWarnings(report))
-}
-
-// tokenWarnings tells why the admin listener refuses every change.
-func (r *reporter) tokenWarnings() []string {
-	keeper := r.token.Load()
-	if keeper == nil {
-		return nil
-	}
-
-	if _, err := keeper.Current(); err != nil {
-		return []string{"admin: this node refuses purges, drains and other changes, because it has no token: " + err.Error()}
-	}
-	return nil
-}
-
-// unlocatedWarnings names the likely cause if nearly no client has a location.
-func (r *reporter) unlocatedWarnings() []string {
-	share, cause := r.node.edge.Unlocated()
-	if share == 0 {
-		return nil
-	}
-
-	if r.node.geo.locator.Info().Path == "" {
-		cause = "the node has no GeoIP database; write geo.update: dbip, or name a file as geo.database"
-	}
-	return []string{fmt.Sprintf("routing: %.0f%% of recent requests are unlocated, because %s", 100*share, cause)}
-}
-
 func (r *reporter) ready() error {
 	if r.node.edge.Warming() {
 		return errors.New("warming the cache")
@@ -145,7 +114,7 @@ func (r *reporter) ready() error {
 	return nil
 }
 
-// fastPathStats describes the fast path, the fast path for cache hits.
+// fastPathStats describes the fast path for cache hits.
 type fastPathStats struct {
 	Aliases   int
 	Bytes     int64

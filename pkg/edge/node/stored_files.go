@@ -6,6 +6,7 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/admin/adminapi"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/util/bytesize"
 	"mirrornet/pkg/util/words"
@@ -32,8 +33,8 @@ func (n *node) listFiles(r *http.Request) (adminapi.Files, error) {
 		Store: adminapi.FileStore{Used: stats.Bytes, Size: stats.Limit, Room: stats.Room}}, nil
 }
 
-// fileWarnings tells what keeps the files of mirrored sites out of their store.
-func (r *reporter) fileWarnings(report status.Report) (list []string) {
+// fileProblems tells what keeps the files of mirrored sites out of their store.
+func (r *reporter) fileProblems(report status.Report) (list []problem.Problem) {
 	n := r.node
 
 	// The files of a removed site only wait to be evicted.
@@ -42,19 +43,20 @@ func (r *reporter) fileWarnings(report status.Report) (list []string) {
 	}
 
 	if stats := n.cache.files.stats(); stats.Full {
-		list = append(list, fmt.Sprintf("cache.disk: the disk is full, so files are evicted or not kept: it has room for "+
-			"%s of the %s of cache.files_size, beside a reserve of %s; %s", bytesize.Binary(stats.Room),
-			bytesize.Binary(stats.Limit), bytesize.Binary(n.cache.files.config.Headroom), fullDiskAdvice))
+		list = append(list, problem.New(problem.DiskFull, "cache.files_size", "cache.disk: the disk is full, so files are "+
+			"evicted or not kept: it has room for %s of the %s of cache.files_size, beside a reserve of %s",
+			bytesize.Binary(stats.Room), bytesize.Binary(stats.Limit), bytesize.Binary(n.cache.files.config.Headroom)).
+			Advise(fullDiskAdvice))
 	}
 
 	if files := n.edge.OversizedFiles(); len(files) > 0 {
-		list = append(list, oversizedWarning(files))
+		list = append(list, oversizedProblem(files))
 	}
 	return list
 }
 
-// oversizedWarning names the first file, which needs the largest store.
-func oversizedWarning(files []edge.OversizedFile) string {
+// oversizedProblem names the first file, which needs the largest store.
+func oversizedProblem(files []edge.OversizedFile) problem.Problem {
 	first := files[0]
 
 	others := ""
@@ -62,6 +64,7 @@ func oversizedWarning(files []edge.OversizedFile) string {
 		others = fmt.Sprintf(", and so %s %s (see edge files)", words.Noun(len(files)-1, "was", "were"),
 			words.Count(len(files)-1, "other file"))
 	}
-	return fmt.Sprintf("cache.files_size: %s (%s) was too large to keep%s; set cache.files_size to %s or more, "+
-		"and restart the node", first.Path, bytesize.Binary(first.Size), others, bytesize.Setting(first.Needs))
+	return problem.New(problem.FileTooLarge, "", "%s (%s) was too large to keep%s", first.Path,
+		bytesize.Binary(first.Size), others).Of("cache.files_size").
+		Advise("set cache.files_size to %s or more, and restart the node", bytesize.Setting(first.Needs))
 }

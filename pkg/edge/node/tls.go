@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/transport/acme"
 	"mirrornet/pkg/util/observe"
 )
@@ -94,12 +95,12 @@ func (c *certificates) Reload(now time.Time) error {
 	return c.files.Reload(now)
 }
 
-// status summarizes all certificates. Each warning begins with its setting.
+// status summarizes all certificates. Each problem's text begins with its setting.
 func (c *certificates) status() (s acme.Status) {
 	if c.managed != nil {
 		s = c.managed.Status(time.Now())
-		for i, text := range s.Warnings {
-			s.Warnings[i] = "listen.https.acme: " + text
+		for i, p := range s.Problems {
+			s.Problems[i] = p.Of("listen.https.acme")
 		}
 	}
 	if c.files == nil {
@@ -109,16 +110,16 @@ func (c *certificates) status() (s acme.Status) {
 	if s.Expiry.IsZero() || end.Before(s.Expiry) {
 		s.Expiry = end
 	}
-	s.Warnings = append(s.Warnings, c.files.warnings(time.Now())...)
+	s.Problems = append(s.Problems, c.files.problems(time.Now())...)
 	return s
 }
 
-// warnings returns nil without HTTPS.
-func (c *certificates) warnings() []string {
+// problems returns nil without HTTPS.
+func (c *certificates) problems() []problem.Problem {
 	if c == nil {
 		return nil
 	}
-	return c.status().Warnings
+	return c.status().Problems
 }
 
 func (c *certificates) registerMetrics(m *observe.Metrics) {
@@ -129,5 +130,5 @@ func (c *certificates) registerMetrics(m *observe.Metrics) {
 	m.Gauge("mirrornet_certificates_missing", "Hostnames that lack an unexpired ACME certificate.",
 		nil, func() float64 { return float64(c.status().Missing) })
 	m.Gauge("mirrornet_certificate_warnings", "Warnings about certificates, as listed by /readyz?verbose.",
-		nil, func() float64 { return float64(len(c.status().Warnings)) })
+		nil, func() float64 { return float64(len(c.status().Problems)) })
 }

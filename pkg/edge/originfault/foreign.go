@@ -1,8 +1,7 @@
 package originfault
 
 import (
-	"fmt"
-
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"
 )
 
@@ -10,17 +9,13 @@ import (
 const ForeignAdvice = "Check its address, and the proxy in front of it. " +
 	"It gets its requests back when it answers again."
 
-// ForeignNodes returns a warning for each node in whose place another program answers.
-func ForeignNodes(report status.Report) (warnings []string) {
+// ForeignNodes returns the nodes in whose place another program answers.
+func ForeignNodes(report status.Report) (list []problem.Problem) {
 	for _, n := range report.Nodes {
 		if n.Instead != nil {
-			warnings = append(warnings, ForeignNode(n))
+			list = append(list, problem.New(problem.NodeForeign, n.Name, "node %s: %s", n.Name, n.Instead).
+				Advise(ForeignAdvice))
 		}
 	}
-	return warnings
-}
-
-// ForeignNode returns the warning for one such node.
-func ForeignNode(n status.Node) string {
-	return fmt.Sprintf("node %s: %s; %s", n.Name, n.Instead, ForeignAdvice)
+	return list
 }

@@ -5,34 +5,27 @@ package originfault
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
 )
 
-// Kind is a kind of fault.
-type Kind int
+// codes are those of the faults that this package finds.
+var codes = []problem.Code{
+	problem.PullFails, problem.OriginBehind, problem.OriginOtherLimits, problem.MirrorDiskFails, problem.ReplicaUnused,
+	problem.OriginHasSample, problem.OriginOtherKey, problem.SiteDenies, problem.OriginForeign, problem.OriginRateLimited,
+}
 
-const (
-	PullFails   Kind = iota // a replica cannot fetch or serve a publication
-	Behind                  // another origin has a higher serial
-	OtherLimits             // than the leading origin
-	DiskFails               // a mirror cannot use its cache folder
-	Unused                  // the node does not ask a replica of its region first
-	Sample                  // it has the sample in place of real data
-	OtherKey                // than the leading origin
-	Denies                  // a download site delivers none of its files
-	Foreign                 // another program answers in its place
-	RateLimited             // it counts the node's probes against its rate limit
-)
+// Finds reports whether a [Fault] can have the code.
+func Finds(code problem.Code) bool { return slices.Contains(codes, code) }
 
 // A Fault is one fault of one origin.
 type Fault struct {
-	Kind           Kind
+	Code           problem.Code
 	Dataset        region.DatasetName // empty for the default dataset
 	Order          int                // the origin's
 	Detail, Advice string
@@ -57,7 +50,7 @@ func InReport(report status.Report) []Fault {
 
 // OfDenial returns the fault of a download site that delivers none of its files.
 func OfDenial(d status.Denial) Fault {
-	f := Fault{Kind: Denies, Order: d.Origin, Detail: "the site " + d.String(),
+	f := Fault{Code: problem.SiteDenies, Order: d.Origin, Detail: "the site " + d.String(),
 		Advice: "Stored files are still served. If the site works in a browser, check the origin's URL."}
 
 	if d.MovedTo != "" {
@@ -74,8 +67,8 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 	highest := status.HighestSerial(origins)
 
 	for _, o := range origins {
-		add := func(kind Kind, detail, advice string) {
-			faults = append(faults, Fault{Kind: kind, Dataset: dataset, Order: o.Order, Detail: detail, Advice: advice})
+		add := func(code problem.Code, detail, advice string) {
+			faults = append(faults, Fault{Code: code, Dataset: dataset, Order: o.Order, Detail: detail, Advice: advice})
 		}
 
 		if o.Unused != "" {
@@ -83,16 +76,16 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 			if o.Unused == status.ReplicaOtherData {
 				advice = cmp.Or(LeaderAdvice(o, origins), advice)
 			}
-			add(Unused, "the replica is unused, because "+why, advice)
+			add(problem.ReplicaUnused, "the replica is unused, because "+why, advice)
 			faults[len(faults)-1].FollowsFromState = o.Unused == status.ReplicaUnreachable || o.Unused == status.ReplicaSlow
 		}
 
 		if o.Instead != nil {
-			add(Foreign, o.Instead.String(), ForeignAdvice)
+			add(problem.OriginForeign, o.Instead.String(), ForeignAdvice)
 		}
 
 		if o.RateLimited {
-			add(RateLimited, "it answers the probes with 429, because it counts the node as one client",
+			add(problem.OriginRateLimited, "it answers the probes with 429, because it counts the node as one client",
 				"Give it the node's origin key with --edge-key-file. If it has --edges, add the node's address there. "+
 					"Its log names the cause.")
 		}
@@ -103,29 +96,32 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 		}
 
 		if o.BarredSample {
-			add(Sample, "it counts as down, because it serves the made-up sample in place of real data",
+			add(problem.OriginHasSample, "it counts as down, because it serves the made-up sample in place of real data",
 				"Start it with --db, --follow or --upstream. To serve the sample, run "+Promotion(dataset, o)+".")
 			continue
 		}
 
 		if o.OtherKey {
-			add(OtherKey, "it cannot take the lead, because it was published with another key than the leading origin",
+			add(problem.OriginOtherKey,
+				"it cannot take the lead, because it was published with another key than the leading origin",
 				"Let it pull the publication that the leading origin serves.")
 		}
 		if o.Pull != nil && o.Pull.Failing {
-			add(PullFails, "the replica fails to pull or to open the latest publication",
+			add(problem.PullFails, "the replica fails to pull or to open the latest publication",
 				"Remove the cause that its log names. It keeps trying, and meanwhile serves any data that it has.")
 		}
 		if o.Published != nil && o.Published.Serial < highest {
-			add(Behind, fmt.Sprintf("it is behind, with serial %d instead of %d", o.Published.Serial, highest),
-				catchUp(o))
+			add(problem.OriginBehind,
+				fmt.Sprintf("it is behind, with serial %d instead of %d", o.Published.Serial, highest), catchUp(o))
 		}
 		if len(o.OtherLimits) > 0 {
-			add(OtherLimits, "it has other limits than the leading origin: --"+strings.Join(o.OtherLimits, ", --"),
+			add(problem.OriginOtherLimits,
+				"it has other limits than the leading origin: --"+strings.Join(o.OtherLimits, ", --"),
 				"Start all origins with the same limits.")
 		}
 		if o.Upstream != nil && o.Upstream.DiskFailing {
-			add(DiskFails, "the mirror's disk tier fails", "Free space or repair its --cache-dir. Its log tells more.")
+			add(problem.MirrorDiskFails, "the mirror's disk tier fails",
+				"Free space or repair its --cache-dir. Its log tells more.")
 		}
 	}
 	return faults
@@ -197,16 +193,20 @@ func catchUp(o status.Origin) string {
 	return "Check a replica's sources, or run origin pull again. Publish a restored folder again."
 }
 
-// Warning returns the fault as one of a node's warnings.
-func (f Fault) Warning() string {
+// Problem returns the fault as one of a node's own problems.
+func (f Fault) Problem(node string) problem.Problem {
 	origin := fmt.Sprint("origin ", f.Order)
 	if f.Dataset != "" {
 		origin += " of dataset " + string(f.Dataset)
 	}
-	return fmt.Sprintf("%s: %s; %s", origin, f.Detail, f.Advice)
+	return problem.New(f.Code, Subject(node, f.Dataset, f.Order), "%s: %s", origin, f.Detail).Advise("%s", f.Advice)
 }
 
-var warningStart = regexp.MustCompile(`^origin \d+( of dataset \S+)?: `)
-
-// IsWarning reports whether text is a result of [Fault.Warning].
-func IsWarning(text string) bool { return warningStart.MatchString(text) }
+// Subject names an origin by its place in a node's list, as the subject of a problem.
+func Subject(node string, dataset region.DatasetName, order int) string {
+	subject := fmt.Sprintf("origin %d of %s", order, node)
+	if dataset != "" && dataset != region.DefaultDataset {
+		subject += " for " + string(dataset)
+	}
+	return subject
+}

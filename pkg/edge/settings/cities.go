@@ -1,20 +1,20 @@
 package settings
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/geoip"
 	"mirrornet/pkg/route/geoip/geoupdate"
 	"mirrornet/pkg/util/geo"
 )
 
-// CityWarnings warns about regions that share a country, if the GeoIP database cannot divide its clients among them.
+// CityProblems warns about regions that share a country, if the GeoIP database cannot divide its clients among them.
 // A region that names its clients by network or ASN needs no cities.
-func (c Config) CityWarnings(l *geoip.Locator, m *region.Map) (list []string) {
+func (c Config) CityProblems(l *geoip.Locator, m *region.Map) (list []problem.Problem) {
 	inCountry := map[string][]string{}
 	for _, r := range m.Regions() {
 		namesClients := len(r.Serves.Networks) > 0 || len(r.Serves.ASNs) > 0
@@ -28,10 +28,10 @@ func (c Config) CityWarnings(l *geoip.Locator, m *region.Map) (list []string) {
 	for _, country := range slices.Sorted(maps.Keys(inCountry)) {
 		names := inCountry[country]
 		if len(names) > 1 && (awaitsCountries || l.CountriesOnly()) {
-			list = append(list, fmt.Sprintf("geo.database: the regions %s are in one country (%s), but the GeoIP database "+
-				"has no cities, so it sends all clients there to the same region; "+
-				"write geo.update: dbip, or name a City database as geo.database",
-				strings.Join(names, " and "), geo.CountryName(country)))
+			list = append(list, problem.New(problem.GeoIPWithoutCities, country, "the regions %s are in one country (%s), "+
+				"but the GeoIP database has no cities, so it sends all clients there to the same region",
+				strings.Join(names, " and "), geo.CountryName(country)).Of("geo.database").
+				Advise("write geo.update: dbip, or name a City database as geo.database"))
 		}
 	}
 	return list

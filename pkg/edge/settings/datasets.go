@@ -1,13 +1,13 @@
 package settings
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 )
 
@@ -84,23 +84,23 @@ func (c Config) originsOf(d region.Dataset) (field string, origins []region.Orig
 	return declaredOriginsField(d.Name), d.Origins
 }
 
-// DatasetWarnings returns the likely mistakes in how this node's settings meet the datasets and replicas of m. They
+// DatasetProblems returns the likely mistakes in how this node's settings meet the datasets and replicas of m. They
 // are no errors, because the region files change apart from edge.yaml.
-func (c Config) DatasetWarnings(m *region.Map) (list []string) {
+func (c Config) DatasetProblems(m *region.Map) (list []problem.Problem) {
 	for _, name := range slices.Sorted(maps.Keys(c.DatasetOrigins)) {
 		_, declared := m.Dataset(name)
 		if !declared {
-			list = append(list, fmt.Sprintf("datasets.%s: network.yaml declares no such dataset, so these origins are "+
-				"not used; declare it, or correct the name", name))
+			list = append(list, doubt("datasets."+string(name),
+				"network.yaml declares no such dataset, so these origins are not used").Advise("declare it, or correct the name"))
 		}
 
-		list = append(list, publicServerWarnings(ownOriginsField(name), c.DatasetOrigins[name])...)
+		list = append(list, publicServerProblems(ownOriginsField(name), c.DatasetOrigins[name])...)
 	}
 
 	replicas := c.replicas(m)
 	for _, o := range replicas {
-		for _, problem := range c.timeoutProblems(o) {
-			list = append(list, replicasField(c.Region)+": "+problem)
+		for _, text := range c.timeoutProblems(o) {
+			list = append(list, doubt(replicasField(c.Region), "%s", text))
 		}
 	}
 
@@ -112,19 +112,19 @@ func (c Config) DatasetWarnings(m *region.Map) (list []string) {
 	for _, d := range m.Datasets() {
 		field, origins := c.originsOf(d)
 		for _, o := range origins {
-			for _, problem := range c.timeoutProblems(o) {
-				list = append(list, field+": "+problem)
+			for _, text := range c.timeoutProblems(o) {
+				list = append(list, doubt(field, "%s", text))
 			}
 
 			other := users[serverOf(o)]
 			if other != "" && other != d.Name {
-				list = append(list, fmt.Sprintf("%s: %s is also an origin of dataset %s, so the data of both changes "+
-					"together; give each dataset its own origins", field, o.URL, other))
+				list = append(list, doubt(field, "%s is also an origin of dataset %s, so the data of both changes together",
+					o.URL, other).Advise("give each dataset its own origins"))
 			}
 			users[serverOf(o)] = d.Name
 		}
 	}
-	return append(list, c.fileWarnings(m)...)
+	return append(list, c.fileProblems(m)...)
 }
 
 // serverOf returns what decides an origin's data. Virtual hosts at one address are different origins.

@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/bytesize"
 )
@@ -101,12 +102,12 @@ func (c Config) mirrorsFiles(m *region.Map) bool {
 	return c.Files.Default || slices.ContainsFunc(m.Datasets(), func(d region.Dataset) bool { return d.Files })
 }
 
-func (c Config) fileWarnings(m *region.Map) []string {
+func (c Config) fileProblems(m *region.Map) []problem.Problem {
 	if c.Disk != "" || !c.mirrorsFiles(m) {
 		return nil
 	}
-	return []string{"cache.disk: not set, so the files of mirrored sites pass through and none is kept; " +
-		"name a folder like /var/cache/mirrornet/edge"}
+	return []problem.Problem{doubt("cache.disk", "not set, so the files of mirrored sites pass through and none is kept").
+		Advise("name a folder like /var/cache/mirrornet/edge")}
 }
 
 // FilesNote tells how much disk a node with mirrored sites takes. A newline precedes each line.

@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route/geoip"
 	"mirrornet/pkg/route/geoip/geoupdate"
@@ -40,41 +41,41 @@ func (c Config) GeoIP() geoip.Config {
 		Optional: c.GeoUpdate.Enabled()}
 }
 
-// DatabaseWarnings warns about missing or outdated GeoIP databases.
-func (c Config) DatabaseWarnings(l *geoip.Locator, now time.Time) (list []string) {
+// DatabaseProblems warns about missing or outdated GeoIP databases.
+func (c Config) DatabaseProblems(l *geoip.Locator, now time.Time) (list []problem.Problem) {
 	if c.Regions == "" { // a single edge has no choice of region
 		return nil
 	}
 
 	places := l.Info()
-	text := places.Warning(now)
+	p, found := places.Problem(now)
 	switch {
 	case c.GeoUpdate.Enabled() && places.Path == "":
-		list = append(list, "geo.update: "+c.awaitedDatabase(places))
+		list = append(list, c.awaitedDatabase(places).Of("geo.update"))
 	case places.Path == "":
-		list = append(list, "geo.database: "+text+", or write geo: {update: dbip} in edge.yaml")
-	case text != "":
-		list = append(list, "geo.database: "+text)
+		list = append(list, p.Advise("%s, or write geo: {update: dbip} in edge.yaml", p.Advice).Of("geo.database"))
+	case found:
+		list = append(list, p.Of("geo.database"))
 	}
 
 	asns := l.ASNInfo()
-	text = asns.Warning(now)
-	if text != "" && asns.Path != "" { // the ASN database is optional
-		list = append(list, "geo.asn_database: "+text)
+	p, found = asns.Problem(now)
+	if found && asns.Path != "" { // the ASN database is optional
+		list = append(list, p.Of("geo.asn_database"))
 	}
 
 	return list
 }
 
 // awaitedDatabase describes the time before the first download.
-func (c Config) awaitedDatabase(places geoip.Info) string {
+func (c Config) awaitedDatabase(places geoip.Info) problem.Problem {
 	text := "there is no GeoIP database yet"
 	if places.Err != "" {
 		text = "the GeoIP database is unusable (" + places.Err + ")"
 	}
 
-	return text + "; clients go to the home region until the running node has downloaded one from " +
-		c.GeoUpdate.String()
+	return problem.New(problem.GeoIPMissing, "", "%s", text).
+		Advise("clients go to the home region until the running node has downloaded one from %s", c.GeoUpdate.String())
 }
 
 // GeoWarnings opens the configured GeoIP databases and returns the warnings about them and their updates.
@@ -84,7 +85,7 @@ func (c Config) GeoWarnings(m *region.Map, now time.Time) []string {
 		return nil // Check reports this error
 	}
 
-	list := append(c.DatabaseWarnings(l, now), c.CityWarnings(l, m)...)
+	list := problem.Sentences(append(c.DatabaseProblems(l, now), c.CityProblems(l, m)...))
 	if !c.GeoUpdate.Enabled() {
 		return c.nameFlagsInAll(list)
 	}
@@ -92,5 +93,7 @@ func (c Config) GeoWarnings(m *region.Map, now time.Time) []string {
 	if err := writable(filepath.Dir(c.GeoDatabase)); err != nil {
 		list = append(list, "geo.update: "+err.Error()+"; the node must be able to write the database's folder")
 	}
-	return c.nameFlagsInAll(append(list, geoupdate.ReadStatus(c.GeoUpdate, c.GeoDatabase).Warnings()...))
+
+	failures := geoupdate.ReadStatus(c.GeoUpdate, c.GeoDatabase).Problems()
+	return c.nameFlagsInAll(append(list, problem.Sentences(failures)...))
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 )
 
@@ -32,20 +33,25 @@ func (c Config) Warnings(m *region.Map, environ []string, now time.Time) []strin
 			" reads addresses, metrics and profiles without the token; write admin.guard_reads: true")
 	}
 	list = append(list, c.acmeWarnings(m)...)
-	list = append(list, publicServerWarnings("origins", c.defaultOrigins())...)
-	list = append(list, c.DatasetWarnings(m)...)
+	list = append(list, problem.Sentences(publicServerProblems("origins", c.defaultOrigins()))...)
+	list = append(list, problem.Sentences(c.DatasetProblems(m))...)
 	return c.nameFlagsInAll(append(list, c.certificateWarnings(m, now)...))
 }
 
-// publicServerWarnings recognises Ensembl's own servers by name, because a check of the settings sends no requests.
-func publicServerWarnings(field string, origins []region.Origin) (list []string) {
+// doubt returns the problem of a setting that is valid, but probably a mistake.
+func doubt(field, format string, args ...any) problem.Problem {
+	return problem.New(problem.SettingDoubtful, "", format, args...).Of(field)
+}
+
+// publicServerProblems recognises Ensembl's own servers by name, because a check of the settings sends no requests.
+func publicServerProblems(field string, origins []region.Origin) (list []problem.Problem) {
 	for _, origin := range origins {
 		if !strings.HasSuffix("."+strings.ToLower(origin.URL.Hostname()), ".rest.ensembl.org") {
 			continue
 		}
 
-		list = append(list, fmt.Sprintf("%s: %s sends neither an endpoint catalogue nor Cache-Control, so an edge "+
-			`caches nothing from it; run "origin serve --upstream %[2]s --cache-dir DIR" and list that`, field, origin.URL))
+		list = append(list, doubt(field, "%s sends neither an endpoint catalogue nor Cache-Control, so an edge caches "+
+			"nothing from it", origin.URL).Advise(`run "origin serve --upstream %s --cache-dir DIR" and list that`, origin.URL))
 	}
 
 	return list

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"sync"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/util/keyfile"
 	"mirrornet/pkg/util/writefile"
 )
@@ -181,16 +182,18 @@ func (s *Store) Follow() {
 	}
 }
 
-// Warnings returns the conditions that need an operator's attention.
-func (s *Store) Warnings() []string {
+// Problems returns the conditions that need an operator's attention.
+func (s *Store) Problems() []problem.Problem {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	if s.unreadable == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("state: cannot read the rotated gossip keys: %v; get gossip.key_file from "+
-		"edge keys export on another node, delete %s, and restart this node", s.unreadable, FileName)}
+	return []problem.Problem{
+		problem.New(problem.KeysUnreadable, FileName, "state: cannot read the rotated gossip keys: %v", s.unreadable).
+			Advise("get gossip.key_file from edge keys export on another node, delete %s, and restart this node", FileName),
+	}
 }
 
 // take saves the keys after a step, and then applies them. It returns the node's keys. The empty step only reads them.

@@ -159,8 +159,8 @@ func TestSavedFile(t *testing.T) {
 		m.start()
 
 		_, err := Read(m.config.KeyFile, m.config.State)
-		if m.keys != "a" || len(m.store.Warnings()) != 1 || err == nil {
-			t.Errorf("%q: keys %s, warnings %q, export %v", text, m.keys, m.store.Warnings(), err)
+		if m.keys != "a" || len(m.store.Problems()) != 1 || err == nil {
+			t.Errorf("%q: keys %s, warnings %q, export %v", text, m.keys, m.store.Problems(), err)
 		}
 	}
 }

@@ -91,7 +91,7 @@ func TestReturningAndJoiningNodesFollowSeveralRotations(t *testing.T) {
 			want(t, "digest", n.Digest(), a.Digest())
 			want(t, "revisions", len(n.Overview(n.Map()).History), 4)
 			want(t, "africa", n.has("africa"), true)
-			want(t, "warnings", fmt.Sprint(n.Warnings()), "[]")
+			want(t, "warnings", fmt.Sprint(n.Problems()), "[]")
 		}
 	})
 }
@@ -245,7 +245,7 @@ func TestReplacedKeyIsShutOut(t *testing.T) {
 					n.restart()
 					want(t, "parent", n.base().Current.Revision.Parent, first)
 					want(t, "revisions", len(n.Overview(n.Map()).History), 3)
-					want(t, "warnings", fmt.Sprint(n.Warnings()), "[]")
+					want(t, "warnings", fmt.Sprint(n.Problems()), "[]")
 				}
 			})
 		})
@@ -297,7 +297,7 @@ func TestFolderWithoutSavedKeys(t *testing.T) {
 		n.start()
 
 		want(t, "applied", n.Applied(), current)
-		want(t, "warned", strings.Contains(fmt.Sprint(n.Warnings()), string(removed.ID)), true)
+		want(t, "warned", strings.Contains(fmt.Sprint(n.Problems()), string(removed.ID)), true)
 	})
 }
 
@@ -311,13 +311,13 @@ func TestDamagedKeyStateIsReportedAndLearntAgain(t *testing.T) {
 		b.moveTo(1)
 		os.Truncate(filepath.Join(b.config.State, keyStateFile), 40)
 		b.start()
-		want(t, "warned", strings.Contains(fmt.Sprint(b.Warnings()), keyStateFile), true)
+		want(t, "warned", strings.Contains(fmt.Sprint(b.Problems()), keyStateFile), true)
 
 		b.moveTo(0)
 		w.settle()
 		b.wantKeys(w.key)
 		want(t, "applied", b.Applied(), current)
-		want(t, "warnings", fmt.Sprint(b.Warnings()), "[]")
+		want(t, "warnings", fmt.Sprint(b.Problems()), "[]")
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/util/writefile"
 )
 
@@ -185,5 +186,5 @@ func KeyWarnings(state, network, keyFile string) []string {
 	keys, err := ReadPublicKeys(keyFile)
 
 	ring, history := openKeyring(state, Trust{network, keys}, err)
-	return ring.warnings(ring.state.authority(network), history)
+	return problem.Sentences(ring.problems(ring.state.authority(network), history))
 }

@@ -1,11 +1,11 @@
 package revision
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/util/writefile"
 )
 
@@ -97,43 +97,51 @@ func (k *keyring) removeChosen() {
 	}
 }
 
-// warnings tells what is wrong with the keys.
-func (k *keyring) warnings(a authority, history History) (list []string) {
-	add := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
+// problems tells what is wrong with the keys.
+func (k *keyring) problems(a authority, history History) (list []problem.Problem) {
+	add := func(p problem.Problem) { list = append(list, p) }
 
 	if k.fileErr != nil {
-		add("operator.public_key_file: %s; the node keeps its revision and its previous keys", oneLine(k.fileErr))
+		add(problem.New(problem.KeysUnreadable, "", "%s", oneLine(k.fileErr)).Of("operator.public_key_file").
+			Advise("the node keeps its revision and its previous keys"))
 	}
 	if k.chosenErr != nil {
-		add("state: %s; run edge keys operator trust again", oneLine(k.chosenErr))
+		add(problem.New(problem.KeysUnreadable, "trusted key", "state: %s", oneLine(k.chosenErr)).
+			Advise("run edge keys operator trust again"))
 	}
 	if k.stateErr != nil {
-		add("state: %s; the node trusts its %s until another node or edge keys operator trust tells it of a newer key",
-			oneLine(k.stateErr), PublicKeyFile)
+		add(problem.New(problem.KeysUnreadable, keyStateFile, "state: %s", oneLine(k.stateErr)).
+			Advise("the node trusts its %s until another node or edge keys operator trust tells it of a newer key",
+				PublicKeyFile))
 	}
 	if outgoing := a.outgoingKeys(); len(outgoing) > 0 {
-		add("the rotation of the operator's key is unfinished, so the old key %s is still valid; "+
-			"run edge keys rotate operator again", outgoing)
+		add(problem.New(problem.KeyRotationUnfinished, "operator",
+			"the rotation of the operator's key is unfinished, so the old key %s is still valid", outgoing).
+			Advise("run edge keys rotate operator again"))
 	}
 
 	essential := history.recordsInForce()
 	i := slices.IndexFunc(essential, func(r Record) bool { return !a.vouchesFor(r) })
 	switch {
 	case i >= 0 && len(a.trust.Keys) == 0:
-		add("%s is missing: %s stays in force, but the node accepts no new revision; "+
-			"put the file back, and run edge reload", PublicKeyFile, essential[i].name())
+		add(problem.New(problem.RevisionUntrusted, essential[i].name(),
+			"%s is missing: %s stays in force, but the node accepts no new revision", PublicKeyFile, essential[i].name()).
+			Advise("put the file back, and run edge reload"))
 	case i >= 0:
-		add("%s stays in force, but the node no longer trusts its key %s, only %s; run edge regions apply "+
-			"through this node with the new key, or put the previous %s back", essential[i].name(),
-			Fingerprint(essential[i].Signer), a.trust.Keys, PublicKeyFile)
+		add(problem.New(problem.RevisionUntrusted, essential[i].name(),
+			"%s stays in force, but the node no longer trusts its key %s, only %s",
+			essential[i].name(), Fingerprint(essential[i].Signer), a.trust.Keys).
+			Advise("run edge regions apply through this node with the new key, or put the previous %s back", PublicKeyFile))
 	}
 
 	newest := history.Current().ID.number()
 	i = slices.IndexFunc(k.ignored, func(id ID) bool { return id.number() > max(newest, 0) })
 	if i >= 0 {
-		add("the saved revision %s is not in force, because it is damaged or the node does not know its key; "+
-			"add that key to %s and run edge reload, or delete %s", k.ignored[i], PublicKeyFile,
-			folderIn(k.dir).path(string(k.ignored[i])+recordExtension))
+		id := string(k.ignored[i])
+		add(problem.New(problem.RevisionUntrusted, id,
+			"the saved revision %s is not in force, because it is damaged or the node does not know its key", id).
+			Advise("add that key to %s and run edge reload, or delete %s", PublicKeyFile,
+				folderIn(k.dir).path(id+recordExtension)))
 	}
 	return list
 }

@@ -45,8 +45,8 @@ func TestNodeOfARemovedRegionWarns(t *testing.T) {
 		delete(files, "asia.yaml")
 		w.nodes[0].apply(files)
 
-		want(t, "warnings in europe", len(w.nodes[0].Warnings()), 0)
-		if got := fmt.Sprint(w.nodes[1].Warnings()); !strings.Contains(got, "region asia was removed") {
+		want(t, "warnings in europe", len(w.nodes[0].Problems()), 0)
+		if got := fmt.Sprint(w.nodes[1].Problems()); !strings.Contains(got, "region asia was removed") {
 			t.Errorf("warnings in asia: %s", got)
 		}
 	})

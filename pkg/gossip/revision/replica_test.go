@@ -289,7 +289,7 @@ func TestEditedFolderIsReported(t *testing.T) {
 		n.apply(titled(firstFiles(), "signed"))
 		n.kill()
 		n.start()
-		want(t, "warnings", len(n.Warnings()), 0)
+		want(t, "warnings", len(n.Problems()), 0)
 
 		writeFolder(t, n.config.Dir, titled(firstFiles(), "edited"))
 		n.watcher.Reload()
@@ -297,7 +297,7 @@ func TestEditedFolderIsReported(t *testing.T) {
 
 		europe, _ := n.Map().Region("europe")
 		want(t, "title", europe.Title, "signed")
-		want(t, "warned", strings.Contains(fmt.Sprint(n.Warnings()), "edge regions apply"), true)
+		want(t, "warned", strings.Contains(fmt.Sprint(n.Problems()), "edge regions apply"), true)
 	})
 }
 

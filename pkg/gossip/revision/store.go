@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/rollout"
 )
@@ -77,7 +78,7 @@ func (st *Store) newView(a authority, history History) *view {
 	st.keys.state.Kept = keptOf(history, a.trust.Keys)
 
 	v := newView(a, history, st.config.Folder.Map(), Node{region.Name(st.config.Self.Region), st.config.Accept})
-	v.keyWarnings = st.keys.warnings(a, history)
+	v.keyProblems = st.keys.problems(a, history)
 	return v
 }
 
@@ -223,27 +224,28 @@ func (st *Store) saveCurrent() {
 	st.save(st.view.Load().history)
 }
 
-// Warnings returns the conditions that need an operator's attention.
-func (st *Store) Warnings() (list []string) {
+// Problems returns the conditions that need an operator's attention.
+func (st *Store) Problems() (list []problem.Problem) {
 	v := st.view.Load()
-	list = slices.Clone(v.keyWarnings)
+	list = slices.Clone(v.keyProblems)
 
 	if v.unusable != nil {
-		list = append(list, oneLine(v.unusable))
+		list = append(list, problem.New(problem.RevisionRefused, "", "%s", oneLine(v.unusable)))
 	}
 	if err := st.unsaved.Load(); err != nil {
-		list = append(list, "state: cannot save a revision or the operator's keys, so a restart may undo a change: "+
-			oneLine(*err))
+		list = append(list, problem.New(problem.StateUnsaved, "revisions",
+			"state: cannot save a revision or the operator's keys, so a restart may undo a change: %s", oneLine(*err)))
 	}
 	if v.removed(region.Name(st.config.Self.Region)) {
-		list = append(list, fmt.Sprintf("region %s was removed from the network; run edge members leave, or stop this node",
-			st.config.Self.Region))
+		list = append(list, problem.New(problem.RegionRemoved, "", "region %s was removed from the network",
+			st.config.Self.Region).Advise("run edge members leave, or stop this node"))
 	}
 
 	edited := v.folder.Revision() != *st.baseline.Load() && v.folder.Revision() != v.m.Revision()
 	if v.applied.ID != "" && edited {
-		list = append(list, fmt.Sprintf("regions: the files in %s have changed, but revision %s is in force; "+
-			"put them in force with edge regions apply", st.config.Dir, v.applied.ID))
+		list = append(list, problem.New(problem.RegionFilesNotApplied, "",
+			"the files in %s have changed, but revision %s is in force", st.config.Dir, v.applied.ID).Of("regions").
+			Advise("put them in force with edge regions apply"))
 	}
 	return list
 }

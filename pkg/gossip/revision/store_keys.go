@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/rollout"
 )
 
@@ -51,8 +52,8 @@ func (st *Store) noteLoaded() {
 	}
 }
 
-// KeyWarnings returns those of the Warnings that concern the operator's keys.
-func (st *Store) KeyWarnings() []string { return st.view.Load().keyWarnings }
+// KeyWarnings returns the sentences of those Problems that concern the operator's keys.
+func (st *Store) KeyWarnings() []string { return problem.Sentences(st.view.Load().keyProblems) }
 
 // OutgoingKeys returns the keys that an unfinished rotation has yet to retire.
 func (st *Store) OutgoingKeys() Keys { return st.view.Load().outgoingKeys() }

@@ -6,13 +6,14 @@ import (
 	"maps"
 	"slices"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 )
 
 // A view is the result of a node's records and its regions folder. It is immutable.
 type view struct {
 	authority
-	keyWarnings []string
+	keyProblems []problem.Problem
 
 	history History
 	digest  string

@@ -1,6 +1,6 @@
 package status
 
-import "fmt"
+import "mirrornet/pkg/protocol/problem"
 
 // EntranceFault is a region's public URL or address that fails the probes of other nodes.
 type EntranceFault struct {
@@ -33,18 +33,24 @@ func (f EntranceFault) advice(g Region) string {
 	return "it is unproven and still gets clients, so check that they can use " + g.URL
 }
 
-// Warning describes the fault of region g for operators. The advice follows a semicolon.
-func (f EntranceFault) Warning(g Region) string {
-	return fmt.Sprintf("region %s: %s; %s", g.Name, f, f.advice(g))
+// Problem describes the fault of region g for operators.
+func (f EntranceFault) Problem(g Region) problem.Problem {
+	code := problem.EntranceUnproven
+	if f.NoEdge {
+		code = problem.EntranceForeign
+	} else if f.Closed {
+		code = problem.EntranceClosed
+	}
+	return problem.New(code, string(g.Name)+": "+f.Entrance, "region %s: %s", g.Name, f).Advise("%s", f.advice(g))
 }
 
-// EntranceWarnings describes each EntranceFault and HostnameFault for operators. The advice follows a semicolon.
-func (r Report) EntranceWarnings() (list []string) {
+// EntranceProblems describes each EntranceFault and HostnameFault for operators.
+func (r Report) EntranceProblems() (list []problem.Problem) {
 	for _, g := range r.Regions {
 		for _, f := range g.EntranceFaults {
-			list = append(list, f.Warning(g))
+			list = append(list, f.Problem(g))
 		}
-		list = append(list, hostnameWarnings(g.Name, g.HostnameFaults)...)
+		list = append(list, hostnameProblems(g.Name, g.HostnameFaults)...)
 	}
 	return list
 }

@@ -19,3 +19,14 @@ func (n Node) Condition() string {
 	}
 	return n.State
 }
+
+// Reason returns why the region is not serving, or when its drain ends.
+func (r Region) Reason() string {
+	switch {
+	case r.Drained != "":
+		return "drained " + r.Drained
+	case r.Condition() == "serving":
+		return ""
+	}
+	return r.Why
+}

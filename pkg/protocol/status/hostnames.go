@@ -1,10 +1,10 @@
 package status
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 )
 
@@ -21,22 +21,22 @@ type HostnameFault struct {
 }
 
 // StandInWarnings tells operators which other regions cannot take over the clients of a region: those of its own
-// hostname, and those of the shared hostnames. The advice follows a semicolon.
+// hostname, and those of the shared hostnames.
 func (r Report) StandInWarnings(name region.Name) (list []string) {
 	concernsOthers := func(f HostnameFault) bool { return f.Of != "" && f.Of != name }
 
 	for _, g := range r.Regions {
 		if g.Name != name {
 			faults := slices.DeleteFunc(slices.Clone(g.HostnameFaults), concernsOthers)
-			list = append(list, hostnameWarnings(g.Name, faults)...)
+			list = append(list, problem.Sentences(hostnameProblems(g.Name, faults))...)
 		}
 	}
 	return list
 }
 
-// hostnameWarnings describes the faults of one region. Hostnames that fail in the same way share a warning, because one
+// hostnameProblems describes the faults of one region. Hostnames that fail in the same way share a problem, because one
 // certificate usually lacks them all.
-func hostnameWarnings(name region.Name, faults []HostnameFault) (list []string) {
+func hostnameProblems(name region.Name, faults []HostnameFault) (list []problem.Problem) {
 	faults = slices.Clone(faults)
 
 	for len(faults) > 0 {
@@ -51,10 +51,11 @@ func hostnameWarnings(name region.Name, faults []HostnameFault) (list []string) 
 		}
 		faults = slices.DeleteFunc(faults, isAlike)
 
-		list = append(list, fmt.Sprintf("region %s: %s cannot stand in for %s: %s; "+
-			"with automatic certificates, delegate each such hostname, and read /readyz?verbose there; "+
-			"otherwise add it to the certificate there, and to the proxy's server names",
-			name, strings.Join(first.Nodes, ", "), strings.Join(hostnames, ", "), first.Cause))
+		list = append(list, problem.New(problem.HostnameFails, string(name)+": "+first.Hostname,
+			"region %s: %s cannot stand in for %s: %s",
+			name, strings.Join(first.Nodes, ", "), strings.Join(hostnames, ", "), first.Cause).
+			Advise("with automatic certificates, delegate each such hostname, and read /readyz?verbose there; "+
+				"otherwise add it to the certificate there, and to the proxy's server names"))
 	}
 	return list
 }

@@ -3,6 +3,7 @@ package status
 import (
 	"time"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 )
 
@@ -10,10 +11,12 @@ import (
 type Operators struct {
 	RegionsFolder string            `json:"regions_folder"`
 	Problems      []string          `json:"problems,omitempty"`  // region file errors, with position and advice
-	Warnings      []string          `json:"warnings,omitempty"`  // non-fatal problems, with advice
+	Warnings      []string          `json:"warnings,omitempty"`  // the sentences of NodeProblems
 	Addresses     map[string]string `json:"addresses,omitempty"` // peer address by node name
 	Drains        []Drain           `json:"drains,omitempty"`    // active drains
 	Announcements []Announcement    `json:"announcements,omitempty"`
+	// NodeProblems holds what the node's own parts report.
+	NodeProblems []problem.Problem `json:"node_problems,omitempty"`
 	// AppliedRevision is the ID of the applied revision that replaces the regions folder, if any.
 	AppliedRevision string `json:"applied_revision,omitempty"`
 }

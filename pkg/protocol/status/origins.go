@@ -1,6 +1,7 @@
 package status
 
 import (
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/protocol/apispec"
@@ -73,3 +74,13 @@ type Promotion struct {
 
 // Below names the paths of endpoint classes, as in "below /lookup, /vep".
 func Below(classes []string) string { return "below /" + strings.Join(classes, ", /") }
+
+// BestState returns serving, unknown or unreachable: the first of these states that any of the origins has.
+func BestState(origins []Origin) string {
+	for _, state := range [...]string{"serving", "unknown"} {
+		if slices.ContainsFunc(origins, func(o Origin) bool { return o.State == state }) {
+			return state
+		}
+	}
+	return "unreachable"
+}

@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/test/sim/rig"
@@ -334,7 +335,7 @@ func (d *deployment) warns(texts ...string) {
 			continue
 		}
 
-		got := strings.Join(e.Status().EntranceWarnings(), "\n")
+		got := strings.Join(problem.Sentences(e.Status().EntranceProblems()), "\n")
 		isMissing := func(text string) bool { return !strings.Contains(got, text) }
 		if slices.ContainsFunc(texts, isMissing) || (texts == nil && got != "") {
 			d.t.Errorf("%s warns %q, want %q", e.Name, got, texts)

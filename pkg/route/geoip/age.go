@@ -1,25 +1,26 @@
 package geoip
 
 import (
-	"fmt"
 	"time"
+
+	"mirrornet/pkg/protocol/problem"
 )
 
 // OldAfter is the default age at which a database counts as old.
 const OldAfter = 90 * 24 * time.Hour
 
-// Warning describes a missing, rejected or old database and how to fix it. It returns "" if there is no problem.
-func (i Info) Warning(now time.Time) string {
+// Problem describes a missing, rejected or old database and how to fix it. It returns false if all is well.
+func (i Info) Problem(now time.Time) (problem.Problem, bool) {
 	switch age := now.Sub(i.Built); {
 	case i.Path == "":
-		return "no GeoIP database is set, so clients cannot be placed and go to the home region, unless a region rule " +
-			"matches; set a City or Country database"
+		return problem.New(problem.GeoIPMissing, "", "no GeoIP database is set, so clients cannot be placed and go to "+
+			"the home region, unless a region rule matches").Advise("set a City or Country database"), true
 	case i.Err != "":
-		return fmt.Sprintf("the GeoIP database built on %s stays in use, because the new file was rejected (%s); "+
-			"replace the file", i.Built.UTC().Format(time.DateOnly), i.Err)
+		return problem.New(problem.GeoIPOutdated, "", "the GeoIP database built on %s stays in use, because the new "+
+			"file was rejected (%s)", i.Built.UTC().Format(time.DateOnly), i.Err).Advise("replace the file"), true
 	case age > OldAfter:
-		return fmt.Sprintf("the GeoIP database %s is %d days old, so locations may be wrong; update the file", i.Path,
-			int(age/(24*time.Hour)))
+		return problem.New(problem.GeoIPOutdated, "", "the GeoIP database %s is %d days old, so locations may be wrong",
+			i.Path, int(age/(24*time.Hour))).Advise("update the file"), true
 	}
-	return ""
+	return problem.Problem{}, false
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestWarning(t *testing.T) {
+func TestProblem(t *testing.T) {
 	now := time.Date(2030, 6, 1, 12, 0, 0, 0, time.UTC)
 	for _, test := range []struct {
 		info Info
@@ -20,7 +20,7 @@ func TestWarning(t *testing.T) {
 			"the GeoIP database built on 2030-06-01 stays in use, because the new file was rejected (a.mmdb: not a " +
 				"MaxMind database); replace the file"},
 	} {
-		if got := test.info.Warning(now); got != test.want {
+		if got, found := test.info.Problem(now); got.String() != test.want || found != (test.want != "") {
 			t.Errorf("%+v: %q, want %q", test.info, got, test.want)
 		}
 	}

@@ -109,7 +109,8 @@ func (l *Locator) ASNInfo() Info { return l.asns.info() }
 func (l *Locator) Run(ctx context.Context) error {
 	files := l.files()
 	if l.places.path == "" {
-		l.cfg.Logger.Warn("clients cannot be placed", "why", l.Info().Warning(time.Now()))
+		missing, _ := l.Info().Problem(time.Now())
+		l.cfg.Logger.Warn("clients cannot be placed", "why", missing.String())
 	}
 	if len(files) == 0 {
 		<-ctx.Done()

@@ -30,9 +30,9 @@ type Routing struct {
 
 // Judge returns the share of recent requests without a location, and the likely cause. The cause holds addresses, and
 // its advice follows its last semicolon. Both results are zero unless the share needs a warning.
-func (w *Watch) Judge(r Routing, now time.Time) (share float64, cause string) {
+func (w *Watch) Judge(r Routing, now time.Time) (share float64, cause Cause) {
 	if !r.hasChoice() {
-		return 0, ""
+		return 0, Cause{}
 	}
 
 	var all, unlocated int
@@ -54,7 +54,7 @@ func (w *Watch) Judge(r Routing, now time.Time) (share float64, cause string) {
 	}
 
 	if all < minRequests || 100*unlocated <= maxPercent*all {
-		return 0, ""
+		return 0, Cause{}
 	}
 	return float64(unlocated) / float64(all), likelyCause(senders)
 }
@@ -92,15 +92,18 @@ func (r Routing) places(client netip.Addr) bool {
 	})
 }
 
+// A Cause tells why clients have no location, and what to do about it.
+type Cause struct{ Text, Advice string }
+
 // likelyCause returns the explanation that fits the most requests, with its busiest senders.
-func likelyCause(senders map[Sender]int) string {
-	requests := map[string]int{}
+func likelyCause(senders map[Sender]int) Cause {
+	requests := map[Cause]int{}
 	for from, n := range senders {
 		requests[from.explanation()] += n
 	}
 
-	likely := slices.MaxFunc(slices.Sorted(maps.Keys(requests)), func(a, b string) int {
-		return cmp.Compare(requests[a], requests[b])
+	likely := slices.MaxFunc(slices.Collect(maps.Keys(requests)), func(a, b Cause) int {
+		return cmp.Or(cmp.Compare(requests[a], requests[b]), cmp.Compare(b.Text, a.Text))
 	})
 
 	busiestFirst := slices.SortedFunc(maps.Keys(senders), func(a, b Sender) int {
@@ -116,47 +119,48 @@ func likelyCause(senders map[Sender]int) string {
 		}
 	}
 
-	return strings.NewReplacer("{addresses}", strings.Join(addresses, ", "), "{networks}", strings.Join(networks, ", ")).
-		Replace(likely)
+	fill := strings.NewReplacer("{addresses}", strings.Join(addresses, ", "), "{networks}", strings.Join(networks, ", "))
+	return Cause{fill.Replace(likely.Text), fill.Replace(likely.Advice)}
 }
 
 // sharedSpace is private in effect: carriers and clouds use it behind NAT (RFC 6598).
 var sharedSpace = netip.MustParsePrefix("100.64.0.0/10")
 
 // explanation tells why a sender has no location. likelyCause fills in the placeholders.
-func (s Sender) explanation() string {
+func (s Sender) explanation() Cause {
 	public := s.Addr.IsGlobalUnicast() && !s.Addr.IsPrivate() && !sharedSpace.Contains(s.Addr)
 
 	switch {
 	case s.Role == Proxy && s.header == "":
-		return "the trusted proxy at {addresses} sends no header with the client's address; let it send X-Forwarded-For"
+		return Cause{"the trusted proxy at {addresses} sends no header with the client's address",
+			"let it send X-Forwarded-For"}
 
 	case s.Role == Proxy && s.header == forwardedFor:
-		return "the X-Forwarded-For of the proxy at {addresses} ends in no address outside trusted_proxies; " +
-			"let the proxy append the client's address, and list only proxies in trusted_proxies"
+		return Cause{"the X-Forwarded-For of the proxy at {addresses} ends in no address outside trusted_proxies",
+			"let the proxy append the client's address, and list only proxies in trusted_proxies"}
 
 	case s.Role == Proxy:
-		return "the trusted proxy at {addresses} sends " + s.header + ", which an edge does not read; " +
-			"let it send X-Forwarded-For"
+		return Cause{"the trusted proxy at {addresses} sends " + s.header + ", which an edge does not read",
+			"let it send X-Forwarded-For"}
 
 	case s.Role == Peer && s.header == forwardedFor:
-		return "the peer at {addresses} sends X-Forwarded-For, but is not trusted; " +
-			"if it is your proxy, add it or its network, as in trusted_proxies: [{networks}], and run edge reload"
+		return Cause{"the peer at {addresses} sends X-Forwarded-For, but is not trusted",
+			"if it is your proxy, add it or its network, as in trusted_proxies: [{networks}], and run edge reload"}
 
 	case s.Role == Peer && s.header != "":
-		return "the peer at {addresses} sends " + s.header + ", which an edge does not read, and is not trusted; " +
-			"if it is your proxy, let it send X-Forwarded-For, and add it to trusted_proxies"
+		return Cause{"the peer at {addresses} sends " + s.header + ", which an edge does not read, and is not trusted",
+			"if it is your proxy, let it send X-Forwarded-For, and add it to trusted_proxies"}
 
 	case public:
-		return "the GeoIP database lacks public addresses such as {addresses}; " +
-			"write geo.update: dbip, or name a database of the whole world as geo.database"
+		return Cause{"the GeoIP database lacks public addresses such as {addresses}",
+			"write geo.update: dbip, or name a database of the whole world as geo.database"}
 
 	case s.Role == Named:
-		return "X-Forwarded-For names private addresses such as {addresses}; " +
-			"add further proxies to trusted_proxies, and your own clients' networks to serves.networks of their region"
+		return Cause{"X-Forwarded-For names private addresses such as {addresses}",
+			"add further proxies to trusted_proxies, and your own clients' networks to serves.networks of their region"}
 	}
 
-	return "the requests come from private addresses such as {addresses}, with no header that names a client; " +
+	return Cause{"the requests come from private addresses such as {addresses}, with no header that names a client",
 		"let a proxy send X-Forwarded-For and add it to trusted_proxies (a TCP balancer needs listen.proxy_protocol), " +
-		"or add your own clients' networks to serves.networks of their region"
+			"or add your own clients' networks to serves.networks of their region"}
 }

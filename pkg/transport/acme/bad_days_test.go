@@ -153,7 +153,7 @@ func TestBadDaysOfTheAuthority(t *testing.T) {
 
 			time.Sleep(12 * time.Minute)
 			r.wantRenewed("during the day", false, nodes...)
-			if !slices.ContainsFunc(nodes, func(n *testNode) bool { return n.manager.Status(time.Now()).Warnings != nil }) {
+			if !slices.ContainsFunc(nodes, func(n *testNode) bool { return n.manager.Status(time.Now()).Problems != nil }) {
 				t.Error("no node warns")
 			}
 			if got := int(route.orders.Load()); got > cmp.Or(bad.orders, got) {

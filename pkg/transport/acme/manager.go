@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/util/wake"
 )
 
@@ -105,35 +106,44 @@ func (m *Manager) Certificate(name string) *tls.Certificate {
 type Status struct {
 	Expiry   time.Time // the earliest; zero if there is no certificate
 	Missing  int       // hostnames without an unexpired certificate
-	Warnings []string
+	Problems []problem.Problem
 }
 
 // Status returns the state at the given time.
 func (m *Manager) Status(now time.Time) (s Status) {
 	for _, name := range m.config.Names() {
 		pair, failure := m.Certificate(name), m.failure(name)
-		text := name + " has no certificate yet"
+
+		code, text := problem.CertificateMissing, name+" has no certificate yet"
 		if pair != nil {
 			end := pair.Leaf.NotAfter
 			text = fmt.Sprintf("the certificate of %s is valid only until %s", name, end.UTC().Format(time.RFC3339))
 			if s.Expiry.IsZero() || end.Before(s.Expiry) {
 				s.Expiry = end
 			}
+
+			code = problem.CertificateNotRenewed
+			if now.After(end) {
+				code = problem.CertificateExpired
+			}
 		}
-		missing := pair == nil || now.After(pair.Leaf.NotAfter)
+
+		missing := code != problem.CertificateNotRenewed
 		if missing {
 			s.Missing++
 		}
+
+		p := problem.New(code, name, "%s", text)
 		if failure.Text != "" {
-			text += fmt.Sprintf("; next order at %s; the last one failed: %s",
-				failure.Due.UTC().Format(time.RFC3339), failure.Text)
+			p = p.Advise("next order at %s; the last one failed: %s", failure.Due.UTC().Format(time.RFC3339), failure.Text)
 		}
 		if missing || failure.Text != "" {
-			s.Warnings = append(s.Warnings, text)
+			s.Problems = append(s.Problems, p)
 		}
 	}
+
 	if warning := m.disk.warning.Load(); warning != nil {
-		s.Warnings = append(s.Warnings, *warning)
+		s.Problems = append(s.Problems, problem.New(problem.StateUnsaved, "certificates", "%s", *warning))
 	}
 	return s
 }

@@ -100,7 +100,7 @@ func (s *simulation) after(d time.Duration, orders int32) {
 	time.Sleep(d)
 	s.wantOrders(orders)
 	for name, n := range s.nodes.Range {
-		if status := n.(*testNode).manager.Status(time.Now()); status.Warnings != nil || !status.Expiry.After(time.Now()) {
+		if status := n.(*testNode).manager.Status(time.Now()); status.Problems != nil || !status.Expiry.After(time.Now()) {
 			s.t.Errorf("%s: %+v", name, status)
 		}
 	}

@@ -47,14 +47,24 @@ var (
 	ErrDropped = errors.New("the server answers plain requests, but no handshake for an encrypted link")
 )
 
+// Refusal returns the one of those errors that err wraps, or nil.
+func Refusal(err error) error {
+	for _, refusal := range []error{ErrDeclined, ErrOtherKey, ErrDropped} {
+		if errors.Is(err, refusal) {
+			return refusal
+		}
+	}
+	return nil
+}
+
 // Advice says what to do about a node that has failed with err. It is empty if err is a fault of the connection.
 func Advice(err error) string {
-	switch {
-	case errors.Is(err, ErrDeclined):
+	switch Refusal(err) {
+	case ErrDeclined:
 		return "upgrade that node, or let its advertise name its own listener and not an HTTP proxy"
-	case errors.Is(err, ErrOtherKey):
+	case ErrOtherKey:
 		return "compare the nodes' keys with edge keys, and check that node's advertise"
-	case errors.Is(err, ErrDropped):
+	case ErrDropped:
 		return "let each firewall and proxy on the way pass TLS to that port"
 	}
 	return ""

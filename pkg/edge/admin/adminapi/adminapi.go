@@ -4,6 +4,8 @@ package adminapi
 import (
 	"net/netip"
 
+	"mirrornet/pkg/edge/problems"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/drain"
@@ -19,6 +21,19 @@ type Status struct {
 	Announcements []region.Outcome `json:"announcements"`
 	Drains        []drain.Drain    `json:"drains"`
 	Keys          []KeyHolder      `json:"keys"`
+
+	NodeProblems []problem.Problem `json:"node_problems"` // Warnings has their sentences
+}
+
+// List returns the list of problems. A node of another version may send only sentences, which are listed as they are.
+func (s Status) List() problems.List {
+	own := s.NodeProblems
+	if len(own) == 0 {
+		for _, text := range s.Warnings {
+			own = append(own, problem.New(problem.Unclassified, s.Node, "%s", text))
+		}
+	}
+	return problems.ForOperators(s.Report, own)
 }
 
 // Reload is the response of a successful POST /reload. Its lists hold paths of settings, such as cache.memory.

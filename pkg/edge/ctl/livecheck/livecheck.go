@@ -62,6 +62,7 @@ type Node struct {
 	Files  *disk.Stats           `json:"files"`
 
 	JoinError    string   `json:"join_error"`
+	JoinAdvice   string   `json:"join_advice"`
 	PlainOrigins []string `json:"plain_origins"`
 }
 

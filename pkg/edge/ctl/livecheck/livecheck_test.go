@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/gossip"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/geoip/geoupdate"
 	"mirrornet/pkg/test/kit/edgefiles"
@@ -161,7 +162,8 @@ func TestKnownCauseOfAFailedJoinIsTheAdvice(t *testing.T) {
 	} {
 		c := newChecker()
 		c.Local, c.setup.Join = true, []string{other.Listener.Addr().String()}
-		c.Node.Alone, c.Node.JoinError = true, "the keys differ; copy the key"
+		c.Node.Alone, c.Node.JoinError = true, "the keys differ"
+		c.Node.JoinAdvice = "copy the key"
 		c.peers = func() []peer { return peers }
 
 		got := c.judgeGossip(t.Context())
@@ -174,7 +176,7 @@ func TestKnownCauseOfAFailedJoinIsTheAdvice(t *testing.T) {
 
 func TestFailedDownloadGetsAdvice(t *testing.T) {
 	c := newChecker()
-	c.Node.Warnings = geoupdate.Status{Source: "dbip", Failures: 1, Error: "no route"}.Warnings()
+	c.Node.NodeProblems = geoupdate.Status{Source: "dbip", Failures: 1, Error: "no route"}.Problems()
 	expect(t, c.checkGeoIP(t.Context())[0], Warning, "check geo.update")
 }
 
@@ -185,7 +187,8 @@ func TestFaultsHaveOneRowEach(t *testing.T) {
 		{Order: 1, State: "serving", Published: &status.Published{Serial: 5}},
 		{Order: 2, State: "serving", Published: &status.Published{Serial: 4}},
 	}
-	c.Node.Warnings = []string{"cache.disk: it is full; free space", originfault.InReport(c.Node.Report)[0].Warning()}
+	c.Node.NodeProblems = []problem.Problem{problem.New(problem.DiskFull, "", "it is full").Advise("free space"),
+		originfault.InReport(c.Node.Report)[0].Problem(c.Node.Node)}
 
 	origins := c.checkOrigins(t.Context())
 	expect(t, origins[0], OK, "")

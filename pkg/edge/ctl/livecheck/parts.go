@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
@@ -144,16 +145,10 @@ func (c *checker) memcachedUsage(ctx context.Context, server string) (memcached.
 	return tier.Usage(ctx)
 }
 
-func isDiskWarning(text string) bool {
-	return strings.HasPrefix(text, "cache.disk: ") || strings.HasPrefix(text, "cache.files_size: ")
-}
-
 // checkDisk reports the disk tier as the node's own reads and writes find it.
 func (c *checker) checkDisk(context.Context) (results []Result) {
-	for _, text := range c.Node.Warnings {
-		if isDiskWarning(text) {
-			results = append(results, nodeWarning(text).of("disk", ""))
-		}
+	for _, p := range c.ownProblems(diskCodes) {
+		results = append(results, warningOf(p).of("disk", ""))
 	}
 	if len(results) > 0 {
 		return results
@@ -169,20 +164,17 @@ func (c *checker) checkDisk(context.Context) (results []Result) {
 	return []Result{r.of("disk", "")}
 }
 
-func isGeoWarning(text string) bool { return strings.HasPrefix(text, "geo.") }
-
 const downloadAdvice = "If the download fails, check geo.update, the route to that server, and the free disk space. " +
 	"Then run edge reload."
 
 // checkGeoIP reports the database that the node has loaded.
 func (c *checker) checkGeoIP(context.Context) (results []Result) {
-	for _, text := range c.Node.Warnings {
-		switch {
-		case strings.HasPrefix(text, "geo.update: "):
-			results = append(results, warning("%s", text).advise(downloadAdvice).of("geoip", ""))
-		case isGeoWarning(text):
-			results = append(results, nodeWarning(text).of("geoip", ""))
+	for _, p := range c.ownProblems(geoCodes) {
+		r := warningOf(p)
+		if p.Subject == "geo.update" { // its advice says only what the node will do
+			r = warning("%s", p).advise(downloadAdvice)
 		}
+		results = append(results, r.of("geoip", ""))
 	}
 
 	switch geo := c.Node.Geo; {
@@ -266,9 +258,9 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 
 		// An origin that is down has sent nothing, which needs no second line.
 		var found []Result
-		if o.State != string(health.Unreachable) {
-			for _, r := range c.originWarnings(base) {
-				found = append(found, r.of("origin", subject))
+		for _, p := range c.ownProblems(catalogueCodes) {
+			if p.Subject == base && o.State != string(health.Unreachable) {
+				found = append(found, warningOf(p).of("origin", subject))
 			}
 		}
 
@@ -276,9 +268,11 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 			switch {
 			case fault.Order != o.Order:
 				continue
-			case fault.Kind == originfault.Unused && (fault.FollowsFromState || hasOtherData): // the judgement has the details
+			case fault.Code == problem.ReplicaUnused && (fault.FollowsFromState || hasOtherData):
+				// The judgement has the details.
 				judged.Detail = "the replica is unused, because " + judged.Detail
-			case fault.Kind == originfault.Sample, fault.Kind == originfault.Foreign, fault.Kind == originfault.RateLimited:
+			case fault.Code == problem.OriginHasSample, fault.Code == problem.OriginForeign,
+				fault.Code == problem.OriginRateLimited:
 				// This is the cause of all that the judgement says.
 				judged = warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject)
 				if !group.serves() {

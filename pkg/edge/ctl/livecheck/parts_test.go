@@ -3,11 +3,13 @@ package livecheck
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
 	"mirrornet/pkg/test/kit/storetest"
@@ -74,7 +76,8 @@ func TestReplicaThatTakesNoMisses(t *testing.T) {
 
 func TestEachFaultOfTheDiskHasALine(t *testing.T) {
 	c := newChecker()
-	c.Node.Warnings = []string{"cache.disk: it is full; free space", "cache.files_size: /a was too large; raise it"}
+	c.Node.NodeProblems = []problem.Problem{problem.New(problem.DiskFull, "", "it is full").Advise("free space"),
+		problem.New(problem.FileTooLarge, "", "/a was too large").Advise("raise it")}
 
 	results := c.checkDisk(t.Context())
 	if len(results) != 2 {
@@ -195,7 +198,9 @@ func TestPlainOriginIsOnlyNoted(t *testing.T) {
 func TestOriginWithoutDataHasOneLine(t *testing.T) {
 	c := newChecker()
 	c.setup.Origins = []adminapi.Origin{{URL: "http://a.test"}, {URL: "http://a.test:8000"}}
-	c.Node.Warnings = []string{"origins: http://a.test:8000 has no data; give it some"}
+	c.Node.NodeProblems = []problem.Problem{
+		problem.New(problem.OriginWithoutData, "http://a.test:8000", "it has no data").Advise("give it some"),
+	}
 
 	for state, want := range map[string]string{"serving": "give it some", "unreachable": "Start the origin"} {
 		group := originGroup{states: []status.Origin{{Order: 1, State: "serving"}, {Order: 2, State: state}}}
@@ -222,4 +227,30 @@ func TestOriginThatLimitsTheProbes(t *testing.T) {
 		t.Fatalf("got %+v, want one line that names --edges", results)
 	}
 	expect(t, results[0], Failed, "probes with 429")
+}
+
+// During a rolling upgrade, the command is newer than the running node.
+func TestWarningsWithoutCodesAreListed(t *testing.T) {
+	c := newChecker()
+	c.Node.Warnings = []string{"cache.disk: it is full; free space", "geo.database: none is set"}
+
+	var got []string
+	for _, r := range c.checkProblems(t.Context()) {
+		got = append(got, r.Detail)
+	}
+	if !slices.Equal(got, c.Node.Warnings) {
+		t.Errorf("got %q, want %q", got, c.Node.Warnings)
+	}
+}
+
+func TestExpiredCertificateAffectsClients(t *testing.T) {
+	c := newChecker()
+	c.Node.NodeProblems = []problem.Problem{problem.New(problem.RestartNeeded, "", "a setting has changed"),
+		problem.New(problem.CertificateExpired, "", "the certificate expired")}
+	c.Node.Warnings = problem.Sentences(c.Node.NodeProblems)
+
+	got := c.checkProblems(t.Context())
+	if len(got) != 2 || got[0].Detail != "the certificate expired" || !got[0].HitsClients || got[1].HitsClients {
+		t.Errorf("got %+v, want two lines, and the certificate first", got)
+	}
 }

@@ -126,9 +126,8 @@ func (c *checker) judgeGossip(ctx context.Context) Result {
 
 // failedJoin reports a symptom with the cause and the remedy that the node knows from its last try to join.
 func (c *checker) failedJoin(symptom string) Result {
-	known := nodeWarning(c.Node.JoinError)
-	remedy := strings.TrimSuffix(known.Advice, ".")
-	return failed("%s; its last try to join failed: %s", symptom, known.Detail).advise("%s.", remedy)
+	remedy := strings.TrimSuffix(cmp.Or(c.Node.JoinAdvice, readTheLog), ".")
+	return failed("%s; its last try to join failed: %s", symptom, c.Node.JoinError).advise("%s.", remedy)
 }
 
 // absent returns the nodes that belong to the network but are stopped or unreachable. Gossip may not list them.

@@ -1,30 +1,34 @@
 package livecheck
 
 import (
+	"cmp"
 	"context"
 	"slices"
-	"strings"
 
-	"mirrornet/pkg/edge/admin/adminapi"
-	"mirrornet/pkg/edge/dashboard/network"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"
+)
+
+// The node's own problems with these codes belong to the checks disk, geoip and origin.
+var (
+	diskCodes = []problem.Code{problem.DiskFails, problem.DiskFull, problem.FileTooLarge}
+	geoCodes  = []problem.Code{
+		problem.GeoIPMissing, problem.GeoIPOutdated, problem.GeoIPUpdateFails, problem.GeoIPWithoutCities,
+	}
+	catalogueCodes = []problem.Code{problem.OriginWithoutData, problem.OriginWithoutCatalogue}
 )
 
 // checkProblems prints the list of problems. It leaves out those that another check prints with more details.
 func (c *checker) checkProblems(context.Context) (results []Result) {
 	const check = "warnings"
 
-	for _, problem := range network.Problems(c.freshReport(), c.Node.Warnings) {
-		switch {
-		case problem.OfOwnOrigin, isGeoWarning(problem.Text), isDiskWarning(problem.Text),
-			c.isOfOwnOrigin(problem.Text):
-			continue
-		case problem.Advice == "":
-			results = append(results, nodeWarning(problem.Text).of(check, ""))
-		default:
-			result := warning("%s", problem.Text).advise("%s", problem.Advice).of(check, "")
-			result.HitsClients = problem.HitsClients
-			results = append(results, result)
+	fresh := c.Node.Status
+	fresh.Report = c.freshReport()
+
+	elsewhere := slices.Concat(c.ownProblems(diskCodes), c.ownProblems(geoCodes), c.ownProblems(catalogueCodes))
+	for _, p := range fresh.List() {
+		if !p.OfOwnOrigin && !slices.ContainsFunc(elsewhere, p.Is) {
+			results = append(results, warningOf(p.Problem).of(check, ""))
 		}
 	}
 
@@ -39,33 +43,20 @@ func (c *checker) checkProblems(context.Context) (results []Result) {
 	return results
 }
 
-// cutOrigin returns what a node's warning says of the origin at base, if it is about that origin.
-func cutOrigin(warning, base string) (says string, found bool) {
-	return strings.CutPrefix(warning, "origins: "+base+" ")
+// ownProblems returns those of the node's own problems that have one of the codes.
+func (c *checker) ownProblems(codes []problem.Code) []problem.Problem {
+	hasOtherCode := func(p problem.Problem) bool { return !slices.Contains(codes, p.Code) }
+	return slices.DeleteFunc(slices.Clone(c.Node.NodeProblems), hasOtherCode)
 }
 
-// isOfOwnOrigin reports whether checkOrigins prints a node's warning.
-func (c *checker) isOfOwnOrigin(warning string) bool {
-	origins := c.setup.Origins
-	for _, d := range c.setup.Datasets {
-		origins = slices.Concat(origins, d.Origins)
-	}
+// readTheLog is the advice for a problem that has none.
+const readTheLog = "The node's log tells more."
 
-	return slices.ContainsFunc(origins, func(o adminapi.Origin) bool {
-		_, found := cutOrigin(warning, o.URL)
-		return found
-	})
-}
-
-// originWarnings returns the node's warnings about the origin at base. Such an origin may pass its probes, and yet have
-// no data.
-func (c *checker) originWarnings(base string) (results []Result) {
-	for _, text := range c.Node.Warnings {
-		if says, found := cutOrigin(text, base); found {
-			results = append(results, nodeWarning("it "+says))
-		}
-	}
-	return results
+// warningOf returns the line of a problem.
+func warningOf(p problem.Problem) Result {
+	r := warning("%s", p.Text).advise("%s", cmp.Or(p.Advice, readTheLog))
+	r.HitsClients = p.Severity == problem.Failing
+	return r
 }
 
 // freshReport returns the node's report with the figures that its peers have just sent. The node's own copies may be a
@@ -82,15 +73,4 @@ func (c *checker) freshReport() status.Report {
 		}
 	}
 	return report
-}
-
-// nodeWarning splits a node's warning, whose advice follows its last semicolon.
-func nodeWarning(text string) Result {
-	const separator = "; "
-
-	cause, remedy, hasRemedy := strings.CutLast(text, separator)
-	if !hasRemedy {
-		return warning("%s", text).advise("The node's log tells more.")
-	}
-	return warning("%s", cause).advise("%s", remedy)
 }

@@ -25,7 +25,7 @@ func (v *View) Datasets() (rows []datasetRow) {
 	r := &v.visit.Report
 
 	add := func(d status.Dataset, mirrors string) {
-		row := datasetRow{Dataset: d, State: bestState(d.Origins), Served: servedBy(d, r.Regions), Mirrors: mirrors}
+		row := datasetRow{Dataset: d, State: status.BestState(d.Origins), Served: servedBy(d, r.Regions), Mirrors: mirrors}
 		row.Current = d.Name == cmp.Or(r.Dataset, region.DefaultDataset)
 		if row.Title == string(d.Name) {
 			row.Title = ""
@@ -40,15 +40,6 @@ func (v *View) Datasets() (rows []datasetRow) {
 		add(site.Dataset, strings.Join(site.OriginURLs, ", "))
 	}
 	return rows
-}
-
-func bestState(origins []status.Origin) string {
-	for _, state := range [...]string{"serving", "unknown"} {
-		if slices.ContainsFunc(origins, func(o status.Origin) bool { return o.State == state }) {
-			return state
-		}
-	}
-	return "unreachable"
 }
 
 func servedBy(d status.Dataset, regions []status.Region) string {
@@ -159,7 +150,7 @@ func datasetsOf(r *status.Report, nodes []*status.Node) (datasets []status.Datas
 	// A node that takes no clients speaks for its region only if no other does.
 	var speaker *status.Figures
 	for _, n := range nodes {
-		if n.Figures != nil && nodeState(*n) == "serving" {
+		if n.Figures != nil && n.Standing() == "serving" {
 			speaker = n.Figures
 			break
 		}

@@ -62,7 +62,7 @@ func newDetail(r *status.Report, name region.Name, o *operators) *detail {
 	d := &detail{Region: g, Sign: display.StateClass(g.Condition())}
 	var sum totals
 	for _, n := range r.Nodes {
-		if n.Region == name && isMember(&n) {
+		if n.Region == name && n.IsMember() {
 			d.members = append(d.members, n)
 			d.Nodes = append(d.Nodes, nodeHead{n.Name, n.Self})
 			sum.add(n.Figures)
@@ -131,7 +131,7 @@ func release(n status.Node) string {
 func (d *detail) addNodeRows(r *status.Report) {
 	d.begin("Node")
 	d.row("State", cell{Text: d.Condition(), Sign: d.Sign, State: true}, func(n status.Node) cell {
-		s := nodeState(n)
+		s := n.Standing()
 		return cell{Text: s, Sign: display.StateClass(s), State: true}
 	})
 	if len(r.Nodes) > 1 {

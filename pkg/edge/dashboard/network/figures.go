@@ -178,7 +178,7 @@ func worstOrigin(list []*status.Figures) (c cell) {
 			continue
 		}
 
-		state := bestState(f.Origins)
+		state := status.BestState(f.Origins)
 		text := state
 		var more string
 		for i, o := range f.Origins {

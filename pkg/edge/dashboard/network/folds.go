@@ -7,54 +7,48 @@ import (
 	"strings"
 
 	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/problems"
 	"mirrornet/pkg/protocol/status"
 )
 
-// A topic is the subject of one fold of "For operators". Its value is part of the fold's IDs.
-type topic string
-
+// These folds of "For operators" have no problems. The others are named by the topics of theirs.
 const (
-	ofRegions  topic = "regions"
-	ofNodes    topic = "nodes"
-	ofOrigins  topic = "origins"
-	ofUpstream topic = "quota"
-	ofCaches   topic = "caches"
-	ofRouting  topic = "routing"
-	ofEvents   topic = "events"
-	ofFiles    topic = "ops"
+	ofEvents problems.Topic = "events"
+	ofFiles  problems.Topic = "ops"
 )
 
 // A fold is the line that stands for a closed part of "For operators".
 type fold struct {
-	ID          topic
+	ID          problems.Topic
 	Title, Text string
-	Faults      problems
+	Faults      []listedProblem
 }
 
 // Fold returns the line of a topic.
-func (v *View) Fold(of topic) fold {
+func (v *View) Fold(of problems.Topic) fold {
 	r := &v.visit.Report
-	f := fold{ID: of, Faults: slices.DeleteFunc(slices.Clone(v.problems), func(p Problem) bool { return p.topic != of })}
+	isElsewhere := func(p problems.Entry) bool { return p.Topic != of }
+	f := fold{ID: of, Faults: withSigns(slices.DeleteFunc(slices.Clone(v.problems), isElsewhere))}
 
 	switch of {
-	case ofRegions:
+	case problems.OfRegions:
 		working, all := display.RegionCounts(r.Regions)
 		f.Title, f.Text = "Regions", fmt.Sprintf("%d of %d working", working, all)
 		if v.Single {
 			f.Title, f.Text = "Figures", "Requests, response times and cache sizes"
 		}
-	case ofNodes:
+	case problems.OfNodes:
 		f.Title, f.Text = "Nodes and gossip", v.nodesLine()
 		if len(r.Nodes) == 1 && v.Single {
 			f.Title, f.Text = "This machine", display.StateWord(r.Nodes[0].State)+suffix("; ", v.memoryLine())
 		}
-	case ofOrigins:
+	case problems.OfOrigins:
 		f.Title, f.Text = "Origins"+suffix(" of ", string(r.Dataset)), originsLine(r)
-	case ofUpstream:
-		f.Title, f.Text = "Quota and queue", v.mirrors[0].quotaLine(v.Now)
-	case ofCaches:
+	case problems.OfUpstream:
+		f.Title, f.Text = "Quota and queue", quotaLine(v.mirrors[0], v.Now)
+	case problems.OfCaches:
 		f.Title, f.Text = "Caches", v.cachesLine()
-	case ofRouting:
+	case problems.OfRouting:
 		f.Title, f.Text = "Routing", "No GeoIP database"
 		if c := geoIP(v.Now, v.own()); c.Text != "" {
 			f.Text = c.Text + suffix(", ", c.More)
@@ -87,7 +81,7 @@ func (v *View) nodesLine() string {
 	version := ""
 
 	for _, n := range v.Nodes {
-		if !isMember(&n.Node) {
+		if !n.IsMember() {
 			continue
 		}
 

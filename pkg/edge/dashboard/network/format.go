@@ -1,7 +1,6 @@
 package network
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -12,37 +11,17 @@ import (
 	"mirrornet/pkg/util/words"
 )
 
+// These make the many phrases of this package shorter.
+var (
+	counted  = display.Counted
+	listed   = display.Listed
+	sentence = display.Sentence
+	suffix   = display.Suffix
+)
+
 func degrees(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 
-// suffix returns joint followed by text without its final period, or "" if text is empty.
-func suffix(joint, text string) string {
-	if text == "" {
-		return ""
-	}
-	return joint + strings.TrimSuffix(text, ".")
-}
-
-// listed joins names as "a, b and c". A longer list becomes "a, b and 2 others".
-func listed(names []string) string {
-	const most = 3
-	if len(names) > most {
-		names = append(slices.Clone(names[:most-1]), counted(len(names)-most+1, "other", "others"))
-	}
-	if n := len(names); n > 1 {
-		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
-	}
-	return strings.Join(names, "")
-}
-
 func noun(n int, one, many string) string { return words.Noun(n, one, many) }
-
-// sentence gives text a capital and a period, unless it is empty.
-func sentence(text string) string {
-	if text == "" {
-		return ""
-	}
-	return display.Capital(suffix("", text)) + "."
-}
 
 // duration formats d in whole words, as in "6 minutes".
 func duration(d time.Duration) string {
@@ -53,10 +32,6 @@ func duration(d time.Duration) string {
 		return counted(int(d.Minutes()), "minute", "minutes")
 	}
 	return counted(int(d.Hours()), "hour", "hours")
-}
-
-func counted(n int, one, many string) string {
-	return display.Thousands(n) + " " + words.Noun(n, one, many)
 }
 
 func milliseconds(f float64) string {

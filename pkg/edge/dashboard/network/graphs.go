@@ -63,7 +63,7 @@ func (v *View) Graphs() *graphs {
 
 	// Most of a mirror's stored answers are not the edge's, so the edge's hits would mislead. Its bars show the errors.
 	offered := quantities
-	isMirror := v.Single && len(mirrorsOf(&v.visit.Report)) > 0
+	isMirror := v.Single && len(v.mirrors) > 0
 	if isMirror {
 		offered = quantities[:2]
 	}

@@ -192,7 +192,7 @@ func (v *View) upstreamStory(e status.Event) (subject, story) {
 
 	name := display.Capital(server)
 	if server == "the mirrored server" && v.visit.Report.Dataset == "" {
-		name = v.server()
+		name = display.MirroredServer(v.visit)
 	}
 
 	s := story{Time: e.Time, state: e.To, More: sentence(reason), Lasts: true}
@@ -214,7 +214,7 @@ func (v *View) consequences(g status.Region) string {
 	var text []string
 	nodes := v.nodes[g.Name]
 
-	if isSilent := len(nodes) > 0 && !slices.ContainsFunc(nodes, responds); isSilent && len(nodes) == 1 {
+	if isSilent := len(nodes) > 0 && !slices.ContainsFunc(nodes, (*status.Node).Responds); isSilent && len(nodes) == 1 {
 		text = append(text, "Its only node stopped answering.")
 	} else if isSilent {
 		text = append(text, "Its "+counted(len(nodes), "node", "nodes")+" stopped answering.")

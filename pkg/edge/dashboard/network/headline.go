@@ -40,13 +40,13 @@ func (v *View) Headline() (h headline) {
 		h.warn("Partly working, from stored answers", "This server cannot reach its data.",
 			"Other requests fail until it can.")
 	} else if u := display.UpstreamDown(r); u != nil {
-		h.warn("Partly working, from "+ownAnswers(u), v.server()+" has been down since "+display.Moment(v.Now, u.Since)+".",
-			"Other requests fail until it is back.")
+		cause := display.MirroredServer(v.visit) + " has been down since " + display.Moment(v.Now, u.Since) + "."
+		h.warn("Partly working, from "+ownAnswers(u), cause, "Other requests fail until it is back.")
 	}
 
 	for _, p := range v.problems {
-		if p.heading != "" && p.isBad() {
-			h.warn(p.heading, p.Text, "")
+		if heading := headingOf(p); heading != "" && isBad(p) {
+			h.warn(heading, p.Text, "")
 		}
 	}
 	v.warnOfRegions(&h)
@@ -58,8 +58,8 @@ func (v *View) Headline() (h headline) {
 	}
 
 	for _, p := range v.problems {
-		if p.heading != "" && !p.isBad() {
-			h.warn(p.heading, p.Text, "")
+		if heading := headingOf(p); heading != "" && !isBad(p) {
+			h.warn(heading, p.Text, "")
 		}
 	}
 
@@ -166,3 +166,12 @@ func (v *View) Data() string {
 
 // Blocks returns the number of active blocks of clients.
 func (v *View) Blocks() int { return v.visit.Report.Blocks }
+
+func (v *View) regionsThatAre(state string) (names []region.Name) {
+	for _, g := range v.visit.Report.Regions {
+		if stateWord(g.Condition()) == state {
+			names = append(names, g.Name)
+		}
+	}
+	return names
+}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/edge/problems"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
@@ -148,7 +149,7 @@ func TestFoldsNameTheirFaults(t *testing.T) {
 	} {
 		var got []string
 		for _, p := range viewOf(change).problems {
-			got = append(got, fmt.Sprint(p.topic, ": ", p.Text))
+			got = append(got, fmt.Sprint(p.Topic, ": ", p.Text))
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("%q, want %q", got, want)
@@ -158,7 +159,7 @@ func TestFoldsNameTheirFaults(t *testing.T) {
 
 func TestCachesLineNamesEachTier(t *testing.T) {
 	const want = "72% of requests answered from a cache: 50% fast path, 22% disk"
-	if got := viewOf(loseAsia).Fold(ofCaches).Text; got != want {
+	if got := viewOf(loseAsia).Fold(problems.OfCaches).Text; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -1,6 +1,5 @@
 // Package network builds the network page. It tells visitors whether the service works, which region serves them and
-// what happened. The operators' tables and controls follow, in folds. The commands print the page's list of
-// [Problems] too.
+// what happened. The operators' tables and controls follow, in folds.
 //
 // # Decisions
 //
@@ -18,11 +17,11 @@ import (
 	"embed"
 	"maps"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
 	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/problems"
 	"mirrornet/pkg/edge/traffichistory"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
@@ -70,8 +69,8 @@ type View struct {
 	labels   map[region.Name]display.Label
 	coverage coverage
 	sum      totals // of all nodes
-	mirrors  []*mirror
-	problems problems
+	mirrors  []*display.Mirror
+	problems problems.List
 	stories  []*story
 	since    map[region.Name]time.Time // when a region went down or was paused
 	query    url.Values                // parameters that links preserve
@@ -79,8 +78,14 @@ type View struct {
 
 // NewView builds the page that the query q selects. o is nil for the public page.
 func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
-	n := newBasicView(v)
-	v = n.visit
+	fresh := *v
+	fresh.Report = v.Report.WithoutStaleFigures()
+	v = &fresh
+
+	n := &View{Now: v.Report.Time, visit: v, query: url.Values{}}
+	n.labels = display.RegionLabels(v.Report.Regions)
+	n.mirrors = display.Mirrors(v)
+	n.problems = problems.Public(v)
 
 	n.Live, n.Selected = q.Get("part") == "live", v.Report.Region
 	if name := region.Name(q.Get("region")); name != "" {
@@ -131,39 +136,6 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 	return n
 }
 
-// newBasicView returns a view with only the problems, and what they need.
-func newBasicView(v *status.Visit) *View {
-	v = withoutStaleFigures(v)
-	n := &View{Now: v.Report.Time, visit: v, query: url.Values{}}
-
-	n.labels = display.RegionLabels(v.Report.Regions)
-	n.mirrors = mirrorsOf(&v.Report)
-	n.problems = n.findProblems()
-	return n
-}
-
-// isMember reports whether a node is part of the network. A node that has left is, if it is expected to return.
-func isMember(n *status.Node) bool { return n.Membership != "left" || n.Absent }
-
-// responds reports whether a node still answers.
-func responds(n *status.Node) bool {
-	state := nodeState(*n)
-	return n.Self || (state != "dead" && state != "left" && state != "unreachable")
-}
-
-// withoutStaleFigures returns a copy of v that lacks the last measurements of nodes that no longer answer.
-func withoutStaleFigures(v *status.Visit) *status.Visit {
-	fresh := *v
-	fresh.Report.Nodes = slices.Clone(v.Report.Nodes)
-
-	for i := range fresh.Report.Nodes {
-		if n := &fresh.Report.Nodes[i]; !responds(n) {
-			n.Figures, n.RTT = nil, 0
-		}
-	}
-	return &fresh
-}
-
 // Label returns a region's name and colour.
 func (v *View) Label(name region.Name) display.Label {
 	return cmp.Or(v.labels[name], display.Label{Name: string(name)})
@@ -182,7 +154,7 @@ func (v *View) titles(names []region.Name) string {
 func nodesByRegion(r *status.Report) map[region.Name][]*status.Node {
 	nodes := map[region.Name][]*status.Node{}
 	for i := range r.Nodes {
-		if n := &r.Nodes[i]; isMember(n) {
+		if n := &r.Nodes[i]; n.IsMember() {
 			nodes[n.Region] = append(nodes[n.Region], n)
 		}
 	}
@@ -200,14 +172,6 @@ func (v *View) link(name region.Name) string {
 	q := url.Values{"region": {string(name)}}
 	maps.Copy(q, v.query)
 	return v.Prefix + v.Base + "/network?" + q.Encode() + "#region-detail"
-}
-
-// nodeState returns a node's state, or its membership if it is dead or has left.
-func nodeState(n status.Node) string {
-	if n.Membership == "dead" || n.Membership == "left" {
-		return n.Membership
-	}
-	return n.Condition()
 }
 
 // Ago formats the age of t at the time of the report.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/edge/problems"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )
@@ -12,9 +13,9 @@ import (
 // operators holds the data that only the admin listener shows.
 type operators struct {
 	status.Operators
-	List          problems      // the public problems and the node's warnings
-	Rows          []drainRow    // drains of regions and nodes that are in no table
-	DrainedByFile []region.Name // regions whose file has the state draining
+	List          []listedProblem // the public problems and the node's warnings
+	Rows          []drainRow      // drains of regions and nodes that are in no table
+	DrainedByFile []region.Name   // regions whose file has the state draining
 
 	report *status.Report
 }
@@ -36,8 +37,8 @@ var outcomes = map[string]string{
 	string(region.Refused):  "refused",
 }
 
-func newOperators(o *status.Operators, v *status.Visit, public problems) *operators {
-	ops := &operators{Operators: *o, List: public.with(o.Warnings), report: &v.Report}
+func newOperators(o *status.Operators, v *status.Visit, public problems.List) *operators {
+	ops := &operators{Operators: *o, List: withSigns(public.With(o.NodeProblems)), report: &v.Report}
 	ops.Announcements = slices.Clone(o.Announcements)
 	for i := range ops.Announcements {
 		a := &ops.Announcements[i]

@@ -34,7 +34,7 @@ type Replica struct {
 
 // DataOfRegions returns the data of each region that is not retired. It returns nil if there is nothing to show.
 func DataOfRegions(report status.Report) (rows []RegionData) {
-	r := &withoutStaleFigures(&status.Visit{Report: report}).Report
+	r := new(report.WithoutStaleFigures())
 	nodes := nodesByRegion(r)
 	newest := map[region.DatasetName]int64{}
 

@@ -21,17 +21,6 @@ type regionRow struct {
 	Drain               *drainRow
 }
 
-// Reason returns why the region is not serving, or when its drain ends.
-func (r regionRow) Reason() string {
-	switch {
-	case r.Drained != "":
-		return "drained " + r.Drained
-	case r.Condition() == "serving":
-		return ""
-	}
-	return r.Why
-}
-
 // measure is a formatted figure. Tables sort by Value.
 type measure struct {
 	Known bool
@@ -51,7 +40,7 @@ type nodeRow struct {
 func (v *View) rows() {
 	r := &v.visit.Report
 	for _, n := range r.Nodes {
-		row := nodeRow{Node: n, Shown: nodeState(n), Differs: r.Differs(&n), Drain: v.Ops.drain("node", n.Name)}
+		row := nodeRow{Node: n, Shown: n.Standing(), Differs: r.Differs(&n), Drain: v.Ops.drain("node", n.Name)}
 		row.Sign = display.StateClass(row.Shown)
 		if v.Ops != nil {
 			row.Address = v.Ops.Addresses[n.Name]

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge/dashboard/network"
 	"mirrornet/pkg/edge/eventstream"
+	"mirrornet/pkg/edge/problems"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/test/sim/rig"
@@ -26,7 +26,7 @@ const (
 )
 
 // listProblems returns the list of problems of each node that is in service, as edge regions would print it there.
-func (m *faultyNetwork) listProblems() map[string][]network.Problem {
+func (m *faultyNetwork) listProblems() map[string]problems.List {
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -45,10 +45,10 @@ func (m *faultyNetwork) listProblems() map[string][]network.Problem {
 	}
 	time.Sleep(time.Nanosecond)
 
-	lists := map[string][]network.Problem{}
+	lists := map[string]problems.List{}
 	for node, hub := range hubs {
 		hub.FetchAll(ctx)
-		lists[node] = network.Problems(hub.Complete(m.report(node)), m.n.Node(node).Warnings())
+		lists[node] = problems.ForOperators(hub.Complete(m.report(node)), m.n.Node(node).Problems())
 	}
 	return lists
 }
@@ -111,7 +111,7 @@ func (m *faultyNetwork) isSound() bool {
 func replicaOf(home region.Name) string { return string(home) + "-replica" }
 
 // checkReported takes the node's lists from before the first request, and after the last one.
-func (q *trial) checkReported(before, after []network.Problem) {
+func (q *trial) checkReported(before, after problems.List) {
 	switch {
 	case q.isAnswered():
 	case len(after) == 0:

@@ -161,8 +161,8 @@ func TestFilesAreSitesInTheStatus(t *testing.T) {
 
 		var got status.Report
 		text := e.Get("/-/status.json").Body
-		if json.Unmarshal([]byte(text), &got) != nil || len(got.Sites) != 1 || got.Datasets != nil || e.Warnings() != nil {
-			t.Fatalf("got %s and %q, want one site, no dataset and no warning", text, e.Warnings())
+		if json.Unmarshal([]byte(text), &got) != nil || len(got.Sites) != 1 || got.Datasets != nil || e.Problems() != nil {
+			t.Fatalf("got %s and %q, want one site, no dataset and no warning", text, e.Problems())
 		}
 		site := got.Sites[0]
 		origins := fmt.Sprint(site.OriginURLs)

@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/topology"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -110,7 +111,7 @@ func (d deployment) closes(cause string) {
 func (d deployment) warns(cause string) {
 	d.t.Helper()
 	for _, e := range d.Nodes() {
-		got := strings.Join(e.Status().EntranceWarnings(), "\n")
+		got := strings.Join(problem.Sentences(e.Status().EntranceProblems()), "\n")
 		if !strings.Contains(got, cause) || (cause == "" && got != "") {
 			d.t.Errorf("%s warns %q, want %q", e.Name, got, cause)
 		}

@@ -28,7 +28,7 @@ func visitFrom(e *rig.Edge, peer, target string, requests int, line ...string) {
 func wantCause(t *testing.T, e *rig.Edge, when, want string) {
 	t.Helper()
 	share, cause := e.Unlocated()
-	if !strings.Contains(cause, want) || (share > 0) != (want != "") {
+	if !strings.Contains(cause.Text+cause.Advice, want) || (share > 0) != (want != "") {
 		t.Errorf("%s: share %v and cause %q, want %q", when, share, cause, want)
 	}
 }

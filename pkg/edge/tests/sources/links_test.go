@@ -32,7 +32,7 @@ func TestPlainOriginIsLoggedButIsNoProblem(t *testing.T) {
 	}
 	n.Await(func() bool { return strings.Contains(e.Log.String(), remote.String()) })
 
-	if got := e.PlainOrigins(); !slices.Equal(got, []string{remote.String()}) || len(e.Warnings()) > 0 {
-		t.Errorf("got the plain origins %q and the warnings %q, want %s and none", got, e.Warnings(), remote)
+	if got := e.PlainOrigins(); !slices.Equal(got, []string{remote.String()}) || len(e.Problems()) > 0 {
+		t.Errorf("got the plain origins %q and the warnings %q, want %s and none", got, e.Problems(), remote)
 	}
 }

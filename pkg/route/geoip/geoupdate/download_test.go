@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/maxmind/mmdbwriter/mmdbtype"
+
+	"mirrornet/pkg/protocol/problem"
 )
 
 func serve(t *testing.T, handler http.HandlerFunc) string {
@@ -129,7 +131,7 @@ func TestFailuresKeepTheDatabase(t *testing.T) {
 			p.update(t.Context(), false)
 			p.expect(t, "JP", 1)
 
-			warning := strings.Join(ReadStatus(p.cfg.Source, file).Warnings(), "")
+			warning := strings.Join(problem.Sentences(ReadStatus(p.cfg.Source, file).Problems()), "")
 			if !strings.Contains(warning, test.want) {
 				t.Errorf("the warning lacks %q: %s", test.want, warning)
 			}

@@ -2,10 +2,10 @@ package geoupdate
 
 import (
 	"encoding/json"
-	"fmt"
 	"os"
 	"time"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/util/writefile"
 )
 
@@ -22,14 +22,15 @@ type Status struct {
 	Error     string    `json:"error,omitempty"`
 }
 
-// Warnings describes the last try if it failed.
-func (s Status) Warnings() []string {
+// Problems describes the last try if it failed.
+func (s Status) Problems() []problem.Problem {
 	if s.Failures == 0 {
 		return nil
 	}
 
-	return []string{fmt.Sprintf("geo.update: the download from %s failed: %s; the node tries again at %s, or on a reload",
-		s.Source, s.Error, s.Next.UTC().Format(time.RFC3339))}
+	failed := problem.New(problem.GeoIPUpdateFails, "", "the download from %s failed: %s", s.Source, s.Error).
+		Advise("the node tries again at %s, or on a reload", s.Next.UTC().Format(time.RFC3339))
+	return []problem.Problem{failed.Of("geo.update")}
 }
 
 // progress is kept beside the database, so that the schedule outlives a process.

@@ -1,4 +1,4 @@
-package originfault
+package problems
 
 import (
 	"strings"
@@ -8,7 +8,7 @@ import (
 	"mirrornet/pkg/protocol/status"
 )
 
-func TestDifferentData(t *testing.T) {
+func TestRegionsWithDifferentData(t *testing.T) {
 	node := func(in region.Name, release, fingerprint string) status.Node {
 		return status.Node{Region: in, Figures: &status.Figures{Release: release, Fingerprint: fingerprint}}
 	}
@@ -20,7 +20,7 @@ func TestDifferentData(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		nodes []status.Node
-		want  string // the end of the only warning
+		want  string // the end of the only entry
 	}{
 		"the same data":     {[]status.Node{europe, node("asia", "115", "a")}, ""},
 		"no fingerprint":    {[]status.Node{node("asia", "115", ""), europe}, ""},
@@ -33,8 +33,9 @@ func TestDifferentData(t *testing.T) {
 		"a further dataset": {[]status.Node{withPinned("europe", "75"), withPinned("asia", "76")},
 			"of dataset pinned: release 75 in europe; release 76 in asia"},
 	} {
-		got := DifferentData(c.nodes)
-		if len(got) != min(len(c.want), 1) || !strings.HasSuffix(strings.Join(got, ""), c.want) {
+		var got List
+		got.checkRegionsData(&status.Report{Nodes: c.nodes})
+		if len(got) != min(len(c.want), 1) || (c.want != "" && !strings.HasSuffix(got[0].Text, c.want+".")) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

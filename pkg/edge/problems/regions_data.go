@@ -1,4 +1,4 @@
-package originfault
+package problems
 
 import (
 	"cmp"
@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )
 
-// DifferentDataAdvice follows a result of [DifferentData].
-const DifferentDataAdvice = "That is normal while new data spreads. If it lasts, run edge check --live in a region " +
+const differentDataAdvice = "That is normal while new data spreads. If it lasts, run edge check --live in a region " +
 	"that is behind, and compare origins in the nodes' edge.yaml."
 
 // servedData is what one node serves of a dataset.
@@ -22,11 +22,11 @@ type servedData struct {
 	fingerprint string // empty for a mirror
 }
 
-// DifferentData describes each dataset of which the nodes serve different data. It leaves out a node that has no
-// figures or no data, because other warnings name those.
-func DifferentData(nodes []status.Node) (warnings []string) {
+// checkRegionsData adds each dataset of which the nodes serve different data. It leaves out a node that has no
+// figures or no data, because other entries name those.
+func (l *List) checkRegionsData(r *status.Report) {
 	byDataset := map[region.DatasetName][]servedData{}
-	for _, n := range nodes {
+	for _, n := range r.Nodes {
 		if n.Figures == nil {
 			continue
 		}
@@ -51,13 +51,13 @@ func DifferentData(nodes []status.Node) (warnings []string) {
 			continue
 		}
 
-		subject := "the regions serve different data"
+		text := "The regions serve different data"
 		if name != region.DefaultDataset {
-			subject += " of dataset " + string(name)
+			text += " of dataset " + string(name)
 		}
-		warnings = append(warnings, subject+": "+strings.Join(versions, "; "))
+		l.add(OfOrigins, problem.RegionsDiffer, one(string(name)), "%s: %s.", text, strings.Join(versions, "; ")).
+			advise(differentDataAdvice)
 	}
-	return warnings
 }
 
 // describeVersions returns a text like "release 115 in asia, europe" for each version of the data.

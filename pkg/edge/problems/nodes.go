@@ -1,11 +1,14 @@
-package network
+package problems
 
 import (
+	"math"
 	"slices"
 	"time"
 
+	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"
 )
 
@@ -14,7 +17,7 @@ const checkThere = "Run edge check --live there."
 // nodesThat returns the names of the network's nodes that pass a test.
 func nodesThat(r *status.Report, passes func(status.Node) bool) (names []string) {
 	for _, n := range r.Nodes {
-		if isMember(&n) && passes(n) {
+		if n.IsMember() && passes(n) {
 			names = append(names, n.Name)
 		}
 	}
@@ -22,63 +25,66 @@ func nodesThat(r *status.Report, passes func(status.Node) bool) (names []string)
 }
 
 // checkNodes adds the nodes that take no clients, or that disagree with the others.
-func (p *problems) checkNodes(r *status.Report) {
+func (l *List) checkNodes(r *status.Report) {
 	if r.Alone {
 		const text = "%s is alone: it has no contact with the other nodes. It keeps serving, but may miss purges."
-		p.add(ofNodes, 6, text, r.Node).advise(checkThere).warning = "this node is alone: "
+		l.add(OfNodes, problem.NodeAlone, one(r.Node), text, r.Node).advise(checkThere)
 	}
 
 	var silent, draining []string
 	for _, n := range r.Nodes {
-		switch state := nodeState(n); {
-		case !isMember(&n): // it has left for good
+		switch state := n.Standing(); {
+		case !n.IsMember(): // it has left for good
 		case n.Instead != nil:
-			p.add(ofNodes, 5, "%s does not respond: %s.", n.Name, n.Instead).
-				advise(originfault.ForeignAdvice).warning = originfault.ForeignNode(n)
-		case !responds(&n):
+			l.add(OfNodes, problem.NodeForeign, one(n.Name), "%s does not respond: %s.", n.Name, n.Instead).
+				advise(originfault.ForeignAdvice)
+		case !n.Responds():
 			silent = append(silent, n.Name)
 		case state == "draining":
 			draining = append(draining, n.Name)
 		case state == status.Held:
-			p.add(ofNodes, 2, "%s is held back until %s.", n.Name, n.HeldUntil.Format("15:04:05 UTC")).
-				advise("It answers again, and then gets clients by itself.")
+			l.add(OfNodes, problem.NodeHeld, one(n.Name), "%s is held back until %s.", n.Name,
+				n.HeldUntil.Format("15:04:05 UTC")).advise("It answers again, and then gets clients by itself.")
 		}
 	}
 
 	if len(silent) > 0 {
-		p.addState(ofNodes, down, silent).advise("Start the edge there. If it runs, run edge check --live there.")
+		l.add(OfNodes, problem.NodeDown, silent, "%s", areIn(silent, "down")).
+			advise("Start the edge there. If it runs, run edge check --live there.")
 	}
 	if len(draining) > 0 {
-		p.addState(ofNodes, paused, draining).advise("A node pauses while it starts or stops, or if edge drain lists it.")
+		l.add(OfNodes, problem.NodePaused, draining, "%s", areIn(draining, "paused")).
+			advise("A node pauses while it starts or stops, or if edge drain lists it.")
 	}
 
 	refusing := nodesThat(r, func(n status.Node) bool { return n.Figures != nil && n.Figures.Refused > 0 })
 	if len(refusing) > 0 {
-		p.add(ofNodes, 2, "%s rejected invalid region files. The previous configuration stays in use.", listed(refusing)).
-			advise("Run edge check there.")
+		const text = "%s rejected invalid region files. The previous configuration stays in use."
+		l.add(OfNodes, problem.RegionFilesRejected, refusing, text, display.Listed(refusing)).advise("Run edge check there.")
 	}
 
 	if slices.ContainsFunc(r.Nodes, func(n status.Node) bool { return r.Differs(&n) }) {
-		p.add(ofNodes, 1, "Not all nodes run the same revision of the region map.").
-			advise("If that lasts, run edge regions apply.").warning = "the region map differs "
+		l.add(OfNodes, problem.RegionMapDiffers, one(r.Node), "Not all nodes run the same revision of the region map.").
+			advise("If that lasts, run edge regions apply.")
 	}
 }
 
 // checkCaches adds the nodes that have lost a tier.
-func (p *problems) checkCaches(r *status.Report) {
+func (l *List) checkCaches(r *status.Report) {
 	noMemcached := nodesThat(r, func(n status.Node) bool {
-		return nodeState(n) == "serving" && n.Figures != nil && n.Figures.Memcached != nil && n.Figures.Memcached.Down
+		return n.Standing() == "serving" && n.Figures != nil && n.Figures.Memcached != nil && n.Figures.Memcached.Down
 	})
 	if len(noMemcached) > 0 {
-		p.add(ofCaches, 2, "memcached is unreachable from %s.", listed(noMemcached)).
-			advise("Start it, or correct cache.memcached there.")
+		l.add(OfCaches, problem.MemcachedDown, noMemcached, "memcached is unreachable from %s.",
+			display.Listed(noMemcached)).advise("Start it, or correct cache.memcached there.")
 	}
 
 	noDisk := nodesThat(r, func(n status.Node) bool {
 		return n.Figures != nil && n.Figures.Disk != nil && n.Figures.Disk.Down
 	})
 	if len(noDisk) > 0 {
-		p.add(ofCaches, 2, "The disk cache of %s fails.", listed(noDisk)).advise(checkThere)
+		l.add(OfCaches, problem.DiskFails, noDisk, "The disk cache of %s fails.", display.Listed(noDisk)).
+			advise(checkThere)
 	}
 }
 
@@ -86,7 +92,7 @@ func (p *problems) checkCaches(r *status.Report) {
 const notableFailures = 0.05
 
 // checkFailures adds the nodes whose requests fail, unless a fault behind them explains it.
-func (p *problems) checkFailures(r *status.Report) {
+func (l *List) checkFailures(r *status.Report) {
 	var ongoing, recent []string
 	var failed, of uint64
 
@@ -106,12 +112,12 @@ func (p *problems) checkFailures(r *status.Report) {
 
 	const advice = "The log there names the sources that were tried."
 	if len(ongoing) > 0 {
-		failing := p.add(ofNodes, 4, "Most of the latest requests to %s have failed.", listed(ongoing)).advise(advice)
-		failing.heading, failing.HitsClients = "Partly working", true
+		l.add(OfNodes, problem.RequestsFail, ongoing, "Most of the latest requests to %s have failed.",
+			display.Listed(ongoing)).advise(advice)
 	}
 	if len(recent) > 0 {
-		p.add(ofNodes, 2, "In the last minute, %s of %s requests to %s failed.", thousands(failed), thousands(of),
-			listed(recent)).advise(advice)
+		l.add(OfNodes, problem.RequestsFailed, recent, "In the last minute, %s of %s requests to %s failed.",
+			thousands(failed), thousands(of), display.Listed(recent)).advise(advice)
 	}
 }
 
@@ -126,18 +132,14 @@ func lacksSource(r *status.Report, n status.Node) bool {
 }
 
 // checkUnlocated adds the nodes that cannot route by location. Only the operators' warnings name the cause.
-func (p *problems) checkUnlocated(r *status.Report) {
+func (l *List) checkUnlocated(r *status.Report) {
 	nodes := nodesThat(r, func(n status.Node) bool { return n.Figures != nil && n.Figures.Unlocated > 0 })
 	if len(nodes) == 0 {
 		return
 	}
 
 	const text = "Over 90%% of recent requests to %s are unlocated, so their clients may not get the nearest region."
-	unlocated := p.add(ofRouting, 3, text, listed(nodes)).advise(checkThere)
-	unlocated.heading = "Working, but not always from the nearest region"
-
-	// The node's own warning says nothing of the other nodes.
-	if slices.Equal(nodes, []string{r.Node}) {
-		unlocated.warning = "routing: "
-	}
+	l.add(OfRouting, problem.ClientsUnlocated, nodes, text, display.Listed(nodes)).advise(checkThere)
 }
+
+func thousands(n uint64) string { return display.Thousands(int(min(n, math.MaxInt64))) }

@@ -1,4 +1,4 @@
-package network
+package problems
 
 import (
 	"slices"
@@ -7,12 +7,37 @@ import (
 
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )
 
+// own holds what a node's parts report.
+type own = []problem.Problem
+
+// healthy returns the report of three working regions, as europe sees them.
+func healthy() *status.Report {
+	r := &status.Report{Node: "europe-1", Region: "europe", Origins: []status.Origin{{Order: 1, State: "serving"}}}
+
+	for i, name := range []region.Name{"asia", "europe", "useast"} {
+		title := []string{"Asia Pacific (Singapore)", "Europe (Hinxton)", "US East"}[i]
+		r.Regions = append(r.Regions, status.Region{Name: name, Title: title, State: "serving"})
+		r.Nodes = append(r.Nodes, status.Node{Name: string(name) + "-1", Region: name, Self: name == r.Region,
+			Membership: "alive", State: "serving", Figures: &status.Figures{Window: 60}})
+	}
+	return r
+}
+
+// originFaults returns what the node reports about its origins.
+func originFaults(r *status.Report) (list own) {
+	for _, f := range originfault.InReport(*r) {
+		list = append(list, f.Problem(r.Node))
+	}
+	return list
+}
+
 func TestProblemsOfOperators(t *testing.T) {
-	const link = "links: asia-1 gets no requests or purges from this node: 10.0.0.7 is silent; let TLS pass"
+	link := problem.New(problem.LinkFails, "asia-1", "links: asia-1 gets no requests or purges from this node")
 	down := []status.Origin{{Order: 1, State: "unreachable"}, {Order: 2, State: "serving"}}
 	published := func(order int, serial int64) status.Origin {
 		return status.Origin{Order: order, State: "serving", Published: &status.Published{Serial: serial}}
@@ -20,70 +45,80 @@ func TestProblemsOfOperators(t *testing.T) {
 
 	for _, tt := range []struct {
 		name string
-		// change returns the node's warnings.
-		change func(*status.Report) []string
+		// change returns the node's own problems.
+		change func(*status.Report) own
 		want   []string // the start of each entry
 	}{
-		{"a sound network", func(*status.Report) []string { return nil }, nil},
-		{"a node that has just joined", func(r *status.Report) []string {
+		{"a sound network", func(*status.Report) own { return nil }, nil},
+		{"a node that has just joined", func(r *status.Report) own {
 			r.Nodes[0].State, r.Nodes[0].Figures = "unknown", nil
 			return nil
 		}, nil},
-		{"a warning follows what is worse", func(r *status.Report) []string {
-			loseAsia(r)
-			return []string{link}
-		}, []string{"Asia Pacific is down.", "asia-1 is down.", link}},
-		{"a missing GeoIP database ranks below each fault", func(*status.Report) []string {
-			return []string{"geo.database: none is set", "Origin 1 has unpublished changes", "origins: it is empty", link}
-		}, []string{"origins: ", link, "Origin 1", "geo.database"}},
-		{"regions that have lost the same classes share an entry", func(r *status.Report) []string {
+		{"a warning follows what is worse", func(r *status.Report) own {
+			r.Regions[0].State, r.Nodes[0].Membership = "unreachable", "dead"
+			return own{link}
+		}, []string{"Asia Pacific is down.", "asia-1 is down.", link.Text}},
+		{"a missing GeoIP database ranks below each fault", func(*status.Report) own {
+			return own{problem.New(problem.GeoIPMissing, "", "none is set"),
+				problem.New(problem.DataUnpublished, "", "a load"), link}
+		}, []string{link.Text, "a load", "none is set"}},
+		{"an expired certificate comes first", func(r *status.Report) own {
+			r.Nodes[1].Figures.Memcached = &status.CacheSize{Down: true}
+			r.Nodes[1].Figures.Failures = &status.Failures{Failed: 9, Of: 9, Ongoing: true}
+			return own{problem.New(problem.CertificateExpired, "", "it expired")}
+		}, []string{"it expired", "Most of the latest requests", "memcached is unreachable"}},
+		{"another node's disk is not this node's", func(r *status.Report) own {
+			r.Nodes[0].Figures.Disk = &status.CacheSize{Down: true}
+			return own{problem.New(problem.DiskFails, r.Node, "cache.disk: ")}
+		}, []string{"The disk cache of asia-1 fails.", "cache.disk: "}},
+		{"regions that have lost the same classes share an entry", func(r *status.Report) own {
 			r.Regions[0].Without, r.Regions[1].Without = []string{"ld", "lookup", "vep"}, []string{"ld", "vep"}
 			return nil
 		}, []string{"In Asia Pacific and Europe, the origins fail or are too slow below /ld, /vep.",
 			"In Asia Pacific, the origins fail or are too slow below /lookup."}},
-		{"a warning replaces its public form", func(r *status.Report) []string {
+		{"a warning replaces its public form", func(r *status.Report) own {
 			r.Alone = true
-			return []string{link, "this node is alone: it cannot reach asia-1"}
-		}, []string{"this node is alone: it cannot reach asia-1", link}},
-		{"an origin that two nodes share", func(r *status.Report) []string {
+			return own{link, problem.New(problem.NodeAlone, r.Node, "this node is alone: it cannot reach asia-1")}
+		}, []string{"this node is alone: it cannot reach asia-1", link.Text}},
+		{"an origin that two nodes share", func(r *status.Report) own {
 			r.Nodes[0].Figures.Origins, r.Origins = down, down
 			return nil
 		}, []string{"Origin 1 of asia-1 and europe-1 is down."}},
-		{"what a dead node last said is not repeated", func(r *status.Report) []string {
+		{"what a dead node last said is not repeated", func(r *status.Report) own {
 			r.Nodes[0].Figures.Origins, r.Nodes[0].Membership = down, "dead"
 			return nil
 		}, []string{"asia-1 is down."}},
-		{"another region's replica is dead", func(r *status.Report) []string {
+		{"another region's replica is dead", func(r *status.Report) own {
 			r.Nodes[0].Figures.Origins = []status.Origin{published(1, 5),
 				{Order: 2, State: "unreachable", Replica: true, Unused: status.ReplicaUnreachable}}
 			return nil
 		}, []string{"Origin 2 of asia-1 is down."}},
-		{"a replica's first pull is no problem", func(r *status.Report) []string {
+		{"a replica's first pull is no problem", func(r *status.Report) own {
 			r.Origins = append(r.Origins, status.Origin{Order: 2, State: "unreachable", FirstPull: true, Pull: &apispec.Pull{}})
 			return nil
 		}, nil},
-		{"an origin's fault is listed once", func(r *status.Report) []string {
+		{"an origin's fault is listed once", func(r *status.Report) own {
 			r.Origins = []status.Origin{published(1, 5), published(2, 4)}
-			return []string{originfault.InReport(*r)[0].Warning()}
+			return originFaults(r)
 		}, []string{"Origin 2 of europe-1: it is behind"}},
-		{"an origin that limits the probes is not called down", func(r *status.Report) []string {
+		{"an origin that limits the probes is not called down", func(r *status.Report) own {
 			r.Origins = []status.Origin{{Order: 1, State: "unreachable", RateLimited: true}, {Order: 2, State: "serving"}}
-			return []string{originfault.InReport(*r)[0].Warning()}
+			return originFaults(r)
 		}, []string{"Origin 1 of europe-1: it answers the probes with 429"}},
-		{"an origin has lost a class", func(r *status.Report) []string {
+		{"an origin has lost a class", func(r *status.Report) own {
 			r.Origins[0].Without = []string{"vep"}
 			return nil
 		}, []string{"Origin 1 of europe-1 fails or is too slow below /vep."}},
-		{"an origin is slow with one class", func(r *status.Report) []string {
+		{"an origin is slow with one class", func(r *status.Report) own {
 			r.Origins[0].SlowClasses = []string{"vep"}
 			return nil
 		}, []string{"Origin 1 of europe-1 is slow below /vep."}},
-		{"another assembly is not taken for data that spreads", func(r *status.Report) []string {
+		{"another assembly is not taken for data that spreads", func(r *status.Report) own {
 			r.Origins = []status.Origin{{Order: 1, State: "serving", Role: status.Leading},
 				{Order: 2, State: "serving", Role: status.OtherData, OtherAssembly: true}}
 			return nil
 		}, []string{"Origin 2 of europe-1 has another assembly"}},
-		{"regions serve different releases", func(r *status.Report) []string {
+		{"regions serve different releases", func(r *status.Report) own {
 			r.Nodes[0].Figures.Release, r.Nodes[1].Figures.Release = "114", "115"
 			return nil
 		}, []string{"The regions serve different data: release 114 in asia; release 115 in europe."}},
@@ -91,7 +126,7 @@ func TestProblemsOfOperators(t *testing.T) {
 		r := healthy()
 		warnings := tt.change(r)
 
-		got := Problems(*r, warnings)
+		got := ForOperators(*r, warnings)
 		if len(got) != len(tt.want) {
 			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 			continue
@@ -127,8 +162,8 @@ func TestAdviceToPromote(t *testing.T) {
 		r := healthy()
 		r.Dataset, r.Origins, r.Nodes[0].Figures.Origins = tt.dataset, tt.own, tt.other
 
-		list := Problems(*r, nil)
-		i := slices.IndexFunc(list, func(p Problem) bool { return p.HitsClients })
+		list := ForOperators(*r, nil)
+		i := slices.IndexFunc(list, func(p Entry) bool { return p.Severity == problem.Failing })
 		if i < 0 {
 			t.Fatalf("%s: none of %q hits clients", tt.name, list)
 		}
@@ -144,7 +179,7 @@ func TestLostClassHitsClientsOnlyIfNoRegionHasIt(t *testing.T) {
 		r.Regions[i].Without = []string{"vep"}
 
 		isLast := i == len(r.Regions)-1
-		if got := Problems(*r, nil)[0].HitsClients; got != isLast {
+		if got := ForOperators(*r, nil)[0].Severity == problem.Failing; got != isLast {
 			t.Errorf("%d of %d regions have lost it: got %t", i+1, len(r.Regions), got)
 		}
 	}
@@ -166,60 +201,8 @@ func TestOwnOriginTellsAll(t *testing.T) {
 
 		r := healthy()
 		r.Origins, r.Nodes[0].Figures.Origins = []status.Origin{own}, []status.Origin{other}
-		if got := Problems(*r, nil)[0]; got.OfOwnOrigin != tt.want {
+		if got := ForOperators(*r, nil)[0]; got.OfOwnOrigin != tt.want {
 			t.Errorf("%s: got %t for %q", tt.name, got.OfOwnOrigin, got)
-		}
-	}
-}
-
-func TestPublicationWithoutAReleaseHasARow(t *testing.T) {
-	r := healthy()
-	r.Catalogue, r.Nodes, r.Regions = nil, r.Nodes[1:2], r.Regions[1:2]
-	r.Nodes[0].Figures.Release = apispec.NoRelease
-	r.Origins = []status.Origin{{Order: 1, State: "serving", Role: status.Leading}}
-	if rows := DataOfRegions(*r); rows != nil {
-		t.Errorf("without a publication, got %+v", rows)
-	}
-
-	r.Origins[0].Published = &status.Published{Serial: 7}
-	if rows := DataOfRegions(*r); len(rows) != 1 || rows[0].Serial != 7 {
-		t.Errorf("got %+v, want a row with the serial 7", rows)
-	}
-}
-
-func TestRegionsThatShareAnOrigin(t *testing.T) {
-	shared := status.Origin{Order: 1, State: "serving", Near: true, Tag: "a", Published: &status.Published{Serial: 1}}
-	deadReplica := status.Origin{Order: 2, State: "unreachable", Replica: true, Tag: "b"}
-
-	describe := func(change func(*status.Report)) string {
-		rows := viewOf(func(r *status.Report) {
-			r.Home, r.Origins = "europe", []status.Origin{shared}
-			r.Nodes[0].Figures.Origins, r.Nodes[2].Figures.Origins = r.Origins, r.Origins
-			change(r)
-		}).Holdings()
-
-		var texts []string
-		for _, row := range rows {
-			text := row.State
-			if row.Unknown {
-				text = "unknown"
-			} else if row.Shares != "" {
-				text = "shares with " + string(row.Shares)
-			}
-			texts = append(texts, string(row.Region)+" "+text)
-		}
-		return strings.Join(texts, ", ")
-	}
-
-	for want, change := range map[string]func(*status.Report){
-		"asia shares with europe, europe serving, useast shares with europe": func(*status.Report) {},
-		"asia unknown, europe serving, useast shares with europe":            loseAsia,
-		"asia unreachable, europe serving, useast shares with europe": func(r *status.Report) {
-			r.Nodes[0].Figures.Origins = []status.Origin{shared, deadReplica}
-		},
-	} {
-		if got := describe(change); got != want {
-			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
@@ -230,8 +213,8 @@ func TestAdviceForANodeWithoutOrigin(t *testing.T) {
 		r.Nodes[0].NoOrigin = true
 		r.Nodes[0].Figures.Origins = []status.Origin{{Order: 1, State: "unreachable", RateLimited: isLimited}}
 
-		list := Problems(*r, nil)
-		i := slices.IndexFunc(list, func(p Problem) bool { return strings.Contains(p.Text, "cannot reach an origin") })
+		list := ForOperators(*r, nil)
+		i := slices.IndexFunc(list, func(p Entry) bool { return strings.Contains(p.Text, "cannot reach an origin") })
 		if i < 0 || !strings.Contains(list[i].Advice, want) {
 			t.Errorf("limited: %t: got %+v, want the advice %q", isLimited, list, want)
 		}
