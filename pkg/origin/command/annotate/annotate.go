@@ -62,9 +62,10 @@ func Command() *cobra.Command {
 HGVS names. It may be compressed with gzip or bgzip. Without FILE, or with -, the
 command reads standard input. It needs no server.
 
---format appended returns your table or VCF file with the results in added columns,
-and with a column for each sample's genotype. If FILE is a table, the summary names
-the columns that were read, and --input-columns chooses others.
+--format appended returns your table or VCF file with the results in added columns.
+A VCF file gets a row for each allele, and a column for each sample's genotype. If
+FILE is a table, the summary names the columns that were read, and --input-columns
+chooses others.
 
 The name of the output selects its format:
 
@@ -208,7 +209,15 @@ func (cfg *config) run(ctx context.Context) error {
 	if err := cfg.annotate(ctx, data.Config, data.Scores, format, in, out); err != nil {
 		return err
 	}
-	return out.commit()
+	if err := out.commit(); err != nil {
+		return err
+	}
+
+	// The summary ends with this, because the workbook has met all its cells only now.
+	if out.workbook != nil && out.workbook.cut.lines > 0 {
+		fmt.Fprintln(cfg.stderr, out.workbook.cut.sentence())
+	}
+	return nil
 }
 
 // annotate writes the results and prints the summary. It returns an error if the output must not be kept. listed has
@@ -251,7 +260,7 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 	cfg.fileOptions.Gaps = new(vep.GapReport)
 	cfg.fileOptions.Assembly = new(vep.AssemblyCensus)
 	cfg.fileOptions.Command = cfg.vepLine.Command()
-	cfg.fileOptions.Unmet = func() []string { return cfg.unmet }
+	cfg.fileOptions.Unmet = func() []string { return cfg.vepLine.WithoutFolders(cfg.unmet) }
 	cfg.fileOptions.EmptyField = func(name string) {
 		cfg.unmet = append(cfg.unmet, "--fields: "+name+" stays empty, because neither the flags nor the data provide it")
 	}
@@ -322,6 +331,7 @@ func (cfg *config) checkStrict() error {
 }
 
 var flagsForParams = strings.NewReplacer("input_assembly", "--input-assembly",
+	"match: either_order", "match: either_order", // a setting of --scores
 	"either_order=1, or the flag --either-order", "--either-order", "either_order", "--either-order")
 
 // adaptAdvice adapts the parameter and the command in a message of the API to this command line.

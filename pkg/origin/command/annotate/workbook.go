@@ -1,14 +1,13 @@
 package annotate
 
 import (
-	"archive/zip"
-	"compress/flate"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -31,18 +30,21 @@ const useTSV = "write TSV instead, as with -o out.tsv"
 type workbook struct {
 	*io.PipeWriter
 	result func() error // waits for the conversion
+	cut    cutCells     // may be read after that
 }
 
 func newWorkbook(out io.Writer) *workbook {
 	tsv, w := io.Pipe()
 	done := make(chan error, 1)
+	book := &workbook{PipeWriter: w, result: sync.OnceValue(func() error { return <-done })}
 
 	go func() {
-		err := writeWorkbook(out, tsv)
+		var err error
+		book.cut, err = writeWorkbook(out, tsv)
 		tsv.CloseWithError(err)
 		done <- err
 	}()
-	return &workbook{w, sync.OnceValue(func() error { return <-done })}
+	return book
 }
 
 // finish writes the workbook, unless there is a cause to give it up. It removes the library's temporary file.
@@ -51,15 +53,28 @@ func (w *workbook) finish(cause error) error {
 	return w.result()
 }
 
-func writeWorkbook(out io.Writer, tsv io.Reader) error {
-	file := excelize.NewFile().SetZipWriter(newQuickZip)
+func writeWorkbook(out io.Writer, tsv io.Reader) (cutCells, error) {
+	file := excelize.NewFile()
 	defer file.Close()
 
 	s, err := newSheet(file)
 	if err != nil {
-		return err
+		return cutCells{}, err
+	}
+	if err := s.addAll(tsv); err != nil {
+		return cutCells{}, err
 	}
 
+	extent, err := s.finish()
+	if err != nil {
+		return cutCells{}, err
+	}
+
+	file.SetZipWriter(func(out io.Writer) excelize.ZipWriter { return newArchive(out, extent) })
+	return s.cut, file.Write(out)
+}
+
+func (s *sheet) addAll(tsv io.Reader) error {
 	rows := csv.NewReader(tsv)
 	rows.Comma = '\t'
 	rows.LazyQuotes = true // only a cell that begins with a quote is quoted
@@ -68,7 +83,7 @@ func writeWorkbook(out io.Writer, tsv io.Reader) error {
 	for {
 		cells, err := rows.Read()
 		if err == io.EOF {
-			break
+			return nil
 		}
 		if err != nil {
 			return err
@@ -77,20 +92,6 @@ func writeWorkbook(out io.Writer, tsv io.Reader) error {
 			return err
 		}
 	}
-
-	if err := s.finish(); err != nil {
-		return err
-	}
-	return file.Write(out)
-}
-
-// newQuickZip compresses at the lowest level. The default would take twice as long, to save a sixth of the bytes.
-func newQuickZip(out io.Writer) excelize.ZipWriter {
-	archive := zip.NewWriter(out)
-	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
-		return flate.NewWriter(w, flate.BestSpeed)
-	})
-	return archive
 }
 
 const sheetName = "Annotated"
@@ -103,8 +104,14 @@ type sheet struct {
 	styles     map[string]int // by the format of their numbers
 
 	// These hold the cells of the latest row below the titles.
-	texts  []string
-	values []any
+	texts   []string
+	values  []any
+	isBound []bool // see [spreadsheet.Number]
+	isCut   []bool
+
+	titles   []string
+	hasNotes bool // some row has a further cell, with the texts of its bounds
+	cut      cutCells
 
 	rows       int
 	lineColumn int // has the line of the input, by which the user finds a faulty cell
@@ -132,7 +139,7 @@ func newSheet(file *excelize.File) (s *sheet, err error) {
 	return s, s.SetPanes(&excelize.Panes{Freeze: true, YSplit: 1, TopLeftCell: "A2", ActivePane: "bottomLeft"})
 }
 
-func (s *sheet) add(cells []string) (err error) {
+func (s *sheet) add(cells []string) error {
 	s.rows++
 	switch {
 	case s.rows > excelize.TotalRows:
@@ -145,25 +152,39 @@ func (s *sheet) add(cells []string) (err error) {
 		return s.addTitles(cells)
 	}
 
+	var written []string
 	for i, cell := range cells {
 		// The rows of one variant share most cells.
-		if cell == s.texts[i] {
-			continue
+		if cell != s.texts[i] {
+			if err := checkCell(cell); err != nil {
+				return fmt.Errorf("column %d of line %s %w", i+1, cells[s.lineColumn], err)
+			}
+			if err := s.set(i, cell); err != nil {
+				return err
+			}
 		}
 
-		if err := checkCell(cell); err != nil {
-			return fmt.Errorf("column %d of line %s %w", i+1, cells[s.lineColumn], err)
+		if s.isBound[i] {
+			written = append(written, s.titles[i]+" is "+cell)
 		}
-		s.texts[i] = cell
-		if s.values[i], err = s.value(cell); err != nil {
-			return err
+		if s.isCut[i] {
+			s.cut.add(cells[s.lineColumn])
 		}
 	}
-	return blameTempFolder(s.SetRow("A"+strconv.Itoa(s.rows), s.values))
+
+	// The titles are written before the need for this cell is known, so it names its columns itself.
+	values := s.values
+	if written != nil {
+		note, _ := fitted(strings.Join(written, "; "))
+		values, s.hasNotes = append(slices.Clip(values), note), true
+	}
+	return blameTempFolder(s.SetRow("A"+strconv.Itoa(s.rows), values))
 }
 
 func (s *sheet) addTitles(titles []string) error {
 	s.texts, s.values = make([]string, len(titles)), make([]any, len(titles))
+	s.isBound, s.isCut = make([]bool, len(titles)), make([]bool, len(titles))
+	s.titles = slices.Clone(titles)
 
 	row := make([]any, len(titles))
 	for i, title := range titles {
@@ -175,12 +196,13 @@ func (s *sheet) addTitles(titles []string) error {
 		if title == "LINE" || title == "vep_LINE" {
 			s.lineColumn = i
 		}
-		row[i] = excelize.Cell{StyleID: s.titleStyle, Value: title}
+		shown, _ := fitted(title)
+		row[i] = excelize.Cell{StyleID: s.titleStyle, Value: shown}
 	}
 	return s.SetRow("A1", row)
 }
 
-// checkCell refuses a text that the library would change or cut in silence. Its error is a predicate.
+// checkCell refuses a text that the library would change in silence. Its error is a predicate.
 func checkCell(text string) error {
 	isNoXML := func(r rune) bool { return (r < ' ' && r != '\t' && r != '\n') || r == 0xFFFE || r == 0xFFFF }
 
@@ -189,23 +211,79 @@ func checkCell(text string) error {
 		return fmt.Errorf("is not in the encoding UTF-8; %s, or %s", textfile.Advice, useTSV)
 	case strings.ContainsFunc(text, isNoXML):
 		return fmt.Errorf("has a control character, which a workbook cannot hold; remove it, or %s", useTSV)
-	case len(text) > excelize.TotalCellChars && len(utf16.Encode([]rune(text))) > excelize.TotalCellChars:
-		return fmt.Errorf("has more than the %s that a workbook's cell holds; %s",
-			words.Count(excelize.TotalCellChars, "character"), useTSV)
 	}
 	return nil
 }
 
-// value returns what the library takes for a cell below the titles.
-func (s *sheet) value(text string) (any, error) {
-	if text == "" {
-		return nil, nil
+const cutMark = "… [cut]"
+
+// fitted returns as much of a text as a cell holds. Excel counts in units of UTF-16.
+func fitted(text string) (_ string, isCut bool) {
+	if len(text) <= excelize.TotalCellChars {
+		return text, false
 	}
 
-	number, isNumber := spreadsheet.ParseNumber(text)
-	if !isNumber {
-		return text, nil
+	units := utf16.Encode([]rune(text))
+	if len(units) <= excelize.TotalCellChars {
+		return text, false
 	}
+
+	kept := string(utf16.Decode(units[:excelize.TotalCellChars-len(cutMark)]))
+	return strings.TrimSuffix(kept, string(utf8.RuneError)) + cutMark, true // the cut may have halved a character
+}
+
+// cutCells counts the lines of the input that have a cell which was too long.
+type cutCells struct {
+	lines int
+	first []string // their numbers
+	last  string
+}
+
+func (c *cutCells) add(line string) {
+	if line == c.last {
+		return
+	}
+
+	c.lines++
+	c.last = line
+	if len(c.first) < examplesPerCode {
+		c.first = append(c.first, line)
+	}
+}
+
+// sentence tells the user of the cut cells. It is "" if there are none.
+func (c cutCells) sentence() string {
+	if c.lines == 0 {
+		return ""
+	}
+
+	lines := strings.Join(c.first, ", line ")
+	if more := c.lines - len(c.first); more > 0 {
+		lines += " and " + words.Count(more, "other line")
+	}
+	return fmt.Sprintf("A workbook's cell holds %s, so longer cells of line %s end in %q. To get them whole, %s.",
+		words.Count(excelize.TotalCellChars, "character"), lines, cutMark, useTSV)
+}
+
+// set gives a column of the current row its text.
+func (s *sheet) set(column int, text string) (err error) {
+	number, isNumber := spreadsheet.ParseNumber(text)
+	s.texts[column] = text
+	s.isBound[column], s.isCut[column] = number.IsBound, false
+
+	switch {
+	case text == "":
+		s.values[column] = nil
+	case isNumber:
+		s.values[column], err = s.value(number)
+	default:
+		s.values[column], s.isCut[column] = fitted(text)
+	}
+	return err
+}
+
+// value returns what the library takes for a number.
+func (s *sheet) value(number spreadsheet.Number) (any, error) {
 	if number.Format == "" {
 		return int64(number.Value), nil
 	}
@@ -224,16 +302,24 @@ func (s *sheet) value(text string) (any, error) {
 	return excelize.Cell{StyleID: style, Value: number.Value}, nil
 }
 
-// finish gives the titles their filter buttons, and ends the sheet.
-func (s *sheet) finish() error {
-	lastCell, err := excelize.CoordinatesToCellName(max(len(s.values), 1), max(s.rows, 1))
+// finish gives the titles their filter buttons, and ends the sheet. It returns the range of the cells.
+func (s *sheet) finish() (extent string, _ error) {
+	// A cell outside the filter's range would stay behind when the rows are sorted.
+	width := max(len(s.values), 1)
+	if s.hasNotes {
+		width++
+	}
+
+	lastCell, err := excelize.CoordinatesToCellName(width, max(s.rows, 1))
 	if err != nil {
-		return err
+		return "", err
 	}
-	if err := s.file.AutoFilter(sheetName, "A1:"+lastCell, nil); err != nil {
-		return err
+
+	extent = "A1:" + lastCell
+	if err := s.file.AutoFilter(sheetName, extent, nil); err != nil {
+		return "", err
 	}
-	return blameTempFolder(s.Flush())
+	return extent, blameTempFolder(s.Flush())
 }
 
 // blameTempFolder explains a failure of the file in which the library collects the rows. It may be on another disk than

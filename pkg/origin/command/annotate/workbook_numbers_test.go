@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -53,7 +54,8 @@ func writtenByCommand(t *testing.T, rows [][]string) []byte {
 	w := csv.NewWriter(&tsv)
 	w.Comma = '\t'
 	must(t, w.WriteAll(rows))
-	must(t, writeWorkbook(&book, &tsv))
+	_, err := writeWorkbook(&book, &tsv)
+	must(t, err)
 	return book.Bytes()
 }
 
@@ -127,12 +129,41 @@ func TestNumbersAreNumbersAndLabelsAreText(t *testing.T) {
 		for i, c := range cases {
 			var want any = c.Text
 			if !c.StaysText {
-				want, _ = strconv.ParseFloat(c.Shown, 64)
+				want, _ = strconv.ParseFloat(strings.TrimPrefix(c.Shown, "<"), 64)
 			}
 
 			got, format := storedCell(t, file, sheet, fmt.Sprint("B", i+2))
 			if got != want || format != c.Format {
 				t.Errorf("%q becomes %#v with the format %q, want %#v with %q", c.Text, got, format, want, c.Format)
+			}
+		}
+	})
+}
+
+func TestSmallestNumbersStayShortAndReadable(t *testing.T) {
+	rows := [][]string{{"LINE", "P", "Q"}, {"2", "1.2e-350", "7e-400"}, {"3", "1.2e-350", "0.5"}, {"4", "0.1", "1e+300"}}
+	for range 3000 { // the sheet is written in several pieces
+		rows = append(rows, []string{"5", "3.6e-260", "1.23456789012345e-245"})
+	}
+
+	withEachWriter(t, rows, func(t *testing.T, book []byte) {
+		file, sheet := openBook(t, book)
+		content, _ := file.Pkg.Load("xl/worksheets/sheet1.xml")
+		if long := regexp.MustCompile(`<v>[^<]{25,}`).Find(content.([]byte)); long != nil {
+			t.Errorf("a number is spelt %s", long)
+		}
+
+		// A reader may rely on a declared range, and sorting moves only the cells in the filter's.
+		declared, err := file.GetSheetDimension(sheet)
+		filtered := file.GetDefinedName()[0].RefersTo
+		if err != nil || (declared != "" && declared != "A1:D3004") || !strings.HasSuffix(filtered, "$D$3004") {
+			t.Errorf("the sheet declares %q, and filters %q; %v", declared, filtered, err)
+		}
+
+		for place, want := range map[string]any{"B2": 2.3e-308, "D2": "P is 1.2e-350; Q is 7e-400", "D3": "P is 1.2e-350",
+			"C4": 1e300, "B3004": 3.6e-260, "C3004": 1.23456789012345e-245} {
+			if got, _ := storedCell(t, file, sheet, place); got != want {
+				t.Errorf("%s is %#v, want %#v", place, got, want)
 			}
 		}
 	})

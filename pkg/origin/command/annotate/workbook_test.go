@@ -18,7 +18,6 @@ func TestWorkbookRefusesWhatItCannotHold(t *testing.T) {
 		titles + "M\xe9decin\t7\n":                                "column 1 of line 7 is not in the encoding UTF-8",
 		"M\xe9decin\tvep_LINE\n":                                  "column 1 of the line of the titles is not in",
 		titles + "a\vb\t7\n":                                      "column 1 of line 7 has a control character",
-		titles + strings.Repeat("🧬", 16384) + "\t7\n":             "more than the 32767 characters",
 		strings.Repeat("a\t", excelize.MaxColumns) + "vep_LINE\n": "at most 16384 columns",
 	} {
 		var out bytes.Buffer
@@ -29,6 +28,25 @@ func TestWorkbookRefusesWhatItCannotHold(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "TSV") || out.Len() > 0 {
 			t.Errorf("%.40q gives %d bytes and %v, want %q", tsv, out.Len(), err, want)
 		}
+	}
+}
+
+func TestLongCellIsCutVisibly(t *testing.T) {
+	longest, tooLong := strings.Repeat("é", excelize.TotalCellChars), strings.Repeat("🧬", 16384)
+
+	var book bytes.Buffer
+	cut, err := writeWorkbook(&book, strings.NewReader("note\tvep_LINE\n"+longest+"\t6\n"+tooLong+"\t7\n"+tooLong+"\t9\n"))
+	must(t, err)
+
+	file, sheet := openBook(t, book.Bytes())
+	whole, _ := storedCell(t, file, sheet, "A2")
+	shortened, _ := storedCell(t, file, sheet, "A3")
+	kept, isMarked := strings.CutSuffix(shortened.(string), cutMark)
+	if whole != longest || !isMarked || !strings.HasPrefix(tooLong, kept) || len(kept) < len(tooLong)-100 {
+		t.Errorf("the cells have %d and %d bytes", len(whole.(string)), len(shortened.(string)))
+	}
+	if !strings.Contains(cut.sentence(), "line 7, line 9 ") {
+		t.Errorf("the summary says %q", cut.sentence())
 	}
 }
 

@@ -59,6 +59,9 @@ func TestCommandKeepsNoSecret(t *testing.T) {
 		{[]string{"--custom", "format=vcf,file=https://me:s@host/a.gz?a=1,2&sig=s"},
 			"--custom 'format=vcf,file=https://xxxxx@host/a.gz?xxxxx'"},
 		{[]string{"--plugin", "P,Password=s,x=1"}, "--plugin P,Password=xxxxx,x=1"},
+		{[]string{"-o", "/home/Smith, John/out.vcf", "Smith=1/in.vcf"}, "--output out.vcf in.vcf"},
+		{[]string{"--custom", "file=Smith/a.bed.gz,type=exact"}, "--custom file=a.bed.gz,type=exact"},
+		{[]string{"--plugin", "CADD,/Smith/snv.tsv.gz,indels=x=y/b.gz"}, "--plugin CADD,snv.tsv.gz,indels=b.gz"},
 		{[]string{"-e", "--hgvs=false", "it's $(x)"}, `--everything --hgvs=false 'it'\''s $(x)'`},
 		{[]string{"-o", "a\n#CHROM\t'\u2028\xff"}, `--output $'a\n#CHROM\t\'\u2028\xff'`},
 	} {
@@ -73,6 +76,18 @@ func TestCommandKeepsNoSecret(t *testing.T) {
 		if got := strings.TrimPrefix(l.Command(), "origin annotate "); got != c.want {
 			t.Errorf("%q: got %s, want %s", c.args, got, c.want)
 		}
+	}
+}
+
+func TestWarningsInTheHeaderNameNoFolder(t *testing.T) {
+	_, l := parse(t, "--vcf --custom file=/Smith/a.bed.gz --dir_cache /Smith/vep/")
+	if err := l.Apply(); err != nil {
+		t.Fatal(err)
+	}
+
+	got := l.WithoutFolders([]string{"/Smith/a.bed.gz has no index, and /Smith/vep no cache of A/C"})
+	if want := "a.bed.gz has no index, and vep no cache of A/C"; got[0] != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

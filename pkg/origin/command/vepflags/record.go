@@ -1,6 +1,7 @@
 package vepflags
 
 import (
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,7 +15,7 @@ import (
 )
 
 // Command returns the command for the header of the output. It has one line, the full names of the flags, those of
-// --config too, and no secrets.
+// --config too, no secrets, and no folders. A folder may be named after a patient.
 func (l *Line) Command() string { return l.command }
 
 // record returns the command with the flags that are set now.
@@ -30,6 +31,8 @@ func (l *Line) record() string {
 		done = append(done, name) // it may come again under an alias
 
 		for _, value := range values {
+			value = l.withoutFolders(name, value)
+
 			switch f.NoOptDefVal {
 			case "":
 				words = append(words, "--"+name, quoted(withoutSecrets(value)))
@@ -42,9 +45,57 @@ func (l *Line) record() string {
 	})
 
 	for _, input := range l.set.Args() {
-		words = append(words, quoted(withoutSecrets(input)))
+		words = append(words, quoted(withoutSecrets(l.baseName(input))))
 	}
 	return strings.Join(words, " ")
+}
+
+// withoutFolders returns the value of a flag with the base name of each path.
+func (l *Line) withoutFolders(flag, value string) string {
+	// A title such as Ref/Alt is no path.
+	if flag == "input-columns" || flag == "fields" {
+		return value
+	}
+	if flag != "plugin" && flag != "custom" {
+		return l.baseName(value)
+	}
+
+	// These take a list of arguments, each of which may have a name. The query of a URL must be hidden before it is cut.
+	arguments := strings.Split(withoutSecrets(value), ",")
+	for i, argument := range arguments {
+		name := argumentName.FindString(argument)
+		arguments[i] = name + l.baseName(argument[len(name):])
+	}
+	return strings.Join(arguments, ",")
+}
+
+var argumentName = regexp.MustCompile(`^\w+=`)
+
+// baseName returns the last element of a path, and remembers the path for WithoutFolders. A URL stays as it is.
+func (l *Line) baseName(path string) string {
+	if !strings.Contains(path, "/") || urlArgument.MatchString(path) {
+		return path
+	}
+
+	l.paths = append(l.paths, path, filepath.Clean(path))
+	return filepath.Base(path)
+}
+
+// WithoutFolders returns some warnings for the header, with base names in place of the command's paths.
+func (l *Line) WithoutFolders(warnings []string) (shown []string) {
+	// A path may begin with a shorter one.
+	paths := slices.SortedFunc(slices.Values(l.paths), func(a, b string) int { return len(b) - len(a) })
+
+	var pairs []string
+	for _, path := range paths {
+		pairs = append(pairs, path, filepath.Base(path))
+	}
+
+	replacer := strings.NewReplacer(pairs...)
+	for _, warning := range warnings {
+		shown = append(shown, replacer.Replace(warning))
+	}
+	return shown
 }
 
 // valuesOf returns the usual name of a flag, and its values.

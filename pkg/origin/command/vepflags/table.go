@@ -45,7 +45,7 @@ var groups = []group{
 
 	{treatment: idle, flags: "cache offline", why: "the data is that of --db, and no server is asked"},
 	{treatment: idle, flags: "fork= buffer_size=", why: "the work is spread over all cores; GOMAXPROCS=N limits them"},
-	{treatment: idle, flags: "mask_header_cache_path", why: "the header names only the paths of the command"},
+	{treatment: idle, flags: "mask_header_cache_path", why: "the header names no folder"},
 	{treatment: idle, flags: "verbose|v debug safe sereal tmpdir= dir_plugins= no_fasta ucsc_assembly= ucsc_data_root=",
 		why: "there is nothing of this kind to set"},
 

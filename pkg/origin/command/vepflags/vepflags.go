@@ -75,6 +75,7 @@ type Line struct {
 	notes     []Note
 	usesCache bool
 	command   string
+	paths     []string // those of command, with their folders
 }
 
 // Declare adds VEP's flags to a set that has the command's own. The help does not list them.

@@ -13,6 +13,9 @@ const largest = 9.99999999999999e307;
 // label too.
 const numberParts = /^([-+]?)(?=[\d.])(0|[1-9]\d*)?(?:\.(\d+))?(?:[eE][-+](\d+))?$/;
 
+/** belowSmallest stands for a p-value such as 1e-400. As text, it would escape a filter for small values. */
+export const belowSmallest = {value: 2.3e-308, format: '"<"0.0E+00'};
+
 /** @param {number} count */
 const decimalPlaces = (count) => (count > 0 ? `.${'0'.repeat(count)}` : '');
 
@@ -33,9 +36,9 @@ export function numberFormatOf(text) {
   if (isInteger && whole.length > mostDigits) return null;
   if (isInteger && whole.length <= mostPlain && sign !== '+') return '';
 
-  // A p-value of 1e-400 would become 0.
   const significant = (whole + fraction).replace(/^0+/, '').length;
   const size = Math.abs(Number(text));
+  if (significant > 0 && size < smallest && sign !== '-') return belowSmallest.format;
   if (significant > 0 && (size < smallest || size > largest)) return null;
 
   const digits = significant || fraction.length + 1;
@@ -50,10 +53,10 @@ export function numberFormatOf(text) {
 }
 
 /**
- * printsAsNumber reports whether a workbook stores a text as a number.
+ * printsAsNumber reports whether a workbook stores a text as that number.
  * @param {string} text
  */
-export const printsAsNumber = (text) => numberFormatOf(text) !== null;
+export const printsAsNumber = (text) => ![null, belowSmallest.format].includes(numberFormatOf(text));
 
 // These values begin with a sign, but programs compare them. pkg/origin/ensembl/shared/spreadsheet has the same patterns.
 const numberOrSigns = /^(?:[-+](?:[\d.,]+(?:e[-+]?\d+)?%?|inf(?:inity)?|nan)|[-+?./]+)$/i;

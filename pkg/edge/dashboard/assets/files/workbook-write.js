@@ -1,7 +1,7 @@
 // Writes an .xlsx workbook with one sheet. This module does not use the DOM.
 //
 // A cell is a text, or {type, value, style} as workbook.js has read it.
-import {mostColumns, mostRows, numberFormatOf} from './spreadsheet.js';
+import {belowSmallest, mostColumns, mostRows, numberFormatOf, padded} from './spreadsheet.js';
 
 const longestCell = 32_767;
 const mostBytes = 2 ** 32 - 2; // of a file in a ZIP archive without ZIP64
@@ -69,7 +69,22 @@ class Styles {
 function typed(text, styles) {
   const format = numberFormatOf(text);
   if (format === null) return {type: 's', value: text};
-  return {type: 'n', value: Number(text), style: styles.numberOf(format)};
+
+  const value = format === belowSmallest.format ? belowSmallest.value : Number(text);
+  return {type: 'n', value, style: styles.numberOf(format)};
+}
+
+const isTooSmall = (cell) =>
+  typeof cell === 'string' && /e-0*\d{3}|0{300}/i.test(cell) && numberFormatOf(cell) === belowSmallest.format;
+
+// withNote adds a cell with the texts of a row's numbers that are too small. The titles are written before the need
+// for that cell is known, so it names its columns itself.
+function withNote(row, titles) {
+  if (!row.some(isTooSmall)) return row;
+
+  const titleOf = (column) => titles[column]?.value ?? (titles[column] || lettersOf(column));
+  const written = row.flatMap((cell, column) => (isTooSmall(cell) ? `${titleOf(column)} is ${cell}` : []));
+  return [...padded(row, Math.max(row.length, titles.length)), written.join('; ')];
 }
 
 function cellXML(cell, place, styles) {
@@ -102,6 +117,7 @@ function frozenXML(titleRow) {
 async function* sheetXML(rows, sheet, styles) {
   const {titleRow, merges} = sheet;
   const letters = [];
+  let titles = [];
   let number = 0;
   let width = 0;
 
@@ -111,11 +127,14 @@ async function* sheetXML(rows, sheet, styles) {
 
   for await (const row of rows) {
     checkLimit(++number, mostRows, 'rows');
-    checkLimit(row.length, mostColumns, 'columns');
-    width = Math.max(width, row.length);
+    if (number === titleRow) titles = row;
+
+    const cells = withNote(row, titles);
+    checkLimit(cells.length, mostColumns, 'columns');
+    width = Math.max(width, cells.length);
 
     xml += `<row r="${number}"${row.isHidden ? ' hidden="1"' : ''}>`;
-    row.forEach((cell, column) => (xml += cellXML(cell, (letters[column] ??= lettersOf(column)) + number, styles)));
+    cells.forEach((cell, column) => (xml += cellXML(cell, (letters[column] ??= lettersOf(column)) + number, styles)));
     xml += '</row>';
     if (xml.length < pieceLength) continue;
 

@@ -22,7 +22,13 @@ type Number struct {
 	Value float64 // rounded to 15 digits
 	// Format shows up to 15 of the written digits, so that 11.50 keeps its zero. A short integer needs none.
 	Format string
+
+	// IsBound tells that Value is only an upper bound, so the text must be kept elsewhere.
+	IsBound bool
 }
+
+// belowSmallest stands for a p-value such as 1e-400. As text, it would escape a filter for small values.
+var belowSmallest = Number{Value: 2.3e-308, Format: `"<"0.0E+00`, IsBound: true}
 
 // ParseNumber returns false for a text that must stay text, because a number would change its meaning. The dashboard's
 // spreadsheet.js has the same rules, and both pass testdata/numbers.json.
@@ -41,11 +47,13 @@ func ParseNumber(text string) (Number, bool) {
 	// A zero has no sign in a spreadsheet.
 	digits := len(strings.TrimLeft(s.whole+s.fraction, "0"))
 	if digits == 0 {
-		return Number{0, s.format(len(s.fraction) + 1)}, true
+		return Number{Format: s.format(len(s.fraction) + 1)}, true
 	}
 
-	// A p-value of 1e-400 would become 0.
 	value, _ := strconv.ParseFloat(text, 64) // the syntax is right, and an overflow gives infinity
+	if value < smallest && text[0] != '-' {
+		return belowSmallest, true
+	}
 	if math.Abs(value) < smallest || math.Abs(value) > largest {
 		return Number{}, false
 	}
@@ -54,7 +62,7 @@ func ParseNumber(text string) (Number, bool) {
 	if digits > mostDigits {
 		value, _ = strconv.ParseFloat(strconv.FormatFloat(value, 'e', mostDigits-1, 64), 64)
 	}
-	return Number{value, s.format(digits)}, true
+	return Number{Value: value, Format: s.format(digits)}, true
 }
 
 // spelling holds the parts of a text such as -12.50e-03.

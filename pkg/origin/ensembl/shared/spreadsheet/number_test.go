@@ -27,6 +27,9 @@ func FuzzParseNumber(f *testing.F) {
 		}
 
 		want, err := strconv.ParseFloat(text, 64)
+		if number.IsBound && err == nil && want >= 0 && want < number.Value {
+			return
+		}
 		if err != nil || math.Abs(number.Value-want) > 1e-14*math.Abs(want) {
 			t.Errorf("%q becomes %v, want %v, %v", text, number.Value, want, err)
 		}
