@@ -112,6 +112,8 @@ type Line struct {
 	Row string
 	// Guarded is the number of cells in Row that have got an apostrophe.
 	Guarded int
+	// Cells holds the values in Row if they are those of a record of VCF.
+	Cells []string
 }
 
 // MaxLine is the maximum length of [Line.Text].

@@ -26,6 +26,8 @@ type Vocabulary struct {
 	Noise string
 	// Gene and Transcript match the titles of the columns on which a change such as c.100del counts.
 	Gene, Transcript string
+	// Assembly matches the title, without noise, of a column that names each row's assembly.
+	Assembly string
 	// Default matches the line that R and pandas write above columns without names.
 	Default string
 	// Standard matches the first titles of ANNOVAR and VCF, whose later columns only describe the variant.

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 
 	"mirrornet/pkg/genome/bio/effect"
@@ -133,7 +132,11 @@ var noAlleles = []string{".", "", "NA", "<*>", "<NON_REF>", "<X>"}
 // endsBefore reports whether the bases of a line end before a position. It is far cheaper than splitting the line.
 func (t *table) endsBefore(line []byte, position int) bool {
 	start, err := t.Start(line)
-	return err == nil && start+len(cellOf(line, t.basesAt)) <= position
+	length := len(cellOf(line, t.basesAt))
+	if t.order != refFirst {
+		length = max(length, len(cellOf(line, t.cells["alt"].at)))
+	}
+	return err == nil && start+length <= position
 }
 
 // cellOf returns the text of a 1-based column.
@@ -170,54 +173,4 @@ func alleles(start int, ref, alt string) [2]allele {
 	}
 	a := allele{start, ref, alt}
 	return [2]allele{end(begin(a)), begin(end(a))}
-}
-
-// fits reports whether the row has the change, and records the index of its allele.
-func (r *Row) fits(c *change) (bool, error) {
-	place, err := r.place()
-	if err != nil {
-		return false, err
-	}
-
-	ref, hasRef := r.table.cells["ref"]
-	list := strings.Split(at(r.cells, r.table.cells["alt"].at), ",")
-	r.alts = len(list)
-	for i, alt := range list {
-		r.alt = i
-		if !hasRef { // substitution tables may omit the reference allele
-			wanted := c.given[0]
-			if wanted.start == place && len(wanted.ref) == len(alt) && strings.EqualFold(wanted.alt, alt) {
-				return true, nil
-			}
-			continue
-		}
-		if c.is(place, at(r.cells, ref.at), alt) {
-			return true, nil
-		}
-	}
-
-	return false, nil
-}
-
-// place returns the 1-based position at which the row's alleles begin.
-func (r *Row) place() (int, error) {
-	columns := r.table.Columns()
-	start, err := strconv.Atoi(at(r.cells, columns.Start))
-	if columns.FromZero {
-		return start + 1, err
-	}
-	if at(r.cells, r.table.basesAt) != "-" {
-		return start, err
-	}
-
-	// ANNOVAR and MAF place an insertion at the base before it. VEP names the base after it, and an end before that.
-	hasEnd := columns.End != 0 && columns.End != columns.Start
-	isBaseBefore := r.table.impliesAlleles
-	if hasEnd {
-		isBaseBefore = r.number(columns.End) >= start
-	}
-	if isBaseBefore {
-		start++
-	}
-	return start, err
 }

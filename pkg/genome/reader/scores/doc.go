@@ -5,7 +5,7 @@
 // [CommandLine] makes such settings from the arguments of VEP's --custom and --plugin.
 //
 // A table with alleles gives a variant only the values of its own allele, unless the settings ask for another match.
-// One without alleles is read at an indel's leftmost position.
+// Row.fits has the rules. One without alleles is read at an indel's leftmost position.
 //
 // A score does not depend on the strand, on the line's other alleles, or on how an allele is aligned and padded. But an
 // index cannot find a padded row quickly, so the search goes back only this far from the changed base:

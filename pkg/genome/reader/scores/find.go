@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genome/bio/effect"
@@ -14,8 +15,9 @@ import (
 type Row struct {
 	table     *table
 	cells     []string
-	alt, alts int // index of the matching alternative allele, and the number of alleles
-	bases     int // number of the variant's bases that the line covers
+	alt, alts int  // index of the matching alternative allele, and the number of alleles
+	isSwapped bool // the genome has its ALT, and not its REF
+	bases     int  // number of the variant's bases that the line covers
 	matched   map[*regexp.Regexp][][]string
 
 	annotation *Annotation // a row of --custom has nothing else
@@ -41,6 +43,10 @@ const MaxRows = 2000
 
 // ErrTooManyRows means that a variant has more than MaxRows rows.
 var ErrTooManyRows = errors.New("too many rows")
+
+// ErrSwapped means that a variant's only rows have REF and ALT swapped. They give no value, because a frequency or an
+// effect would be that of the other allele.
+var ErrSwapped = errors.New("the row's alleles are swapped")
 
 // Find is [Source.FindAll] without a genome.
 func (s *Source) Find(ctx context.Context, chromosome string, v effect.Variant) (rows []Row, err error) {
@@ -84,7 +90,24 @@ func (s *Source) FindAll(ctx context.Context, q Query) (rows []Row, err error) {
 		}
 		rows = append(rows, found...)
 	}
-	return rows, nil
+	return s.inOrder(rows)
+}
+
+// inOrder puts the swapped rows last if the settings accept them, and otherwise removes them.
+func (s *Source) inOrder(rows []Row) ([]Row, error) {
+	isSwapped := func(r Row) bool { return r.isSwapped }
+	if !slices.ContainsFunc(rows, isSwapped) {
+		return rows, nil
+	}
+
+	asWritten := slices.DeleteFunc(slices.Clone(rows), isSwapped)
+	if s.takesSwapped {
+		return append(asWritten, slices.DeleteFunc(rows, func(r Row) bool { return !r.isSwapped })...), nil
+	}
+	if len(asWritten) == 0 {
+		return nil, ErrSwapped
+	}
+	return asWritten, nil
 }
 
 // aligned returns an allele without padding, moved as far as possible along a strand. genome may be nil.

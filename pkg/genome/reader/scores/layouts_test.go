@@ -247,7 +247,7 @@ func TestLayoutErrors(t *testing.T) {
 		{"AncestralAllele:", genes, "is no FASTA"},
 		{"My:\n  match: name\n  values: {a: 2}", genes, "write gene: or transcript:"},
 		{"My:\n  gene: 1\n  values: {a: 2}", genes, "If the table has no positions, write match: name"},
-		{"My:\n  match: gene", genes, `line 2: match is "gene": write allele, position,`},
+		{"My:\n  match: gene", genes, `line 2: match is "gene": write allele, either_order, position,`},
 		{"My:\n  rows: all\n  values: {a: 2}", genes, "write object:"},
 		{"CADD:\n  match: overlap", genes, "alt and match: allele belong together"},
 		{"My:\n  values: {a: {column: 2, pattern: x}}", genes, "one group in brackets"},

@@ -25,6 +25,8 @@ type SampledRow struct {
 	Sequence string // as the genome names it
 	Start    int
 	Ref, Alt string // Alt is "" if the table has no such column
+
+	EitherOrder bool // Alt may be the genome's allele
 }
 
 // Samples returns a sample of each file that can give values to the variants of a genome.
@@ -69,7 +71,8 @@ func (t *table) sampleRows(ctx context.Context, shared []spelling) (rows []Sampl
 		on := shared[slices.Index(stored, at(r.cells, t.Columns().Sequence))]
 		alleles := func(setting string) string { return strings.ToUpper(at(r.cells, t.cells[setting].at)) }
 
-		row := SampledRow{on.name, r.number(t.Columns().Start), alleles("ref"), alleles("alt")}
+		alts := strings.Join(t.splitAlts(alleles("alt")), ",")
+		row := SampledRow{on.name, r.number(t.Columns().Start), alleles("ref"), alts, t.order != refFirst}
 		if t.Columns().FromZero {
 			row.Start++
 		}

@@ -24,6 +24,7 @@ type settings struct {
 	option               setting // the parameter, if it is not name
 	match                match
 	isMatchOpen          bool // neither match nor alt is set, so a table with alleles is matched by them
+	takesSwapped         bool // the match was given as eitherOrder
 	rows                 summary
 	// cells holds the columns that select a row; see cellNames.
 	cells        map[string]cell
@@ -43,13 +44,14 @@ type settings struct {
 type match string
 
 const (
-	byAllele     match = "allele"     // rows with the same change
-	byPosition   match = "position"   // rows that cover the first changed base
-	byOverlap    match = "overlap"    // rows that cover any changed base
-	byCover      match = "structural" // rows that the variant covers to the percentage in the request
-	byTranscript match = "transcript" // rows that overlap the transcript
-	byName       match = "name"       // rows of the transcript or gene, in a table without positions
-	inFASTA      match = "fasta"      // the letters at the changed bases
+	byAllele     match = "allele"       // rows with the same change
+	eitherOrder  match = "either_order" // like byAllele, which replaces it; also rows with REF and ALT swapped
+	byPosition   match = "position"     // rows that cover the first changed base
+	byOverlap    match = "overlap"      // rows that cover any changed base
+	byCover      match = "structural"   // rows that the variant covers to the percentage in the request
+	byTranscript match = "transcript"   // rows that overlap the transcript
+	byName       match = "name"         // rows of the transcript or gene, in a table without positions
+	inFASTA      match = "fasta"        // the letters at the changed bases
 )
 
 // summary says what a consequence gets from several rows.
@@ -214,7 +216,7 @@ func (s *settings) read(n *yaml.Node) error {
 			features, err = oneOf(name, n, "transcripts", "all")
 			s.transcripts = features == "transcripts"
 		case name == "match":
-			s.match, err = oneOf(name, n, byAllele, byPosition, byOverlap, byCover, byTranscript, byName, inFASTA)
+			s.match, err = oneOf(name, n, byAllele, eitherOrder, byPosition, byOverlap, byCover, byTranscript, byName, inFASTA)
 		case name == "rows":
 			s.rows, err = oneOf(name, n, firstRow, allRows, meanRow, leastRow)
 		case name == "only":
@@ -291,6 +293,10 @@ func (s *settings) has(names ...string) bool {
 
 // derive fills in the settings that follow from the others.
 func (s *settings) derive() {
+	if s.match == eitherOrder {
+		s.match, s.takesSwapped = "", true
+	}
+
 	switch {
 	case s.match == "" && s.has("alt"):
 		s.match = byAllele

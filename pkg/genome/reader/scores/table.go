@@ -42,6 +42,8 @@ type table struct {
 	padsAlleles    bool // some rows are not in their shortest form
 	isDense        bool // most rows lie within usualPadding of the one before
 	basesAt        int  // the column of ref, or else of alt
+	endAt          int  // the column of a row's last position, or 0
+	order          order
 }
 
 // placed is a cell with its 1-based column numbers. They are 0 if the table lacks the column.

@@ -21,7 +21,7 @@ type FileOptions struct {
 	Raw           bool     // a formula in TSV gets no apostrophe
 	InfoKey       string   // if set, it replaces the name CSQ
 
-	// Appended makes TSV the input's own table, with the first result after each row. It needs Remark and OfferColumns.
+	// Appended makes TSV the input's own table, with a result after each row. It needs Remark and OfferColumns.
 	Appended bool
 	// OfferColumns, if set beside Remark, is told how the command line chooses other columns of the input's table.
 	OfferColumns func(advice string)

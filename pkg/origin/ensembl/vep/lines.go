@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/shared/batch"
 	"mirrornet/pkg/origin/ensembl/vep/input"
 	"mirrornet/pkg/origin/ensembl/vep/output"
 	"mirrornet/pkg/origin/ensembl/vep/result"
@@ -24,8 +25,8 @@ type stream struct {
 	notify func(ensembl.Notice) // may be nil
 
 	// These describe the user's table, for [FileOptions.Appended].
-	titles     string
-	repeatsVCF bool
+	titles  string
+	records *input.Records // nil unless it is VCF
 }
 
 // lines returns the handler of streams for a list field. Each line is treated like a JSON POST with one element.
@@ -44,16 +45,16 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 		s := &stream{request: req, list: list, file: file, notify: c.Notify}
 
 		tables := input.TableOptions{Remark: s.local.Remark, Offer: s.local.OfferColumns}
-		if !asksForLift(c) {
+		if asksForLift(c) {
+			tables.StatedAssembly = batch.Option(c, input.AssemblyParam)
+		} else {
 			tables.Assembly = req.data.Version
 		}
 
 		s.local.Appended = s.local.Appended && file != nil && file.TSV
 		if s.local.Appended {
-			file.OnlyWorst = true
 			tables.Cells = file.Own.Cells
-			tables.Titles = func(cells string) { s.titles = cells }
-			tables.FoundVCF = func() { s.repeatsVCF = true }
+			tables.Titles = func(cells string, records *input.Records) { s.titles, s.records = cells, records }
 		}
 		if err := tables.Choose(c.Query.Get(input.ColumnsParam)); err != nil {
 			return ensembl.Lines{}, err
@@ -137,7 +138,7 @@ type lineGroup struct {
 	inputs []inputLine
 	found  input.IDLookup
 
-	verdicts input.Verdicts
+	verdicts groupVerdicts
 
 	worker *worker      // nil until a line needs it
 	counts input.Counts // for [FileOptions.Assembly]
@@ -162,7 +163,7 @@ func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, deferLong
 	switch {
 	case line.Row != "" && textfile.IsComment(line.Text):
 		why := varfile.Remarks{Warnings: []string{"The row begins with #, so it was not annotated"}}
-		return g.file.AppendEmptyRow(append(dst, line.Row...), &output.Line{Number: line.Number}, why), nil
+		return g.appendEmptyRow(dst, line, &output.Line{Number: line.Number}, why), nil
 	case (g.file != nil || g.local.KeepInput) && textfile.IsComment(line.Text):
 		return g.file.AppendComment(dst, *line), nil
 	case in.err != nil:
@@ -178,6 +179,9 @@ func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, deferLong
 	if g.isJudged && g.local.Assembly != nil {
 		g.counts.Add(w.reader.All, input.Claims{Header: g.stated, Title: line.Doubt})
 	}
+	if g.local.onlyCounts {
+		g.counts.AddSNVs(w.reader.All)
+	}
 
 	isFaultOfLine := err == nil || errors.As(err, new(*ensembl.Error))
 	if g.local.onlyCounts && isFaultOfLine {
@@ -186,8 +190,14 @@ func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, deferLong
 	if !isFaultOfLine {
 		return nil, err
 	}
+	if err == nil {
+		err = g.splitRecord(ctx, line, in)
+	}
 
-	w.reader.ApplyVerdict(w.reader.All, g.verdicts.At(i), g.stated)
+	w.reader.ApplyVerdict(w.reader.All, g.verdicts.assembly.At(i), g.stated)
+	if err == nil && g.verdicts.isMixed[i] {
+		err = w.reader.WarnOfOrder(ctx, w.reader.All)
+	}
 	if v := firstMisfit(w.reader.All); v != nil {
 		return g.appendMisfit(dst, line, in, v)
 	}
@@ -195,33 +205,21 @@ func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, deferLong
 		return nil, err
 	}
 
-	start := len(dst)
-	dst = append(dst, line.Row...)
-	out, err := g.appendResults(ctx, w, dst, in)
+	// A record without an alternative allele has no result, but keeps its place in the user's table.
+	hasNoAllele := len(w.reader.All) == 0 && (w.reader.NoVariant || in.IsVCF)
+	if g.local.Appended && hasNoAllele {
+		return g.appendEmptyRow(dst, line, &in.Line, varfile.Remarks{}), nil
+	}
+
+	out, err := g.appendResults(ctx, w, dst, line, in)
 	if v := firstMisfit(w.reader.All); v != nil { // the annotator has found that the data cannot tell
-		return g.appendMisfit(dst[:start], line, in, v)
+		return g.appendMisfit(dst, line, in, v)
 	}
 
-	if err != nil {
-		return out, err
+	if err == nil && !g.local.Appended {
+		g.file.CountGuarded(out[len(dst):])
 	}
-
-	if g.local.Appended {
-		// A record without an alternative allele has no result, but keeps its place.
-		if len(w.reader.All) == 0 {
-			out = g.file.AppendEmptyRow(out, &in.Line, varfile.Remarks{})
-		}
-
-		// A filter has removed all results. With blank cells in their place, a common variant would look novel.
-		if len(out) == len(dst) {
-			g.file.Own.Uncount(line.Guarded)
-			return out[:start], nil
-		}
-		out = out[:len(dst)+bytes.IndexByte(out[len(dst):], '\n')+1]
-	}
-
-	g.file.CountGuarded(out[len(dst):])
-	return out, nil
+	return out, err
 }
 
 // read gives the worker's reader the validated variants of a line.
@@ -270,7 +268,8 @@ func (s *stream) appendMisfit(dst []byte, line *ensembl.Line, in *inputLine, v *
 
 // appendResults appends the results for the line that w has read. If a JSON POST would only echo the variant,
 // appendResults returns an error.
-func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, in *inputLine) (out []byte, err error) {
+func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, line *ensembl.Line, in *inputLine) (
+	out []byte, err error) {
 	variants := w.reader.All
 	if len(variants) == 0 {
 		if w.reader.NoVariant || in.IsVCF {
@@ -299,9 +298,12 @@ func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, in *i
 		}
 	}
 
-	if s.file != nil {
+	switch {
+	case s.local.Appended:
+		out, err = s.appendUserRows(ctx, w, dst, line, in, variants)
+	case s.file != nil:
 		out, err = w.writer.AppendLine(ctx, dst, s.file, &in.Line, variants)
-	} else {
+	default:
 		out, err = w.writer.AppendLines(ctx, dst, in.verbatim, variants)
 	}
 	if v := firstMisfit(variants); v != nil {
@@ -325,6 +327,12 @@ func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, in *i
 func (s *stream) showOrder(in *inputLine, v *variant.Variant) {
 	if s.file.TSV {
 		in.Text, in.IsVCF = in.Shown(), false
+	}
+
+	// A table shows the new order. But the page must recount the genotypes, and a lift to the other strand can look
+	// like a swap: C/G becomes G/C.
+	hidesSwap := s.input.OnPage && s.data.Lift != nil
+	if s.file.TSV && !hidesSwap {
 		return
 	}
 
@@ -388,7 +396,7 @@ func (s *stream) readHeader(ctx context.Context, comments []string, first ensemb
 
 	// The user's own columns have FILTER already, and the site too, unless a lift or a swap of alleles changes it.
 	mayChangeSite := s.data.Lift != nil || s.input.EitherOrder
-	s.file.Own.OmitsSite = s.repeatsVCF && !mayChangeSite
+	s.file.Own.OmitsSite = s.records != nil && s.records.IsAsTitled && !mayChangeSite
 	if !s.local.Appended {
 		s.file.Own.Filter = h.FilterColumn()
 	}
@@ -430,9 +438,8 @@ func (s *stream) AppendError(dst []byte, line ensembl.Line, message string) []by
 
 func (s *stream) appendError(dst []byte, line ensembl.Line, in *inputLine, message string,
 	causes variant.Warnings) []byte {
-	dst = append(dst, line.Row...)
-	out := s.file.AppendError(dst, line, in.Line, message, causes)
-	s.file.CountGuarded(out[len(dst):])
+	out := s.file.AppendError(s.appendUserCells(dst, &line, input.AnyAlt), line, in.Line, message, causes)
+	s.countGuarded(out[len(dst):], &line)
 	return out
 }
 

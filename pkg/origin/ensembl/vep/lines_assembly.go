@@ -3,6 +3,7 @@ package vep
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"sync"
 
 	"mirrornet/pkg/origin/ensembl"
@@ -25,6 +26,7 @@ type judgedStream struct {
 	*request
 
 	checker  *input.AssemblyChecker
+	orders   *input.OrderChecker
 	stated   *input.StatedAssembly // nil unless the header differs from the genome
 	isJudged bool                  // nothing has overridden the verdict on the assembly
 
@@ -33,9 +35,18 @@ type judgedStream struct {
 	verdicts sync.Map // of each group between inspect and takeVerdicts, by the number of its first line
 }
 
+// groupVerdicts holds what is found for each line of a group.
+type groupVerdicts struct {
+	assembly input.Verdicts
+	isMixed  []bool // the input often swaps REF and ALT
+}
+
 // followAssembly adds the verdict to the steps of a stream, whose Header must call readClaims.
 func (s *judgedStream) followAssembly(l *ensembl.Lines, c ensembl.Call, list string) {
 	s.checker = input.NewAssemblyChecker(s.data, s.filter, s.input, list)
+	s.orders = input.NewOrderChecker(s.checker)
+	s.orders.WaitsForList = l.Given != nil || s.local.ReadAgain != nil
+
 	if l.Given != nil {
 		s.checker.JudgeTogether(input.WholeList)
 	}
@@ -46,6 +57,7 @@ func (s *judgedStream) followAssembly(l *ensembl.Lines, c ensembl.Call, list str
 	vote, recount := l.Survey, l.Inspect
 	l.Survey = func(ctx context.Context, lines []ensembl.Line) (ensembl.SurveyState, error) {
 		own, err := s.checker.Survey(ctx, lines)
+		own = max(own, s.orders.Survey(lines))
 		if vote == nil || err != nil {
 			return own, err
 		}
@@ -86,6 +98,7 @@ func (s *judgedStream) report(ctx context.Context) (string, error) {
 func (s *judgedStream) readClaims(ctx context.Context, comments []string, h *varfile.Header,
 	first ensembl.Line) (err error) {
 	s.isReported, s.input.OnPage = input.AsksForReport(comments), input.IsFromPage(comments)
+	s.orders.WaitsForList = s.orders.WaitsForList || s.input.OnPage
 	s.isJudged = s.checker.ReadHeader(comments)
 	if !s.isJudged {
 		return nil
@@ -111,26 +124,32 @@ func (s *judgedStream) inspect(ctx context.Context, lines []ensembl.Line) error 
 		return err
 	}
 
-	if doubts && s.local.ReadAgain != nil {
+	isMixed, doubtsOrder, err := s.orders.Inspect(ctx, lines)
+	if err != nil {
+		return err
+	}
+
+	if (doubts || doubtsOrder) && s.local.ReadAgain != nil {
 		whole, err := s.judgeFile(ctx)
 		if err != nil {
 			return err
 		}
 		verdicts = s.checker.Settle(whole)
+		isMixed = slices.Repeat([]bool{s.orders.Settle(s.local.Assembly)}, len(lines))
 	}
 
-	s.verdicts.Store(lines[0].Number, verdicts)
+	s.verdicts.Store(lines[0].Number, groupVerdicts{verdicts, isMixed})
 	return nil
 }
 
-// takeVerdicts returns the verdicts on an inspected group, or nil if it is only counted.
-func (s *judgedStream) takeVerdicts(lines []ensembl.Line) input.Verdicts {
+// takeVerdicts returns the verdicts on an inspected group, or none if it is only counted.
+func (s *judgedStream) takeVerdicts(lines []ensembl.Line) groupVerdicts {
 	if s.local.onlyCounts || len(lines) == 0 {
-		return nil
+		return groupVerdicts{}
 	}
 
 	verdicts, _ := s.verdicts.LoadAndDelete(lines[0].Number)
-	return verdicts.(input.Verdicts)
+	return verdicts.(groupVerdicts)
 }
 
 // judgeFile returns the verdict on the whole input, or the error that ends the stream if that is refused.

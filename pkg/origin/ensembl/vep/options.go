@@ -37,18 +37,18 @@ func readOptions(c ensembl.Call) (o options, err error) {
 		Shift: on("shift_3prime"), ShiftGenomic: on("shift_genomic"),
 		Class: on("variant_class"), VCF: on("vcf_string"), Ambiguity: on("ambiguity"),
 		CodingOnly: o.local.CodingOnly, NoIntergenic: o.local.NoIntergenic, CommonLines: o.local.CommonLines,
-		RefAllele: o.local.RefAllele,
+		RefAllele: o.local.RefAllele, OneRow: o.local.Appended,
 	}
 	o.output = output.Options{
 		Minimal: a.Minimal, Shift: a.Shift, ShiftGenomic: a.ShiftGenomic, HGVS: a.HGVS, Class: a.Class,
 		Ambiguity: a.Ambiguity, Strict: o.input.Strict,
 		Versions: on("transcript_version"), Numbers: on("numbers"), Protein: on("protein"), Domains: on("domains"),
-		CCDS: on("ccds"), RefSeq: on("xref_refseq"), Canonical: on("canonical"), UniProt: on("uniprot"),
+		CCDS: on("ccds"), RefSeq: on("xref_refseq"), Canonical: on("canonical") || a.OneRow, UniProt: on("uniprot"),
 		TSL: on("tsl"), APPRIS: on("appris"), MANE: on("mane"), MiRNA: on("mirna"),
 		Table: o.local.Table, Fields: o.local.Fields, TotalLength: o.local.TotalLength, NoEscape: o.local.NoEscape,
 		GenePhenotype: o.local.GenePhenotype, HGVSg: o.local.HGVSg, EmptyField: o.local.EmptyField,
 		RefAllele: o.local.RefAllele, MostSevere: o.local.MostSevere, Summary: o.local.Summary, Command: o.local.Command,
-		Filtered: a.CodingOnly || a.NoIntergenic,
+		Filtered: a.CodingOnly || a.NoIntergenic, OneRow: a.OneRow,
 	}
 
 	o.omitsKnown = !batch.DefaultFlag(c, knownParam.Name)

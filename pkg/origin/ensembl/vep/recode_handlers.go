@@ -219,7 +219,7 @@ func (r *recoder) prepareLines(ctx context.Context, s *judgedStream, lines []ens
 		r.size = result.Size{DeferLong: deferLong}
 
 		list, err := r.recodeAll(ctx, each[i], found, func(all []*variant.Variant) {
-			r.reader.ApplyVerdict(all, verdicts.At(i), s.stated)
+			r.reader.ApplyVerdict(all, verdicts.assembly.At(i), s.stated)
 		})
 		if err != nil {
 			return nil, err

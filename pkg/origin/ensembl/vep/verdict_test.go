@@ -173,7 +173,7 @@ func linesOf(format string, calls []call) (text string) {
 // Each cause has words and a remedy that no other has.
 var wordsOfCauses = map[string][]string{
 	"assembly": {"assembly", "lift it over"},
-	"swap":     {"swapped", "either_order"},
+	"swap":     {"swapped", "either_order=1"},
 	"columns":  {"swapped", "ref and alt"},
 	"strand":   {"both strands", "forward strand"},
 	"zero":     {"count from 0", "Add 1"},

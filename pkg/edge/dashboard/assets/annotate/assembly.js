@@ -57,3 +57,26 @@ export function titleOfInput({choice, header, variants}) {
   if (header.columns) return undefined; // the server checks the header of VCF
   return variants.some(({sent}) => hasPosition(sent)) ? header.titles : undefined;
 }
+
+/** assemblyInCell returns the common assembly that a cell names, if any. MAF writes only the number of the build. */
+export function assemblyInCell(cell) {
+  const named = assembliesIn(cell.replace(/^\d\d$/, 'b$&'));
+  return named.length === 1 ? named[0] : undefined;
+}
+
+/**
+ * assembliesOfRows returns fields for the header. If the rows name several assemblies, only those of keptAssembly are
+ * annotated. If they name one, that is namedAssembly, which counts as a header's does.
+ */
+export function assembliesOfRows(variants, wanted) {
+  const named = [...new Set(variants.map(({assembly}) => assembly).filter(Boolean))];
+  const ours = assembliesIn(wanted);
+  return {
+    keptAssembly: named.length > 1 && ours.length === 1 ? ours[0] : undefined,
+    namedAssembly: named.length === 1 ? named[0] : undefined,
+  };
+}
+
+/** isOfOtherAssembly reports whether a row gets an error for its assembly. An ID holds on every assembly. */
+export const isOfOtherAssembly = ({assembly, sent}, {keptAssembly}) =>
+  Boolean(keptAssembly && assembly && assembly !== keptAssembly) && hasPosition(sent);

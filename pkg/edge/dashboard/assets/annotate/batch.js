@@ -1,4 +1,5 @@
 // Gives each variant of a batch its results, also one that was not sent.
+import {isOfOtherAssembly} from './assembly.js';
 import {isIn} from './verdict.js';
 
 /** @import {Batch, Header, Variant} from './service.js' */
@@ -19,6 +20,11 @@ export async function completed(batch, variants, header) {
     const {sent, alleles, isWithheld, fault = noVariant, hint} = variant;
     if (!isWithheld && isIn(variant, header.omitted)) {
       return [{...refusal, codes: 'other_assembly', warnings: leftOut, error: leftOut}];
+    }
+
+    if (isOfOtherAssembly(variant, header)) {
+      const error = `Not sent: the row is of ${variant.assembly}, and only ${header.keptAssembly} is annotated`;
+      return [{...refusal, error}];
     }
 
     let results = isWithheld ? [{...refusal, error: fault}] : batch.answers[next++];

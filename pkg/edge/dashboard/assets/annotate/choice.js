@@ -1,9 +1,10 @@
 // Takes the chosen cells out of a table's row. Only outgoing.js decides what is sent of them.
 import {cellOf, clean, widthOf} from '../files/rows.js';
 import {dateCause, looksLikeDate} from '../files/spreadsheet.js';
+import {assemblyInCell} from './assembly.js';
 import {fromLine, knownID} from './line.js';
 import {allele, mostExactName, outgoing, rankOf, ranks, wholeVariant, withheld} from './outgoing.js';
-import {alleleColumnsOf} from './titles.js';
+import {alleleColumnsOf, isAssemblyTitle} from './titles.js';
 
 /** @import {Row} from '../files/rows.js' */
 /** @import {Table} from '../files/table.js' */
@@ -49,6 +50,7 @@ export class Choice {
     this.width = header ? header.cells.length + Number(layout.hasRowNames) : layout.width;
     this.alleleColumns = alleleColumnsOf(titles);
     this.filterColumn = titles.indexOf('FILTER');
+    this.assemblyColumn = titles.findIndex(isAssemblyTitle);
   }
 
   /** needed returns the roles without which the chosen ones state no variant. */
@@ -97,6 +99,7 @@ export class Choice {
     variant.line = row.number;
     if (this.filterColumn >= 0) variant.filter = cellOf(row, this.filterColumn);
     if (variant.isWithheld) return variant;
+    if (this.assemblyColumn >= 0) variant.assembly = assemblyInCell(cellOf(row, this.assemblyColumn));
 
     const isID = chosen.variant && !/[: ]/.test(variant.sent) && rankOf(variant.sent) <= ranks.id;
     if (isID) variant.alleles = this.#allelesBesideID(row);

@@ -17,6 +17,7 @@ import {cutLine, trim} from '../files/rows.js';
  * @property {string} [id] a label. Like the remaining fields, it is not sent.
  * @property {string} [filter] a record's FILTER
  * @property {string} [alleles] those beside an ID
+ * @property {string} [assembly] the one that its row names
  * @property {string} [hint] is added to an error
  */
 

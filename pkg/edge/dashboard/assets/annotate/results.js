@@ -33,6 +33,9 @@ export function altOf(ref, alts, allele) {
 export const inputOf = ({variant}) => (variant.site ?? variant.sent).replaceAll('\t', ' ');
 
 export class Results {
+  /** @type {string[]} the names of a row's cells */
+  fields;
+
   release; // of the first batch
   done = 0; // variants of the input that were answered
   annotated = 0; // those of them with consequences
@@ -143,18 +146,22 @@ export class Results {
     const endRow = firstRow + rows.length;
 
     // A record keeps its own spelling, unless it was lifted or reordered. Its ID was not sent.
-    const isReordered = this.input.header.isEitherOrder && !error && hasAllelesSwapped(variant.site, site);
+    // A lift to the other strand can look like a swap, so the server tells of that with a warning.
+    const looksSwapped = () =>
+      this.liftedFrom ? codes.includes('ref_mismatch') : hasAllelesSwapped(variant.site, site);
+    const isReordered = this.input.header.isEitherOrder && !error && looksSwapped();
     const cells = (this.liftedFrom || isReordered ? site : (variant.site ?? site)).split('\t');
     cells[2] = variant.id ?? variant.site?.split('\t')[2] ?? cells[2];
 
     // Saved VCF keeps the record as it is, because its genotypes count the alleles.
-    if (isReordered) {
+    if (isReordered && !this.liftedFrom) {
       codes = [codes, 'ref_mismatch'].filter(Boolean).join(',');
       warnings = [warnings, 'The genome has the record’s ALT, so that was taken as REF'].filter(Boolean).join(' | ');
     }
 
     const [sequence, start] = cells;
     const result = {variant, site: cells.join('\t'), sequence, start, codes, warnings, error, firstRow, endRow};
+    if (isReordered) result.isReordered = true;
     this.list.push(result);
 
     for (const text of rows) {

@@ -1,7 +1,7 @@
 // Sends the variants of an input. If the server doubts them, no consequence is shown until the visitor has answered.
 import {TooLarge} from '../files/file.js';
 import {$, button, count} from '../shared/base.js';
-import {isLiftable} from './assembly.js';
+import {assembliesOfRows, isLiftable} from './assembly.js';
 import {completed} from './batch.js';
 import {findCounting} from './colons.js';
 import {ask, show, showForm, showProgress} from './frame.js';
@@ -122,7 +122,8 @@ export class Run {
       results.add(batch);
 
       // The rest would probably fail too, unless the visitor has left out the first variants.
-      const seemsInVain = this.seemsMisread && !this.answers.omitted && !this.#goesOnWithoutResults;
+      const seemsInVain =
+        this.seemsMisread && !this.answers.omitted && !input.header.keptAssembly && !this.#goesOnWithoutResults;
       if (seemsInVain && !results.isComplete) {
         this.#goesOnWithoutResults = true;
         show('stopped', this.#whyNoResults(), 'Continue anyway', () => this.start());
@@ -147,7 +148,7 @@ export class Run {
     const {header} = input;
     const {isEitherOrder, isAccepted, omitted} = this.answers;
 
-    Object.assign(header, {isEitherOrder, omitted});
+    Object.assign(header, {isEitherOrder, omitted}, assembliesOfRows(input.variants, this.#assembly));
     header.counting = await findCounting(service, input, {...this.answers, isLifted: Boolean(liftFrom)}, signal);
 
     const {verdict, batch} = await judgeList(service, input, signal);

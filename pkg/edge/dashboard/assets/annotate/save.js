@@ -3,10 +3,11 @@
 import {lineGroups, pacer} from '../files/file.js';
 import {cutLine, separators, widthOf} from '../files/rows.js';
 import {addedTitles, fileOf, ownFileOf, titleRowsOf} from '../files/saved-table.js';
-import {padded} from '../files/spreadsheet.js';
 import {count} from '../shared/base.js';
+import {cellsBeside, fieldsBeside, picksOfAlleles} from './appended.js';
 import {commentOf, isBlank} from './input.js';
 import {fixedColumns, recordCells} from './line.js';
+import {altColumn, areOfVCF, numbersOfAlts, Records, refColumn} from './records.js';
 import {inputOf} from './results.js';
 import {isIn} from './verdict.js';
 
@@ -34,11 +35,11 @@ function titlesOf({fields}, {hasSite, hasFilter}) {
   return ['LINE', 'INPUT', ...middle, 'WARNING_CODES', 'WARNINGS', 'ERROR'];
 }
 
-function cellsOf({resultOf, rows}, row, {hasSite, hasFilter}) {
+function cellsOf({resultOf, rows}, row, hasFilter) {
   const result = resultOf[row];
   const {variant, site, codes, warnings, error} = result;
 
-  const middle = (hasSite ? `${site}\t${rows[row]}` : rows[row]).split('\t');
+  const middle = `${site}\t${rows[row]}`.split('\t');
   if (hasFilter) middle.push(variant.filter ?? '');
   return [String(variant.line), inputOf(result), ...middle, codes, warnings, error];
 }
@@ -53,7 +54,9 @@ export function tableFile(selection, entries, options) {
 
   function* rows() {
     yield titlesOf(results, form);
-    for (const entry of entries) for (const row of selection.rowsOf(entry).shown) yield cellsOf(results, row, form);
+    for (const entry of entries) {
+      for (const row of selection.rowsOf(entry).shown) yield cellsOf(results, row, form.hasFilter);
+    }
     if (!isComplete) yield ['ERROR', '', `This file is incomplete: it covers ${done.toLocaleString('en')} of ${total}`];
   }
   return fileOf(rows(), options);
@@ -84,14 +87,29 @@ async function ownLines({source, header, isSheet}) {
   return {titleRows: [{number: titleLine, own}], width, readings: readings()};
 }
 
-// genotypesOf returns only the genotype of each sample of a record, by which a spreadsheet can filter.
-function genotypesOf(cells, samples) {
-  const [format = '', ...calls] = cells.slice(fixedColumns.length);
-  const item = format.split(':').indexOf('GT');
-  return samples.map((_, i) => calls[i]?.split(':', item + 1)[item] ?? '');
+// recordsOf returns the Records of a table that has the titles of VCF, and otherwise null.
+async function recordsOf({input, liftedFrom}, titles) {
+  const {choice, header, isSheet} = input;
+
+  // Chosen columns may place the variant elsewhere than CHROM to ALT do.
+  const isElsewhere = choice && (choice.at.ref !== refColumn || choice.at.alt !== altColumn);
+  if (!areOfVCF(titles) || isElsewhere) return null;
+
+  // The server tells only of a whole record whether it has swapped the lifted alleles, which genotypes must follow.
+  if (choice && liftedFrom && header.isEitherOrder) return new Records(titles, header.comments, 0);
+
+  return new Records(titles, header.comments, isSheet && !choice ? await countSamples(input) : Infinity);
 }
 
-/** appendedFile returns each row of the user's table with its most severe result. The results must be complete. */
+// earlierPick returns the one of a record's picks that it got when it was annotated before, or else the most severe.
+function earlierPick(picks, entry, number) {
+  return picks.find((pick) => pick.number === number) ?? picks.find(({row}) => row === entry.worstRow) ?? picks[0];
+}
+
+/**
+ * appendedFile returns each row of the user's table with its most severe result. A record of VCF gets a row for each
+ * allele. The results must be complete.
+ */
 export async function appendedFile(results, options) {
   const {input, entries, resultOf, liftedFrom} = results;
   const {choice, header} = input;
@@ -101,30 +119,52 @@ export async function appendedFile(results, options) {
 
   // A record has its own CHROM to ALT, unless a lift or the order of its alleles has changed them.
   const form = {hasSite: Boolean(!header.columns || liftedFrom || header.isEitherOrder), hasFilter: false};
-  const titles = addedTitles(
-    'vep',
-    titlesOf(results, form),
-    titleRows.at(-1).own.map((title) => title.trim()),
-  );
+  const names = titlesOf({fields: fieldsBeside(results.fields)}, form);
+  const ownTitles = titleRows.at(-1).own.map((title) => title.trim());
 
-  const samples = header.columns?.slice(fixedColumns.length + 1).slice(0, await countSamples(input)) ?? [];
-  const worstRows = new Map(entries.map(({worstRow}) => [resultOf[worstRow].variant.line, worstRow]));
+  const records = await recordsOf(results, ownTitles);
+  const entryOf = new Map(entries.map((entry) => [resultOf[entry.worstRow].variant.line, entry]));
 
-  function resultsOf({row: {number}, kind}) {
-    if (worstRows.has(number)) return cellsOf(results, worstRows.get(number), form);
+  function resultOfPick({row: {number}, kind}, entry, pick) {
+    const cells = pick.row === undefined ? {LINE: String(number)} : cellsBeside(results, entry, pick);
+    if (!entry && kind !== 'comment' && !input.laterTitles.has(number))
+      cells.ERROR = 'This row has no alternative allele';
+    if (entry && pick.row === undefined) cells.ERROR = `The server has no result for allele ${pick.number} alone`;
+    return names.map((name) => cells[name] ?? '');
+  }
 
-    const hasNoAllele = kind !== 'comment' && !input.laterTitles.has(number);
-    return [...padded([String(number)], titles.length - 1), hasNoAllele ? 'This row has no alternative allele' : ''];
+  // addedTo returns the added cells of each row that a reading gets.
+  function addedTo(reading) {
+    const {number, cells} = reading.row;
+    const entry = entryOf.get(number);
+    const worst = {row: entry?.worstRow};
+    if (!records) return [resultOfPick(reading, entry, worst)];
+
+    const ref = cells[refColumn]?.trim() ?? '';
+    const alts = (cells[altColumn]?.trim() ?? '').split(',');
+    const result = resultOf[worst.row];
+    let picks = result && !result.error ? picksOfAlleles(results, entry, ref, alts) : [];
+
+    // A row without a result counts each alternative allele, so that a filter for carriers shows its error.
+    if (picks.length === 0) {
+      return [[...records.callsOf(cells, numbersOfAlts(ref, alts)), ...resultOfPick(reading, entry, worst)]];
+    }
+    if (records.wasAnnotated) picks = [earlierPick(picks, entry, Number(cells[records.numberColumn]))];
+
+    // If the genome has ALT, the change is REF.
+    const isSwapped = choice ? result.site.split('\t')[altColumn] === ref.toUpperCase() : result.isReordered;
+    const countedOf = (pick) => [header.isEitherOrder && isSwapped ? 0 : pick.number];
+    return picks.map((pick) => [...records.callsOf(cells, countedOf(pick)), ...resultOfPick(reading, entry, pick)]);
   }
 
   async function* rows() {
-    for (const row of titleRows) yield {...row, added: [...samples.map((name) => `${name}_GT`), ...titles]};
+    const added = [...(records?.titles ?? []), ...addedTitles('vep', names, ownTitles)];
+    for (const row of titleRows) yield {...row, added};
 
     for await (const group of readings) {
       for (const reading of group.filter(({kind}) => kind !== 'remark')) {
         const {number, cells} = reading.row;
-        const added = samples.length > 0 ? [...genotypesOf(cells, samples), ...resultsOf(reading)] : resultsOf(reading);
-        yield {number, own: cells, added};
+        yield* addedTo(reading).map((added, i) => ({number, own: cells, added, isRepeat: i > 0}));
       }
     }
   }

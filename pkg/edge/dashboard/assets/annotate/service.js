@@ -9,7 +9,8 @@ import {fixedColumns} from './line.js';
  * @import {Part, Verdict, Vote} from './verdict.js'
  * @typedef {import('./line.js').Variant} Variant
  * @typedef {{comments: string[], columns?: string[], counting?: import('./colons.js').Counting,
- *   isEitherOrder?: boolean, omitted?: Part[]}} Header holds for all variants of a list
+ *   isEitherOrder?: boolean, omitted?: Part[], keptAssembly?: string, namedAssembly?: string}} Header
+ *   holds for all variants of a list
  *
  * @typedef {{site: string, rows: string[], codes: string, warnings: string, error: string}} Result
  *   site holds CHROM to ALT, and a row the cells of a consequence. Both are joined by tabs.
@@ -55,8 +56,8 @@ function nthLastTab(line, n) {
   return at;
 }
 
-// readTable reads the response to a stream of count variants, the first of which had the line number firstLine.
-function readTable(text, firstLine, count) {
+/** readTable reads the response to a stream of count variants, the first of which had the line number firstLine. */
+export function readTable(text, firstLine, count) {
   const [titles, ...lines] = text.split('\n');
   const isWhole = titles.startsWith('LINE\t') && lines.pop() === '' && !lines.at(-1)?.startsWith('ERROR');
   if (!isWhole) throw new Error("The server's response is incomplete.");
@@ -106,12 +107,12 @@ export function streamCall({species, liftFrom, isEitherOrder}, accept, lines = [
 }
 
 /** @type {(header: Header, variants: Variant[]) => string[]} These lines tell the server of the file's assembly. */
-function assemblyLines({comments, columns}, variants) {
+function assemblyLines({comments, columns, namedAssembly = ''}, variants) {
   const mostContigs = 20;
   const sequences = new Set(variants.map(({sent}) => sent.split('\t', 1)[0]));
   const samples = columns?.slice(fixedColumns.length + 1) ?? [];
   const contigs = [];
-  let reference = '';
+  let reference = namedAssembly;
 
   for (const comment of comments) {
     if (comment.startsWith('##reference=')) reference = comment.split(/[=/\\]/).at(-1);

@@ -66,8 +66,17 @@ export function alleleColumnsOf(titles) {
   return {ref: roles.lastIndexOf('ref'), others};
 }
 
+/** roleBeforeVCF returns the role of a title such as ClinVar's PositionVCF. @param {string} title */
+function roleBeforeVCF(title) {
+  const role = /vcf$/i.test(title) ? plainRoleOf(title.slice(0, -'vcf'.length)) : undefined;
+  return parts.find((part) => part === role);
+}
+
+/** isAssemblyTitle reports whether a column may name each row's assembly. @param {string} title */
+export const isAssemblyTitle = (title) => RegExp(vocabulary.assembly).test(wordOf(title));
+
 /**
- * A plain title, such as pos, takes its role before one such as pos_mm10 can.
+ * A plain title, such as pos, takes its role before one such as pos_mm10 can. One that ends in VCF wins over both.
  * @type {(titles: string[]) => Columns}
  */
 export function columnsOf(titles) {
@@ -75,6 +84,12 @@ export function columnsOf(titles) {
   const plain = by(plainRoleOf);
 
   const columns = plain.variant ? plain : {...by(roleOf), ...plain};
+  const preferred = by(roleBeforeVCF);
+
+  // The end belongs to the other position, which has no anchor base.
+  if (preferred.pos) delete columns.end;
+
+  Object.assign(columns, preferred);
   delete columns[''];
   return columns;
 }

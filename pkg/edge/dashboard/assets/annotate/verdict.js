@@ -1,5 +1,5 @@
 // Asks a service for its verdict on a list, which is sent in several requests. pkg/PROTOCOL.md describes the verdict.
-import {hasPosition} from './assembly.js';
+import {hasPosition, isOfOtherAssembly} from './assembly.js';
 
 /**
  * @import {Header, Service, Variant} from './service.js'
@@ -20,7 +20,8 @@ export const partOf = ({sent}) => parts[Number(/^(?:(?:chr)?MT?|NC_012920[.\d]*)
 export const isIn = (variant, omitted) => omitted?.includes(partOf(variant)) && hasPosition(variant.sent);
 
 /** @type {(variants: Variant[], header: Header) => Variant[]} */
-export const sendable = (variants, {omitted}) => variants.filter((v) => !v.isWithheld && !isIn(v, omitted));
+export const sendable = (variants, header) =>
+  variants.filter((v) => !v.isWithheld && !isIn(v, header.omitted) && !isOfOtherAssembly(v, header));
 
 /** @type {<Item>(list: Item[], most: number) => Item[]} spread returns up to so many items, from all over a list. */
 export function spread(list, most) {

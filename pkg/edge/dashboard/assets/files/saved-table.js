@@ -80,7 +80,13 @@ async function* besideSheet(rows, sheet, width, isText) {
     if (!isOmitted) yield Object.assign([...own, ...padded(added, addedWidth)], {isHidden});
   }
 
-  for await (const {number, added, shift} of rows) {
+  for await (const {number, added, shift, isRepeat} of rows) {
+    // The sheet's row comes again, and moves the rows below.
+    if (isRepeat) {
+      sheet.merges.length = 0;
+      next--;
+    }
+
     while (next + 1 < number) yield* take([]);
     addedWidth = added.length;
 
@@ -99,7 +105,8 @@ async function* besideSheet(rows, sheet, width, isText) {
 
 /**
  * ownFileOf is like fileOf for rows {number, own, added, shift}: the number of the user's row, its cells, and ours.
- * shift is 1 for titles that lack a cell above R's names of rows. The option titleRows has the result of titleRowsOf.
+ * shift is 1 for titles that lack a cell above R's names of rows. A row with isRepeat has the same cells of the
+ * user as the one before. The option titleRows has the result of titleRowsOf.
  */
 export function ownFileOf(rows, width, options) {
   const {titleRows = [{number: 1}]} = options;

@@ -60,10 +60,22 @@ func (an *Annotator) Annotate(ctx context.Context, v *variant.Variant) ([]*resul
 		all = nil
 	}
 
+	var canonical []*result.Consequence
+	if an.Options.OneRow {
+		canonical = inCanonical(all)
+		warnOfOtherAlleles(v, all)
+	}
+
 	predicted := len(all)
 	chosen := choose(an.Options.filter(all), &an.Options, v.Structural && len(v.Alts) < 2)
 	if len(chosen) < predicted { // the others take no room in the response
 		an.Size.Total = before + (an.Size.Total-before)/predicted*len(chosen)
+	}
+
+	if an.Options.OneRow {
+		for _, c := range chosen {
+			c.InCanonical = canonicalTerms(c, canonical)
+		}
 	}
 	return chosen, an.describeVariant(ctx, v, chosen, &an.Result)
 }
@@ -268,6 +280,7 @@ type Options struct {
 
 	Choice Choice
 	Order  []criterion
+	OneRow bool // the chosen consequence stands alone, beside the user's own cells
 
 	CodingOnly, NoIntergenic bool
 	CommonLines              *atomic.Int64      // if set, it counts the lines that DropCommon leaves out

@@ -38,6 +38,9 @@ func (an *Annotator) loadRows(ctx context.Context, v *variant.Variant, a *varian
 		case errors.Is(err, scores.ErrTooManyRows):
 			v.Warn(variant.OptionIgnored, "%s was ignored: its table has more than %d rows for this variant", s.Name,
 				scores.MaxRows)
+		case errors.Is(err, scores.ErrSwapped):
+			v.Warn(variant.OptionIgnored, "%s was ignored: its row has REF and ALT swapped, which would invert a "+
+				"frequency. If its values hold in either order, add match: either_order to its settings", s.Name)
 		case err != nil:
 			return unreadable(ctx, s.Name, err)
 		}

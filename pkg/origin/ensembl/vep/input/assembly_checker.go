@@ -255,30 +255,32 @@ func (checker *AssemblyChecker) sample(ctx context.Context, line ensembl.Line) (
 
 // read returns the evidence of a line's first variant. A line with an error may have some too.
 func (checker *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (genomePart, variant.Evidence, error) {
+	err := checker.readSample(ctx, line)
+	all := checker.sampler.All
+	if len(all) == 0 {
+		return chromosomes, variant.NoEvidence, err
+	}
+
+	checker.noteSequence(all[0])
+	return partOf(all[0]), all[0].Evidence, err
+}
+
+// readSample gives the sampler the validated variants of a line, if that states a position.
+func (checker *AssemblyChecker) readSample(ctx context.Context, line ensembl.Line) error {
 	r := checker.sampler
 	r.Reset(line)
 
-	text, err := r.OrderedElement(ctx, line, checker.list)
-	if len(r.All) > 0 { // neither allele fits
-		return partOf(r.All[0]), r.All[0].Evidence, err
-	}
-
 	// Other lines would need a costly search.
+	text, err := r.OrderedElement(ctx, line, checker.list)
 	if err != nil || textfile.IsComment(text) || !hasPosition(text) {
-		return chromosomes, variant.NoEvidence, err
+		return err
 	}
 
 	if err := r.Read(ctx, text, UsualFormat(checker.list), IDLookup{}); err != nil {
-		return chromosomes, variant.NoEvidence, err
+		r.All = r.All[:0]
+		return err
 	}
-
-	err = r.Validate(ctx)
-	if len(r.All) == 0 {
-		return chromosomes, variant.NoEvidence, err
-	}
-
-	checker.noteSequence(r.All[0])
-	return partOf(r.All[0]), r.All[0].Evidence, err
+	return r.Validate(ctx)
 }
 
 // Settle ends the sampling with the verdict on the whole input. It returns the new verdicts on the latest group.

@@ -235,8 +235,9 @@ func (f Finding) tableSentence(t *tally) string {
 
 	switch {
 	case f.cause == nil:
-	case f.cause.clue == variant.RefIsSwapped: // either_order concerns only variants
-		sentence += ". Check which of its columns are ref and alt"
+	case f.cause.clue == variant.RefIsSwapped: // the parameter either_order concerns only variants
+		sentence += ". Check which of its columns are ref and alt. If its values hold in either order, add " +
+			"match: either_order to its settings"
 	default:
 		sentence += ". " + f.cause.remedy
 	}

@@ -18,7 +18,12 @@ type Counts struct {
 	parts  [2]tally
 	placed int // variants with a position on a chromosome
 	named  int // IDs and names on transcripts
+
+	snvs snvCounts
 }
+
+// AddSNVs counts the order of the alleles in a line.
+func (c *Counts) AddSNVs(all []*variant.Variant) { c.snvs.add(all) }
 
 // Add counts the variants of a line.
 func (c *Counts) Add(all []*variant.Variant, claims Claims) {
@@ -60,6 +65,8 @@ func (c *Census) Merge(more Counts, data *source.Data) {
 	}
 	c.counts.placed += more.placed
 	c.counts.named += more.named
+	c.counts.snvs.judged += more.snvs.judged
+	c.counts.snvs.swapped += more.snvs.swapped
 }
 
 // Adopt takes the counts of an earlier pass over the whole input, and returns its verdict.
@@ -97,7 +104,11 @@ func JudgeTable(ctx context.Context, data *source.Data, sample scores.Sample) (s
 		genome := source.NewWindow(ctx, data.Source, row.Sequence)
 		found := basesAt(genome, row.Start, len(row.Ref))
 
+		isGenomes := func(allele string) bool { return allele != "" && basesAt(genome, row.Start, len(allele)) == allele }
+
 		switch {
+		case row.EitherOrder && (found == row.Ref || slices.ContainsFunc(strings.Split(row.Alt, ","), isGenomes)):
+			t.add(variant.RefFitsEither)
 		case found == row.Ref:
 			t.add(variant.RefFits)
 		case slices.Contains(strings.Split(row.Alt, ","), found):
@@ -122,7 +133,7 @@ func JudgeTable(ctx context.Context, data *source.Data, sample scores.Sample) (s
 }
 
 // levelAsWritten judges a table of this assembly. A swapped variant gets an error of its own, but a swapped row just
-// matches nothing, so its value would be missing in silence.
+// gives no value.
 func levelAsWritten(rows counts) level {
 	sum := sums{}.plus(rows).asWritten
 

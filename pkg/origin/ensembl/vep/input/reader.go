@@ -139,6 +139,14 @@ func (r *Reader) FinishBatch(ctx context.Context) ([]*variant.Variant, error) {
 	}
 	r.JudgeBatch(r.All)
 
+	var snvs snvCounts
+	snvs.add(r.All)
+	if snvs.areMixed() {
+		if err := r.WarnOfOrder(ctx, r.All); err != nil {
+			return nil, err
+		}
+	}
+
 	// If another assembly explains why no input is valid, each of them says so.
 	isExplained := slices.ContainsFunc(r.All, func(v *variant.Variant) bool { return v.Refusal != "" && v.Misfit != "" })
 	if err != nil && (r.Options.Strict || !isExplained) {

@@ -2,7 +2,6 @@ package input
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"mirrornet/pkg/origin/ensembl"
@@ -27,13 +26,15 @@ type TableOptions struct {
 
 	// Assembly is the genome's, with which the titles are compared. It is empty if the user has stated the input's.
 	Assembly string
+	// StatedAssembly is the one that the user has stated, if any.
+	StatedAssembly string
 
 	Remark func(sentence string) // is told which columns are read
 	Offer  func(advice string)   // is told how to choose others
-	Titles func(cells string)    // is told the user's titles, and asks for [ensembl.Line.Row]
-	Cells  varfile.Cells         // writes those titles and rows
 
-	FoundVCF func() // if set beside Titles, it is told that those titles are VCF's
+	// Titles is told the user's titles, and asks for [ensembl.Line.Row]. records is nil unless they are those of VCF.
+	Titles func(cells string, records *Records)
+	Cells  varfile.Cells // writes those titles and rows
 }
 
 // tableReader passes on the lines of a stream, with the variant in place of each row of a table. Titles and
@@ -62,8 +63,12 @@ type tableReader struct {
 	latest  *table  // the table of that row, if it has one
 	first   *titles // the titles of the first row
 	width   int     // the number of cells that are repeated
-	samples int     // the number of those that are samples of VCF
 	hasIDs  bool    // a row was read by its ID
+
+	assemblies *assemblyColumn // nil unless the titles have one
+
+	declared []string // those of detailKeys that the header declares
+	records  *Records // nil unless the repeated rows are records of VCF
 }
 
 // ReadTables implements [ensembl.Lines.Rewrite].
@@ -112,16 +117,36 @@ func (r *tableReader) peek(i int) (text string, ok bool) {
 	return r.ahead[i].Text, true
 }
 
+// dropAhead removes the first lines of those that are read ahead. It moves no others, because they may be many.
+func (r *tableReader) dropAhead(lines int) {
+	clear(r.ahead[:lines])
+
+	// Usually none is left, and the storage serves the next.
+	if lines == len(r.ahead) {
+		r.ahead = r.ahead[:0]
+		return
+	}
+	r.ahead = r.ahead[lines:]
+}
+
 func isBlank(text string) bool { return strings.Trim(text, " \t,;\"") == "" }
 
 // next implements [ensembl.NextLine].
 func (r *tableReader) next() (ensembl.Line, error) {
+	line, err := r.nextRewritten()
+	if err != nil {
+		return line, err
+	}
+	return r.withAssemblyOfRow(line), nil
+}
+
+func (r *tableReader) nextRewritten() (ensembl.Line, error) {
 	if _, ok := r.peek(0); !ok {
 		return ensembl.Line{}, r.err
 	}
 
 	line := r.ahead[0]
-	r.ahead = slices.Delete(r.ahead, 0, 1)
+	r.dropAhead(1)
 	r.row = line.Text
 
 	// The search for titles is slow, so a list or a VCF file pays for it only in its first lines.
@@ -240,11 +265,13 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 
 	// The formats of a list begin with the chromosome and the position.
 	if r.latest == nil {
+		r.assemblies = assemblyColumnOf(t)
 		t.readClaims(r.Assembly)
 		r.listDoubt = t.doubtOf(1, 0)
 		return nil
 	}
 
+	r.assemblies = assemblyColumnOf(r.latest.titles)
 	r.latest.readClaims(r.Assembly)
 	if !r.latest.isWholeMAF {
 		r.table = r.latest
@@ -333,7 +360,7 @@ func (r *tableReader) complete(first string, separator byte, above *titles) stri
 			break
 		}
 
-		r.ahead = slices.Delete(r.ahead, 0, i+1)
+		r.dropAhead(i + 1)
 		return string(text)
 	}
 	return first

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/shared/spelling"
 	"mirrornet/pkg/protocol/idlist"
+	"mirrornet/pkg/util/lists"
 )
 
 // This file tells titles, captions and comments from the rows of a table.
@@ -18,6 +19,9 @@ import (
 func (r *tableReader) readComment(line ensembl.Line) ensembl.Line {
 	r.comment = withoutCommentMark(line.Text)
 	isVCF := vcfTitles.MatchString(line.Text)
+	if key := declaredDetail.FindStringSubmatch(line.Text); key != nil {
+		r.declared = lists.AppendNew(r.declared, key[1])
+	}
 
 	if r.choice != nil {
 		// The chosen cells have no samples, so the output must not name any.

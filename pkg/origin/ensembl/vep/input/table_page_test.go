@@ -217,7 +217,8 @@ func TestTitlesStayAboveTheirColumns(t *testing.T) {
 
 	for i, onPage := range readByPage(t, read, texts) {
 		var got string
-		options := TableOptions{Remark: func(string) {}, Offer: func(string) {}, Titles: func(s string) { got = s }}
+		options := TableOptions{Remark: func(string) {}, Offer: func(string) {},
+			Titles: func(s string, _ *Records) { got = s }}
 		_, err := variantsWith(options, texts[i])
 
 		got = strings.ReplaceAll(strings.TrimRight(got, "\t"), "\t", "|")

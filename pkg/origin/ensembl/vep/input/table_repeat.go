@@ -8,16 +8,7 @@ import (
 	"mirrornet/pkg/protocol/idlist"
 )
 
-// This file gives the cells with which the output repeats the user's table. A sample of VCF gets a further column with
-// only its genotype, because a spreadsheet cannot filter for the 0/1 in 0/1:12,9:99.
-
-// These columns of VCF count from 0.
-const (
-	formatColumn = columns
-	firstSample  = formatColumn + 1
-)
-
-const genotypeSuffix = "_GT"
+// This file gives the cells with which the output repeats the user's table.
 
 // reportTitles fixes the number of the user's columns, and tells the command their titles.
 func (r *tableReader) reportTitles(t *table, first idlist.Row) {
@@ -33,41 +24,26 @@ func (r *tableReader) reportTitles(t *table, first idlist.Row) {
 	r.width = max(r.width, len(names))
 	names = withWidth(names, r.width)
 
-	// Chosen columns may place the variant elsewhere than CHROM to ALT do.
-	if t.isOfVCF() && r.choice == nil && r.FoundVCF != nil {
-		r.FoundVCF()
+	// t has only the first columns of a cohort, so the samples are taken from names.
+	if t.isOfVCF() {
+		r.records = newRecords(names, r.declared)
+		r.records.IsAsTitled = r.choice == nil
+		names = append(names, r.records.titles()...)
 	}
 
-	if t.isOfVCF() && t.haveSamples() {
-		for _, sample := range samplesToSplit(names[firstSample:]) { // t has only the first columns of a cohort
-			names = append(names, strings.TrimSpace(sample)+genotypeSuffix)
-			r.samples++
-		}
-	}
-
-	titles, _ := r.Cells.OfUser(names)
-	r.Titles(titles)
-}
-
-// samplesToSplit returns those of the titles after FORMAT that get a column of genotypes. A table that was annotated
-// before goes on with its results, and may have such columns already.
-func samplesToSplit(titles []string) []string {
-	if results := slices.Index(titles, "vep_LINE"); results >= 0 {
-		titles = titles[:results]
-	}
-	for len(titles) > 0 && strings.TrimSpace(titles[len(titles)-1]) == "" {
-		titles = titles[:len(titles)-1]
-	}
-
-	if len(titles) > 0 && slices.Contains(titles, titles[0]+genotypeSuffix) {
-		return nil
-	}
-	return titles
+	titles, guarded := r.Cells.OfUser(names)
+	r.Cells.Count(guarded)
+	r.Titles(titles, r.records)
 }
 
 // isOfVCF reports whether the titles are those of a VCF file. A table may have CHROM to ALT and other columns.
 func (t *table) isOfVCF() bool {
-	return t.shift == 0 && vcfTitles.MatchString(strings.Join(t.Cells(), " ")) && t.column(infoRole) == columns-1
+	// Chosen columns may place the variant elsewhere than CHROM to ALT do.
+	isElsewhere := t.isUnordered || t.end >= 0 || [...]int{t.chrom, t.pos, t.ref, t.alt} != [...]int{0, 1, 3, altColumn}
+	if t.shift != 0 || (t.isChosen && isElsewhere) {
+		return false
+	}
+	return vcfTitles.MatchString(strings.Join(t.Cells(), " ")) && roleOf(t.Cell(columns-1)) == infoRole
 }
 
 // withUserCells adds the cells that the output repeats.
@@ -78,14 +54,16 @@ func (r *tableReader) withUserCells(line ensembl.Line) (ensembl.Line, error) {
 	}
 
 	cells := withWidth(idlist.PaddedCells(r.row, r.first.separator), r.width)
-	if r.samples > 0 {
-		at := slices.Index(strings.Split(strings.TrimSpace(cells[formatColumn]), ":"), "GT")
-		for _, sample := range cells[firstSample:][:r.samples] {
-			cells = append(cells, itemOf(sample, at))
-		}
-	}
-
 	line.Row, line.Guarded = r.Cells.OfUser(cells)
+	if r.records == nil {
+		return line, nil
+	}
+	line.Cells = cells
+
+	// Chosen columns may leave out the ID, without which the line would be no record.
+	if r.choice != nil && line.Fault == "" && strings.Count(line.Text, "\t") == altColumn-1 {
+		line.Text = strings.Join(slices.Insert(strings.Split(line.Text, "\t"), 2, "."), "\t")
+	}
 	return line, nil
 }
 
@@ -96,15 +74,4 @@ func withWidth(cells []string, width int) []string {
 		cells[width-1] = strings.TrimSpace(strings.Join(cells[width-1:], " "))
 	}
 	return cells[:width]
-}
-
-// itemOf returns the item of a sample's cell that has an index in FORMAT, or "" if there is none.
-func itemOf(sample string, index int) string {
-	for item := range strings.SplitSeq(sample, ":") {
-		if index == 0 {
-			return strings.TrimSpace(item)
-		}
-		index--
-	}
-	return ""
 }

@@ -113,6 +113,7 @@ func titlesAt(text string, separator byte) *titles {
 		}
 	}
 	t.addFallbacks()
+	t.preferVCFTitles()
 	return t
 }
 
@@ -130,6 +131,27 @@ func (t *titles) addFallbacks() {
 		}
 	}
 	maps.Copy(t.columns, fallbacks)
+}
+
+// preferVCFTitles gives the roles to titles such as PositionVCF. ClinVar has them beside a ReferenceAllele that is na.
+func (t *titles) preferVCFTitles() {
+	preferred := map[role][]int{}
+	for column, title := range t.Cells() {
+		word, endsInVCF := strings.CutSuffix(strings.ToLower(title), "vcf")
+		if !endsInVCF {
+			continue
+		}
+
+		if r := roleOf(word); slices.Contains([]role{chromRole, posRole, refRole, altRole}, r) {
+			preferred[r] = append(preferred[r], column)
+		}
+	}
+	maps.Copy(t.columns, preferred)
+
+	// The end belongs to the other position, which has no anchor base.
+	if preferred[posRole] != nil {
+		delete(t.columns, endRole)
+	}
 }
 
 // findTitles returns nil unless a line is a row of titles.

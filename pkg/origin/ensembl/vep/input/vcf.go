@@ -56,7 +56,6 @@ func (r *Reader) readRecord(input string, f []string) *variant.Variant {
 
 // withoutPlaceholder removes the allele that stands for any other in a gVCF. The remaining alleles keep their numbers.
 func withoutPlaceholder(alts []string) []string {
-	isPlaceholder := func(alt string) bool { return alt == "<NON_REF>" || alt == "<*>" || alt == "<X>" }
 	for len(alts) > 0 && isPlaceholder(alts[len(alts)-1]) {
 		alts = alts[:len(alts)-1]
 	}
@@ -68,6 +67,8 @@ func withoutPlaceholder(alts []string) []string {
 	}
 	return alts
 }
+
+func isPlaceholder(alt string) bool { return alt == "<NON_REF>" || alt == "<*>" || alt == "<X>" }
 
 // lacksID reports whether the columns ID and REF hold alleles, and ALT does not.
 func lacksID(f []string) bool {

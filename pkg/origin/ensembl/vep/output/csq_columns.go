@@ -45,6 +45,7 @@ func (o *Options) columns(data *source.Data) []column {
 		when(o.Minimal, numberColumn("MINIMISED", func(r *row) int { return r.result.Minimised })),
 		symbolColumns,
 		when(o.Canonical, featureText("CANONICAL", func(f *feature) string { return strings.Repeat("YES", f.Canonical) })),
+		when(o.OneRow, column{"CANONICAL_Consequence", ofConsequence, appendCanonicalTerms}),
 		when(o.MANE, maneColumns...),
 		when(o.TSL, column{"TSL", ofFeature, func(b []byte, r *row) []byte { return appendNonZero(b, r.feature.TSL) }}),
 		when(o.APPRIS, featureText("APPRIS", func(f *feature) string { return string(f.APPRIS) })),
@@ -121,7 +122,7 @@ func (o *Options) basicColumns() []column {
 		{"Amino_acids", ofExon, func(b []byte, r *row) []byte { return append(b, r.on().AminoAcids...) }},
 		{"Codons", ofExon, func(b []byte, r *row) []byte { return append(b, r.on().Codons...) }},
 		{"Existing_variation", ofAllele, appendKnownIDs},
-		{"ALLELE_NUM", ofAllele, func(b []byte, r *row) []byte { return appendNonZero(b, r.Allele.Number) }},
+		{"ALLELE_NUM", ofAllele, appendAlleleNumber},
 	}
 	if o.RefAllele {
 		columns = append(columns, column{refColumn, ofAllele, appendRefAllele})
@@ -132,6 +133,18 @@ func (o *Options) basicColumns() []column {
 		{"STRAND", ofFeature, func(b []byte, r *row) []byte { return appendNonZero(b, r.feature.Strand) }},
 		featureList("FLAGS", func(f *feature) []string { return f.Flags }),
 	}...)
+}
+
+func appendAlleleNumber(b []byte, r *row) []byte {
+	return appendNonZero(b, cmp.Or(r.variant.AltNumber, r.Allele.Number))
+}
+
+func appendCanonicalTerms(b []byte, r *row) []byte {
+	var names []string
+	for term := range r.InCanonical.All() {
+		names = append(names, term.String())
+	}
+	return appendJoined(b, names)
 }
 
 // appendRefAllele appends the bases that the allele replaces, on the forward strand like the column Allele.

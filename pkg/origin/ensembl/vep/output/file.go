@@ -30,8 +30,6 @@ type File struct {
 	plugins       bool   // some columns are those of plugins
 	namesVariants bool   // nameColumn is among the columns
 
-	OnlyWorst bool // a variant replaces the less severe ones before it in its line
-
 	source, command string // for the header
 }
 

@@ -25,9 +25,7 @@ func (w *Writer) AppendLine(ctx context.Context, dst []byte, f *File, line *Line
 		return w.appendRecord(ctx, dst, line.Record, variants)
 	}
 
-	start, worst := len(dst), effect.Terms(0)
 	for i, v := range variants {
-		earlier := len(dst)
 		record := line.Record
 		if !line.IsVCF || w.Data.Lift != nil { // a table has the sites of one assembly
 			if err := w.Size.Add(v, len(line.Text)); err != nil {
@@ -49,12 +47,16 @@ func (w *Writer) AppendLine(ctx context.Context, dst []byte, f *File, line *Line
 		if err != nil {
 			return nil, err
 		}
-
-		if rows := w.row.chosen; f.OnlyWorst && len(rows) > 0 && rows[0].Terms.Worst() < worst.Worst() {
-			dst, worst = slices.Delete(dst, start, earlier), rows[0].Terms
-		}
 	}
 	return dst, nil
+}
+
+// FirstTerms returns those of the first consequence of the variant that was written last. It may have none.
+func (w *Writer) FirstTerms() effect.Terms {
+	if len(w.row.chosen) == 0 {
+		return 0
+	}
+	return w.row.chosen[0].Terms
 }
 
 // appendRecord appends a line of VCF with the consequences of some variants.

@@ -128,6 +128,8 @@ type Options struct {
 	EmptyField                                  func(name string)
 	// Filtered means that a filter removes consequences. A variant that keeps none has a row only for its warnings.
 	Filtered bool
+	// OneRow adds the consequence in the canonical transcript, which has no row of its own.
+	OneRow bool
 
 	AnyPlugin     bool
 	PluginColumns []string

@@ -16,6 +16,8 @@ type Consequence struct {
 	Terms  effect.Terms
 	Picked bool
 
+	InCanonical effect.Terms // those in the canonical transcript of the gene; set only for a row that stands alone
+
 	Transcript *annotation.Transcript
 	Regulatory *annotation.Regulatory
 	Motif      *annotation.Motif

@@ -42,8 +42,8 @@ func quoteCell(b []byte, from int) []byte {
 	return append(b[:from], quoted...)
 }
 
-// OfUser returns cells of the user's table, each with a tab after it. It counts those that get an apostrophe, and
-// returns their number for [Cells.Uncount].
+// OfUser returns cells of the user's table, each with a tab after it. It also returns the number of those that
+// get an apostrophe, for [Cells.Count].
 func (c Cells) OfUser(cells []string) (row string, guarded int) {
 	var b []byte
 	for _, cell := range cells {
@@ -55,17 +55,13 @@ func (c Cells) OfUser(cells []string) (row string, guarded int) {
 		}
 		b = append(quoteCell(b, from), '\t')
 	}
-
-	if c.Guarded != nil {
-		c.Guarded.Add(int64(guarded))
-	}
 	return string(b), guarded
 }
 
-// Uncount takes back the guarded cells of a row that is not written.
-func (c Cells) Uncount(guarded int) {
-	if c.Guarded != nil {
-		c.Guarded.Add(-int64(guarded))
+// Count adds the guarded cells of the user in a row that is written.
+func (c Cells) Count(guarded int) {
+	if c.Guarded != nil && guarded > 0 {
+		c.Guarded.Add(int64(guarded))
 	}
 }
 

@@ -15,7 +15,8 @@ func TestOnlyFormulasOfTheUserAreGuarded(t *testing.T) {
 	for prefix, texts := range map[string]string{"": kept, "'": guarded} {
 		for text := range strings.FieldsSeq(texts) {
 			cells := Cells{Guarded: new(atomic.Int64)}
-			got, _ := cells.OfUser([]string{text})
+			got, apostrophes := cells.OfUser([]string{text})
+			cells.Count(apostrophes)
 			if count := int(cells.Guarded.Load()); got != prefix+text+"\t" || count != len(prefix) {
 				t.Errorf("%s becomes %q and counts %d times, want %q", text, got, count, prefix+text)
 			}

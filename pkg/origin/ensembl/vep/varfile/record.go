@@ -182,6 +182,21 @@ func (r Record) Site() []string {
 	return strings.SplitN(r.fixed, "\t", siteColumns+1)[:siteColumns]
 }
 
+// WithOnlyAlt returns the record with only one of its alternative alleles, which count from 1. INFO and the samples
+// still describe them all.
+func (r Record) WithOnlyAlt(number int) Record {
+	tabs := tabsOf(r.fixed)
+	from, to := tabs.at[siteColumns-2]+1, tabs.at[siteColumns-1]
+	if !strings.Contains(r.fixed[from:to], ",") {
+		return r
+	}
+
+	alt := strings.Split(r.fixed[from:to], ",")[number-1]
+	r.fixed = r.fixed[:from] + alt + r.fixed[to:]
+	r.info -= to - from - len(alt)
+	return r
+}
+
 // column returns one of the columns POS to INFO. Those of the zero value are empty.
 func (r Record) column(i int) string {
 	if r.fixed == "" {

@@ -38,6 +38,7 @@ type Variant struct {
 	Lifted     int // the strand of the block through which it was lifted, or 0
 	Each       []*Allele
 	Alts       []string            // the ALT column of a structural variant in VCF
+	AltNumber  int                 // of its ALT, if each allele of a record has its own variant
 	Synonyms   []variation.Synonym // set if the variant was looked up by ID
 
 	Warnings Warnings
