@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/protocol/region"
+	"mirrornet/pkg/util/ip4in6"
 )
 
 // networks finds the rule networks that contain an address. Two prefixes are either nested or disjoint. Their
@@ -134,8 +135,23 @@ func (n *networks) buildRanges(v4 bool) (s ranges) {
 	return s
 }
 
-// find returns the innermost network that contains a, or -1. a must be unmapped and have no zone.
-func (n *networks) find(a netip.Addr) int32 {
+// find returns the innermost network of a client, or -1. client must be unmapped and have no zone.
+func (n *networks) find(client netip.Addr) int32 {
+	found := n.innermost(client)
+	if found >= 0 || !client.Is6() {
+		return found
+	}
+
+	// No rule names the IPv6 address. It may stand for an IPv4 one, by which GeoIP locates the client too.
+	inside, before := ip4in6.Unwrap(client)
+	if before == 0 {
+		return -1
+	}
+	return n.innermost(inside)
+}
+
+// innermost returns the innermost network that contains a, or -1.
+func (n *networks) innermost(a netip.Addr) int32 {
 	s := &n.v6
 	if a.Is4() {
 		s = &n.v4

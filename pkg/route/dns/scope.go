@@ -6,6 +6,7 @@ import (
 
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
+	"mirrornet/pkg/util/ip4in6"
 )
 
 // scopes computes how many bits of a client's address a response depends on.
@@ -22,16 +23,28 @@ func compileScopes(w route.World) (s scopes) {
 		s.draws = s.draws || r.State == region.Canary || w.Status[r.Name].Spill > 0
 		for _, list := range [][]netip.Prefix{r.Serves.Networks, r.Avoid.Networks} {
 			for _, p := range list {
-				s.bounds = append(s.bounds, p.Addr())
-				if next := lastAddress(p).Next(); next.IsValid() {
-					s.bounds = append(s.bounds, next)
-				}
+				s.addBounds(p)
 			}
 		}
 	}
+
+	// The rules for IPv4 also apply within these networks, so no response for another client may cover them.
+	if slices.ContainsFunc(s.bounds, netip.Addr.Is4) {
+		s.addBounds(ip4in6.NAT64)
+		s.addBounds(ip4in6.SixToFour)
+		s.addBounds(ip4in6.Teredo)
+	}
+
 	slices.SortFunc(s.bounds, netip.Addr.Compare)
 	s.bounds = slices.Compact(s.bounds)
 	return s
+}
+
+func (s *scopes) addBounds(p netip.Prefix) {
+	s.bounds = append(s.bounds, p.Addr())
+	if next := lastAddress(p).Next(); next.IsValid() {
+		s.bounds = append(s.bounds, next)
+	}
 }
 
 // lastAddress returns the last address of a network.
@@ -70,7 +83,16 @@ func (s *scopes) of(client netip.Addr, place netip.Prefix) int {
 	} else if s.draws {
 		bits = max(bits, 48)
 	}
-	// Find the widest network between the neighbouring bounds.
+
+	inside, before := ip4in6.Unwrap(client)
+	if insideBits := s.betweenBounds(inside); before > 0 && insideBits > 0 {
+		bits = max(bits, before+insideBits)
+	}
+	return max(bits, s.betweenBounds(client))
+}
+
+// betweenBounds returns the length of the widest network around client that lies between its neighbouring bounds.
+func (s *scopes) betweenBounds(client netip.Addr) (bits int) {
 	i, found := slices.BinarySearchFunc(s.bounds, client, netip.Addr.Compare)
 	if found {
 		i++

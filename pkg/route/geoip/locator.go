@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/util/geo"
+	"mirrornet/pkg/util/ip4in6"
 )
 
 // Config configures a Locator.
@@ -86,7 +87,7 @@ func (l *Locator) files() (list []*file) {
 // Locate returns the location of an address. It returns the zero Place if the address is not public or is in no
 // database.
 func (l *Locator) Locate(client netip.Addr) (place geo.Place) {
-	client, _ = embedded(client.Unmap().WithZone(""))
+	client, _ = ip4in6.Unwrap(client.Unmap().WithZone(""))
 	if !public(client) {
 		return geo.Place{}
 	}

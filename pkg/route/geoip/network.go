@@ -1,6 +1,10 @@
 package geoip
 
-import "net/netip"
+import (
+	"net/netip"
+
+	"mirrornet/pkg/util/ip4in6"
+)
 
 // Network returns a prefix around client in which all addresses have the same location. Without a database it
 // returns the zero Prefix, which stands for all addresses.
@@ -11,14 +15,14 @@ func (l *Locator) Network(client netip.Addr) netip.Prefix {
 		return netip.Prefix{}
 	}
 
-	if inside, before := embedded(client); before > 0 {
+	if inside, before := ip4in6.Unwrap(client); before > 0 {
 		return prefixOf(client, before+l.Network(inside).Bits())
 	}
 	special := special4[:]
 	if !client.Is4() {
 		special = special6[:]
 		if !globalUnicast.Contains(client) {
-			return prefixWithout(client, globalUnicast.Bits(), nat64)
+			return prefixWithout(client, globalUnicast.Bits(), ip4in6.NAT64)
 		}
 	}
 
@@ -37,13 +41,13 @@ func (l *Locator) Network(client netip.Addr) netip.Prefix {
 
 	for _, p := range special {
 		if p.Contains(client) {
-			return prefixWithout(client, p.Bits(), teredo) // database records do not apply here
+			return prefixWithout(client, p.Bits(), ip4in6.Teredo) // database records do not apply here
 		}
 		bits = prefixWithout(client, bits, p).Bits()
 	}
 
 	if !client.Is4() {
-		return prefixWithout(client, bits, sixToFour)
+		return prefixWithout(client, bits, ip4in6.SixToFour)
 	}
 	return prefixOf(client, bits)
 }

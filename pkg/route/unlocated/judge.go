@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/geo"
+	"mirrornet/pkg/util/ip4in6"
 )
 
 const (
@@ -85,7 +86,8 @@ func (r Routing) isLocal() bool {
 // places reports whether the database or a region's own rules place a client.
 func (r Routing) places(client netip.Addr) bool {
 	place := r.Locate(client)
-	holdsClient := func(p netip.Prefix) bool { return p.Contains(client) }
+	inside, _ := ip4in6.Unwrap(client)
+	holdsClient := func(p netip.Prefix) bool { return p.Contains(client) || p.Contains(inside) }
 
 	return place.Known() || slices.ContainsFunc(r.Map.Regions(), func(g region.Region) bool {
 		return slices.ContainsFunc(g.Serves.Networks, holdsClient) || slices.Contains(g.Serves.ASNs, place.ASN)
