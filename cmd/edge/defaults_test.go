@@ -111,6 +111,9 @@ func TestOperatorMovesTheOriginWithOneFile(t *testing.T) {
 	r.expectOrigins(asia, moved)
 	r.expect(0, "could not start with revision", "check", "--config", asia.config.File)
 
+	// europe's folder is older than the defaults, and would be all that is left without its state folder.
+	r.expect(0, "if it lost its state folder", "check", "--config", r.europe.config.File)
+
 	// With origins of its own, a node catches up.
 	r.edit("asia", func(text string) string { return text + "origins: [" + old + "]\n" })
 	r.expectLine(asia.command("reload", "--config", asia.config.File), "origins")

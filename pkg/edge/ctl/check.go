@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/gossip/revision"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/shellquote"
 	"mirrornet/pkg/util/words"
 )
 
@@ -155,6 +156,13 @@ func savedRegions(cfg settings.Config, folder *region.Map) (_ *region.Map, note 
 	if saved.Refusal != nil {
 		note += warningLines([]string{strings.ReplaceAll(saved.Refusal.Error(), "\n", "; ")})
 	}
+
+	// The other nodes could send the revision again, but only to a node that runs.
+	if _, err := cfg.WithDefaults(folder.Network().Defaults); err != nil {
+		note += "\nwarning: the node needs defaults that its regions folder lacks, so it could not start if it lost its " +
+			"state folder; run edge regions export " + shellquote.Word(cfg.Regions) + " --force"
+	}
+
 	if own := cfg.Shadows(); len(own) > 0 {
 		note += "\nnote: in place of the network's defaults, this node keeps its own " + strings.Join(own, ", ")
 	}

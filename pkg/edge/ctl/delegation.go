@@ -60,17 +60,28 @@ func (r *reviser) delegationNotes(before, after *region.Map) []string {
 	return []string{settings.NewZonesAdvice(added, settings.ServerNames(after, names))}
 }
 
-func (r *reviser) askForDelegation() (livecheck.Delegation, error) {
-	where, err := r.address()
+func (cl *client) askForDelegation() (livecheck.Delegation, error) {
+	where, err := cl.address()
 	if err != nil {
 		return livecheck.Delegation{}, err
 	}
 
 	node := livecheck.Node{Setup: &adminapi.Setup{}}
-	if err := r.get(r.command, where, "/status.json", &node); err != nil {
+	if err := cl.get(cl.command, where, "/status.json", &node); err != nil {
 		return livecheck.Delegation{}, err
 	}
-	return r.runningDelegation(where, node)
+	return cl.runningDelegation(where, node)
+}
+
+// adviseDelegatingFirst returns a line for the operator who invites a region, if the network answers DNS. The network
+// uses a hostname and orders its certificate at the join, before anybody could enter the records that the join prints.
+func (cl *client) adviseDelegatingFirst() string {
+	running, _ := cl.askForDelegation() // edge join gives the records too
+	if !running.AnswersDNS() || len(running.Names) == 0 {
+		return ""
+	}
+	return "If nobody uses the region's hostname yet, give it NS records for " + strings.Join(running.Names, ", ") +
+		" before the join.\nOtherwise it fails until you do, and an automatic certificate comes late.\n"
 }
 
 // dnsAdvice tells the operator of a new node which records to add, if the network answers DNS. m has the node's region.

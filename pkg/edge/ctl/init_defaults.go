@@ -47,15 +47,9 @@ func withoutDefaults(offered map[string]string, defaults region.Defaults) map[st
 		return offered
 	}
 
-	own := map[string]string{}
-	for flag, value := range offered {
-		// The inviting node offers its timeouts only for the sake of its origins.
-		followsOrigins := strings.HasPrefix(flag, "timeouts-") && defaults["origins"] != nil
-		isBuiltIn := flag == "catalogue" && value == string(edge.Auto)
-
-		if !followsOrigins && !isBuiltIn {
-			own[flag] = value
-		}
+	own := maps.Clone(offered)
+	if own["catalogue"] == string(edge.Auto) { // that needs no line
+		delete(own, "catalogue")
 	}
 
 	for path := range defaults {
@@ -76,35 +70,42 @@ func (s *setup) divide() (own map[string]string, defaults region.Defaults, _ err
 // moveToDefaults takes what all nodes can share out of own.
 func moveToDefaults(own map[string]string) region.Defaults {
 	defaults := region.Defaults{}
-	move := func(path string, items ...string) {
-		if own[settings.Flag(path)] != "" {
+
+	// What network.yaml would refuse, such as a URL that may hold a password, stays with the node.
+	move := func(group region.Defaults) bool {
+		maps.DeleteFunc(group, func(path string, _ []string) bool { return own[settings.Flag(path)] == "" })
+		if !group.Valid() {
+			return false
+		}
+
+		for path, items := range group {
 			defaults[path] = items
 			delete(own, settings.Flag(path))
 		}
+		return true
 	}
 
 	// An origin on loopback is another server on each machine. At the end of the list, it is this node's replica.
 	origins := listItems(own["origins"])
 	shared := slices.DeleteFunc(slices.Clone(origins), isOnLoopback)
-	if len(shared) > 0 && slices.Equal(shared, origins[:len(shared)]) {
-		move("origins", shared...)
-		own["replicas"] = strings.Join(origins[len(shared):], ",")
+	if slices.Equal(shared, origins[:len(shared)]) {
+		moved := move(region.Defaults{"origins": shared})
+		own["replicas"] = textIf(moved, strings.Join(origins[len(shared):], ","))
 	}
 
-	// A URL may hold a password, and every node shows network.yaml.
 	source, _ := geoupdate.ParseSource(own["geo-update"]) // collect has checked it
-	if name := source.String(); name == geoupdate.DBIPCity || name == geoupdate.DBIPCountry {
-		move("geo.update", name)
-	}
+	move(region.Defaults{"geo.update": {source.String()}})
 
 	// A node with a certificate of its own would not take them.
 	if own["listen-https-cert-file"] == "" {
+		acme := region.Defaults{}
 		for _, path := range acmePaths {
-			move(path, own[settings.Flag(path)])
+			acme[path] = []string{own[settings.Flag(path)]}
 		}
+		move(acme)
 	}
 
-	move("listen.dns.names", listItems(own["listen-dns-names"])...)
+	move(region.Defaults{"listen.dns.names": listItems(own["listen-dns-names"])})
 	return defaults
 }
 

@@ -76,7 +76,12 @@ TCP port 7947 (invite.listen).`,
 		if err := changeInvitations(cl, http.MethodPost, "/invitations", request, &issued.Issued); err != nil {
 			return err
 		}
-		return cl.print(c.OutOrStdout(), issued, func(t *tabwriter.Writer) { printIssued(t, issued, sameNodeFlags(c)) })
+		return cl.print(c.OutOrStdout(), issued, func(t *tabwriter.Writer) {
+			printIssued(t, issued, sameNodeFlags(c))
+			if !issued.RegionExists {
+				fmt.Fprint(t, cl.adviseDelegatingFirst())
+			}
+		})
 	}
 
 	c.AddCommand(inviteListCommand(), inviteRevokeCommand())

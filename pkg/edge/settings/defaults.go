@@ -157,6 +157,10 @@ func CheckDefaults(defaults region.Defaults) error {
 	model.doc.Listen.HTTPS.Listen = ":443"
 	model.doc.Listen.DNS.Listen = ":53"
 
+	// An origin's timeout may rely on timeouts that each node has itself.
+	model.doc.Timeouts.Answer = "24h"
+	model.doc.Timeouts.UnsafeAnswer = "24h"
+
 	// ACME's other settings need its email address. All else that the model lacks, a node may have itself.
 	matters := func(path string) bool {
 		_, isDefault := defaults[path]

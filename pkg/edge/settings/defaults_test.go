@@ -171,7 +171,8 @@ func TestCheckDefaults(t *testing.T) {
 		{"defaults: {limits: {take_turns: maybe}}", "defaults.limits.take_turns"},
 		{"defaults: {limits: {exempt: [campus]}}", "defaults.limits.exempt"},
 		{"defaults: {timeouts: {answer: 1ms}}", "defaults.timeouts.answer"},
-		{"defaults: {origins: ['http://10.0.0.7#timeout=45s']}", "defaults.origins"},
+		{"defaults: {origins: ['http://10.0.0.7#timeout=90s']}", ""},
+		{"defaults: {origins: ['http://10.0.0.7#timeout=90s'], timeouts: {answer: 1m}}", "defaults.origins"},
 		{"defaults: {listen: {dns: {names: [ns_1]}}}", "defaults.listen.dns.names"},
 		{"defaults: {listen: {https: {acme: {profile: shortlived}}}}", "listen.https.acme.email"},
 	} {

@@ -28,6 +28,7 @@ func (c Config) delegation(m *region.Map, regional []string, running RegionAddre
 	}
 
 	var text strings.Builder
+	text.WriteString("\ndelegation: any node can answer under any name, so keep records that edge check --live accepts")
 	text.WriteString("\ndelegation: so that the hostnames fail over to the next region, ")
 
 	regions := c.regionsWithDNS(m, running)

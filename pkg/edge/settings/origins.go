@@ -64,7 +64,12 @@ func (o *originItem) UnmarshalYAML(n *yaml.Node) error {
 // origins parses the origins into c, which must already have its timeouts.
 func (doc *document) origins(c *Config, report reportFunc) {
 	hasSource := c.Files.Default && len(doc.Replicas) == 0 // a download site has no replicas
-	if len(doc.Origins) == 0 && !hasSource && !doc.networkUnknown {
+	switch {
+	case len(doc.Origins) > 0, hasSource, doc.networkUnknown:
+	case doc.Regions != "":
+		report("origins", "is required, because network.yaml has none under defaults; "+
+			"write at least one URL, like [http://127.0.0.1:8000]")
+	default:
 		report("origins", "is required; write at least one URL, like [http://127.0.0.1:8000]")
 	}
 

@@ -67,6 +67,13 @@ func Open(c Config) *Store {
 	r.noteLoaded()
 
 	r.view.Store(r.newView(r.keys.state.authority(c.Trust.Network), history))
+
+	// The node has refused the revision until now, so the folder was not edited in vain.
+	if r.Applied() != "" && *r.baseline.Load() == "" {
+		r.baseline.Store(new(c.Folder.Map().Revision()))
+		r.folder.saveBaseline(*r.baseline.Load())
+	}
+
 	r.saveKeys()
 	r.keys.removeChosen()
 	r.logKeyWarnings()

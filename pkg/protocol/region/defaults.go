@@ -80,6 +80,13 @@ func (defaults Defaults) Text() string {
 	return "defaults:\n" + body
 }
 
+// Valid reports whether network.yaml may hold these defaults.
+func (defaults Defaults) Valid() bool {
+	network := Network{Canonical: []string{"https://rest.example.org"}, Home: "europe", Defaults: defaults}
+	_, problems := parseNetwork("", []byte(network.Text()))
+	return len(problems) == 0
+}
+
 func (defaults Defaults) lines(fields []field, prefix, indent string) (text string) {
 	for _, f := range fields {
 		items, isSet := defaults[prefix+f.key]
