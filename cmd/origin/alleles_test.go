@@ -189,6 +189,12 @@ func TestPageSendsTheRowsOfOneAssembly(t *testing.T) {
 	}
 }
 
+func TestLineOfAnotherFormatKeepsItsRow(t *testing.T) {
+	c := recordCase{Text: []string{"#CHROM POS ID REF ALT QUAL FILTER INFO", "rs699 1 . A <DEL>,<DUP> . . .",
+		"7:g.43810C>A 1 . A <DEL>,<DUP> . . .", "7 43810 . C A . . ."}, Columns: "vep_LINE", Want: []string{"2", "3", "4"}}
+	c.check(t, annotateText(t, sampleFile(t), c.file(), "--format", "appended"))
+}
+
 // A cohort has more columns than are searched for titles.
 func TestEachSampleOfACohortGetsItsGenotype(t *testing.T) {
 	titles, record := "#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT", "7 43810 . C T,A . . . GT:DP"

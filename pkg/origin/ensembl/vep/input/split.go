@@ -33,7 +33,10 @@ func (r *Reader) SplitRecord(ctx context.Context, site []string, wanted int) err
 
 	alts := withoutPlaceholder(strings.Split(site[altColumn], ","))
 	numbers := numbersOfAlts(site[altColumn-1], alts)
-	if len(numbers) == 0 {
+
+	// A line below VCF's titles may have been read in another format, as one that begins with an rsID is.
+	isOfOtherFormat := whole.Stored || (slices.ContainsFunc(alts, isSymbolic) && !slices.Equal(whole.Alts, alts))
+	if len(numbers) == 0 || isOfOtherFormat {
 		return nil
 	}
 	if len(alts) == 1 {
@@ -51,8 +54,11 @@ func (r *Reader) SplitRecord(ctx context.Context, site []string, wanted int) err
 	var split []*variant.Variant
 	for _, number := range numbers {
 		v, err := r.alleleOf(ctx, whole, site, alts[number-1], number)
+		if err != nil {
+			return err
+		}
 		if v == nil {
-			return cmp.Or(err, error(r.SkipError()))
+			return SkippedError(whole.Input, "its alleles cannot be read one by one. Split the line with bcftools norm -m-")
 		}
 
 		v.AltNumber, v.Stated.Alt = number, ""
