@@ -58,10 +58,13 @@ export function titleOfInput({choice, header, variants}) {
   return variants.some(({sent}) => hasPosition(sent)) ? header.titles : undefined;
 }
 
-/** assemblyInCell returns the common assembly that a cell names, if any. MAF writes only the number of the build. */
+/**
+ * assemblyInCell returns the common assembly that a cell names, if any. MAF writes only the number of the build.
+ * @type {(cell: string) => string | undefined}
+ */
 export function assemblyInCell(cell) {
   const named = assembliesIn(cell.replace(/^\d\d$/, 'b$&'));
-  return named.length === 1 ? named[0] : undefined;
+  return named.length === 1 ? String(named[0]) : undefined;
 }
 
 /**
@@ -77,6 +80,9 @@ export function assembliesOfRows(variants, wanted) {
   };
 }
 
-/** isOfOtherAssembly reports whether a row gets an error for its assembly. An ID holds on every assembly. */
+/**
+ * isOfOtherAssembly reports whether a row gets an error for its assembly. An ID holds on every assembly.
+ * @type {(variant: import('./line.js').Variant, header: {keptAssembly?: string}) => boolean}
+ */
 export const isOfOtherAssembly = ({assembly, sent}, {keptAssembly}) =>
   Boolean(keptAssembly && assembly && assembly !== keptAssembly) && hasPosition(sent);
