@@ -196,6 +196,10 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 	case errors.Is(err, miss.ErrNotHeld):
 		return unavailableForNow("the replica lacks this data, and no origin that has it is reachable; try again"), fwdMiss
 
+	// The origins are reachable. With fwdNone, lacksOrigin is false.
+	case errors.Is(err, miss.ErrOriginsFailed):
+		return unavailableForNow("the origins have failed this request, and no response is cached; try again"), fwdNone
+
 	// The client's upload has broken off, so no source is at fault.
 	case errors.Is(err, fetch.ErrRequestBody):
 		return &failure{status: http.StatusBadRequest, message: "the request body is incomplete; send it again"}, fwdMiss

@@ -63,6 +63,8 @@ type arrival struct {
 	lastHop   bool      // the sender uses this node as its shield
 	storeOnly bool      // the sender wants only what is stored
 	waits     bool      // the sender expects a 102 before a fetch; sendProcessing clears it
+
+	failures fetch.Failures // that the sender has met
 }
 
 // scope holds the data and the view of the network that the request uses throughout. [dispatcher.begin] sets it.

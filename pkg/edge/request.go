@@ -139,6 +139,10 @@ func (dp *dispatcher) newExchange(w http.ResponseWriter, r *http.Request) *excha
 	dp.verifyHop(r, ex)
 	ex.lastHop = ex.hops > 0 && len(r.Header[header.LastHop]) > 0
 	ex.storeOnly = ex.hops > 0 && len(r.Header[header.StoreOnly]) > 0
+	if ex.hops > 0 {
+		ex.failures = fetch.ParseFailures(r.Header)
+	}
+
 	ex.scheme = ex.clientScheme(r)
 	ex.steering, ex.query = dp.steer(r)
 

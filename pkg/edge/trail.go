@@ -70,6 +70,11 @@ func (dp *dispatcher) explainWait(ex *exchange, h http.Header) {
 	if len(ex.tried.Items) > 0 {
 		h.Add("Server-Timing", ex.tried.ServerTiming())
 	}
+
+	// The edge that has sent the request tries further sources, and must not lead them all to the same origins.
+	if ex.hops > 0 && ex.meter.status >= http.StatusInternalServerError {
+		fetch.Failures(ex.trail.FailedOrigins(ex.start)).Set(h)
+	}
 }
 
 // isTrouble reports whether the operator should learn of a request that has ended.

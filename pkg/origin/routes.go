@@ -231,6 +231,15 @@ type recorder struct {
 	status int
 	bytes  int64
 	paused bool // the write timeout begins with the response
+
+	instance []string // if not nil, the response gets it as [header.Origin]
+}
+
+// nameOrigin runs just before the header is sent. A mirror copies its server's header, which may name that server.
+func (r *recorder) nameOrigin() {
+	if r.instance != nil && r.status < http.StatusOK {
+		r.Header()[header.Origin] = r.instance
+	}
 }
 
 // pauseWriteTimeout keeps the wait for an upstream server from using up the time for sending the response.
@@ -249,6 +258,7 @@ func (r *recorder) resumeWriteTimeout() {
 func (r *recorder) WriteHeader(status int) {
 	if status >= 200 {
 		r.resumeWriteTimeout()
+		r.nameOrigin()
 	}
 	if r.status == 0 || r.status < 200 {
 		r.status = status
@@ -258,6 +268,7 @@ func (r *recorder) WriteHeader(status int) {
 
 func (r *recorder) Write(b []byte) (int, error) {
 	r.resumeWriteTimeout()
+	r.nameOrigin()
 	r.status = cmp.Or(r.status, http.StatusOK)
 	n, err := r.ResponseWriter.Write(b)
 	r.bytes += int64(n)
@@ -267,10 +278,14 @@ func (r *recorder) Write(b []byte) (int, error) {
 // Unwrap lets http.ResponseController reach the connection.
 func (r *recorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
-// recoverPanics logs a panic and responds with 500.
+// recoverPanics logs a panic and responds with 500. Each response to an edge names this origin.
 func (h *Handler) recoverPanics(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		rec := &recorder{ResponseWriter: w}
+		if isFromEdge := len(r.Header["Cdn-Loop"]) > 0; isFromEdge {
+			rec.instance = h.instance
+		}
+
 		defer func() {
 			v := recover()
 			if v == nil {
@@ -285,7 +300,7 @@ func (h *Handler) recoverPanics(next http.Handler) http.Handler {
 				panic(http.ErrAbortHandler)
 			}
 			w.Header().Set("Cache-Control", "no-store")
-			writeJSON(w, r, http.StatusInternalServerError, render.ErrorBody{Error: internalMessage})
+			writeJSON(rec, r, http.StatusInternalServerError, render.ErrorBody{Error: internalMessage})
 		}()
 		next.ServeHTTP(rec, r)
 	})

@@ -8,7 +8,7 @@
 //	kinds.go     has the rules of each kind of step
 //	walk.go      tries each step until a response is accepted
 //	deadline.go  gives a step its share of the time
-//	skip.go      skips a step that can no longer help
+//	skip.go      skips a step that can no longer help; failed_origins.go leaves out the origins that keep failing
 //	try.go       makes one attempt, which identical requests share
 //	send.go      sends the request to the sources of a step; [fetch.Client.Do] hedges them
 //	accept.go    collects the facts of the response; rules.go accepts it, keeps it in reserve or refuses it
@@ -54,6 +54,8 @@
 //
 // Two more follow an accepted response. Package gather asks for the elements that a batch still lacks, and
 // httpcache/resume.go for the rest of a broken body.
+//
+// Another node that gets the request has all these places too. So failed_origins.go limits their sum at each origin.
 //
 // # Words
 //

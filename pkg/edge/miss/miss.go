@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/edge/topology"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/transport/fetch"
+	"mirrornet/pkg/transport/trail"
 	"mirrornet/pkg/util/limit/fairqueue"
 	"mirrornet/pkg/util/observe"
 	"mirrornet/pkg/util/observe/tracing"
@@ -31,6 +32,8 @@ var (
 	ErrSampleActed = errors.New("miss: a source with the sample may have carried out the request")
 	ErrNotHeld     = errors.New("miss: only replicas that lack the data responded")
 	ErrLostResults = errors.New("miss: a mirror has left out results that it gave before")
+
+	ErrOriginsFailed = errors.New("miss: the origins have already failed the request")
 )
 
 // Config configures a [Fetcher].
@@ -72,7 +75,8 @@ type Request struct {
 	Sender  string // the last of them, if it has signed the request
 	LastHop bool   // the sender uses this node as its shield, or asks only for its own store
 
-	StoreOnly bool // the sender wants only what is stored; see stores.go
+	StoreOnly bool           // the sender wants only what is stored; see stores.go
+	Failures  fetch.Failures // that the sender has met; see failed_origins.go
 
 	Safe       bool // the request changes nothing at its source
 	Repeatable bool // see [fetch.Request.Repeatable]
@@ -295,7 +299,8 @@ func (m *miss) walkInBackground(ctx context.Context, steps []step, stored httpca
 	span := m.span.Child("revalidate")
 	defer span.End()
 
-	_, _ = m.walk(span.Context(ctx), steps, stored, m.tryShared) // the flights store what they get
+	ctx = trail.With(span.Context(ctx), new(trail.Trail))
+	_, _ = m.walk(ctx, steps, stored, m.tryShared) // the flights store what they get
 }
 
 // Pass forwards a request that bypasses the cache. The reply has an Answer, or else the stale response of stored.

@@ -19,6 +19,9 @@ import (
 type attempt struct {
 	step
 	progress
+
+	failures fetch.Failures // of the request so far, at any node
+	leftOut  []fetch.Source // the step's origins that have failed it too often
 }
 
 // tryFunc makes one attempt.
@@ -84,6 +87,7 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup, 
 			continue
 		}
 
+		m.leaveOutFailed(ctx, &at)
 		got, err := try(ctx, at)
 		if m.endsWalk(ctx, got, err) {
 			soFar.failure.drop()

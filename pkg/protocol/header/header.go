@@ -28,6 +28,11 @@ const (
 	// response, or with an error. It may ask its siblings for their stores, unless the request has [LastHop]. Such a
 	// request cannot loop, so fetch.MaxHops does not apply. It needs no signature either.
 	StoreOnly = "Mirror-Store-Only"
+	// Origin is the random name by which a running origin tells an edge who it is. URLs cannot show that.
+	Origin = "Mirror-Origin"
+	// Failed lists the origins that have answered a request with a 5xx; see fetch.Failures. It needs no signature,
+	// because it can only keep its own request from an origin.
+	Failed = "Mirror-Failed"
 	// Forward, with the value "never", keeps the body of a POST from an upstream server.
 	Forward = "Ensembl-Forward"
 

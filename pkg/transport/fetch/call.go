@@ -40,6 +40,7 @@ type outcome struct {
 	alive      bool           // the source sent a response header or an interim response
 	sent       bool           // the source may have received a part of the request
 	idleClosed bool           // the source had closed the idle connection that was picked, so nothing was sent
+	failures   Failures       // behind the response
 }
 
 // newCall starts a try's timeout and builds its request. It copies the caller's header at once, because a hedged
@@ -116,8 +117,11 @@ func (c *call) send() (outcome, error) {
 		return outcome{alive: c.timer.alive.Load(), sent: true}, err
 	}
 
+	failures := c.takeFailures(resp)
+	c.try.listed.Blame(failures)
+
 	resp.Body = c.wrapBody(resp.Body, bodyTimer)
-	return outcome{resp: resp, alive: true, sent: true}, nil
+	return outcome{resp: resp, alive: true, sent: true, failures: failures}, nil
 }
 
 // noteProtocol remembers a download site that has declined HTTP/2. A [Pool] keeps separate connections for long and for

@@ -17,7 +17,8 @@ import (
 // try whose response is returned wins, and the other is cancelled.
 //
 // The first source in another region is tried alone. If it fails a repeatable request, all remaining sources are tried
-// in parallel, whatever their kind, so that the wait does not grow with the number of regions.
+// in parallel, whatever their kind, so that the wait does not grow with the number of regions. After an origin's first
+// 5xx for the request, one more is tried alone before that.
 func (c *Client) Do(ctx context.Context, sources []Source, req Request) (*Answer, error) {
 	op := &operation{Client: c, ctx: ctx, req: req, body: newBody(req), began: time.Now(), fail: &Error{Unsent: true}}
 	if err := op.body.err(); err != nil {

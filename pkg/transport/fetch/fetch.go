@@ -5,7 +5,7 @@
 // One call of Do is an operation. It carries out one attempt of a miss, or the like for another caller.
 // do.go starts its tries at the sources, and result.go decides what each result means. hedge.go decides when a slow
 // origin is hedged, and unresponsive.go when an origin is asked last. call.go sends one try, and trail.go
-// words its result for the client.
+// words its result for the client. failed_origins.go tells which origins have failed a request.
 //
 // # Terms
 //
@@ -140,6 +140,9 @@ type Request struct {
 	ForData bool
 	// RegionFailed means that another region has already failed this request, so all regions are tried in parallel.
 	RegionFailed bool
+	// Failures has those of the request so far. Each edge among the sources is told of them, and of those that the
+	// earlier tries have met.
+	Failures Failures
 	// Interim, if not nil, is called for 1xx responses on another goroutine. It is not called for 100 and 101,
 	// nor for the 102 by which an edge signals progress.
 	Interim func(status int, h http.Header)

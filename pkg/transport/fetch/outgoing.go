@@ -107,6 +107,11 @@ func (c *call) addNetworkFields(out *http.Request) {
 		out.Header[header.Client] = []string{keys.Sign(c.req.Client, c.now())}
 	}
 
+	// Another edge may have the same origins, and should spare them.
+	if source.Kind.Edge() {
+		c.req.Failures.Set(out.Header)
+	}
+
 	// A shield must fetch from its origins, and not pass the request on to another edge.
 	if source.Shield {
 		out.Header[header.LastHop] = []string{"?1"}

@@ -106,15 +106,22 @@ func (op *operation) evaluate(r result) (*Answer, error) {
 	}
 
 	// One region has had its turn alone. If the request goes on, the client waits for all others at once.
-	if op.mayRunParallel(r.source) {
+	if op.mayRunParallel(r.source) && !op.isFirstFailure(r) {
 		op.parallel = true
 	}
+	op.req.Failures = slices.Concat(op.req.Failures, r.failures)
 
 	op.recordTry(r)
 	if r.err != nil {
 		return nil, op.handleFailure(r)
 	}
 	return op.handleResponse(r), nil
+}
+
+// isFirstFailure reports whether a result is the first 5xx of an origin for this request, and no node has asked that
+// origin again. One more node then has its turn alone. If all began at once, each would repeat the request there.
+func (op *operation) isFirstFailure(r result) bool {
+	return len(op.req.Failures) == 0 && len(r.failures) > 0 && !r.failures.hasRepeat()
 }
 
 // handleCallersLimit ends a try that has exceeded [Request.Total]. It returns an error if the source may still act

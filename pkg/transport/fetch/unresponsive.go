@@ -61,6 +61,7 @@ type originActivity struct {
 	lastTrial    time.Time // or when it became unresponsive, if that is later
 	losingSince  time.Time // hedges have won every request since then; zero after a response
 	latency      latency
+	instance     string // see failed_origins.go
 }
 
 // activeSince reports whether the origin has sent anything after start.

@@ -87,6 +87,17 @@ func (t *Trail) IsEmpty() bool {
 	return len(t.tries) == 0
 }
 
+// FailedOrigins returns the origins that the tries have [Try.Blame]d since a time. t may be nil.
+func (t *Trail) FailedOrigins(since time.Time) (origins []string) {
+	tries, _ := t.recorded()
+	for _, try := range tries {
+		if !try.endedBefore(since) {
+			try.change(func() { origins = append(origins, try.blamed...) })
+		}
+	}
+	return origins
+}
+
 // Adopt adds the tries of other work, for which the request has waited since a time. Either trail may be nil.
 func (t *Trail) Adopt(other *Trail, since time.Time) {
 	if t == nil {
@@ -134,6 +145,7 @@ type Try struct {
 	took   time.Duration // until then, and in reads of the body
 	ended  time.Time     // zero until the try has failed, or its body is closed
 	behind List          // the source's own tries
+	blamed []string      // see Blame
 }
 
 // unanswered is the result of a try that still ran when its answer was no longer needed.
@@ -158,6 +170,9 @@ func (t *Try) Respond(status int, serverTiming []string) {
 		}
 	})
 }
+
+// Blame records the origins whose 5xx are behind the response, by their random names. No list shows them.
+func (t *Try) Blame(origins []string) { t.change(func() { t.blamed = origins }) }
 
 // Read adds the time of one read of the body. The time in which a response waits unread is not the source's.
 func (t *Try) Read(took time.Duration) { t.change(func() { t.took += took }) }

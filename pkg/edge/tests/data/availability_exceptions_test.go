@@ -190,6 +190,10 @@ const (
 	unanswerable = "no origin could answer"
 )
 
+func failedTimes(n int) string {
+	return fmt.Sprint("times that a shared origin has failed one request: ", n)
+}
+
 // tally counts the requests by their outcome, or by the exception that has excused them.
 type tally struct {
 	mu     sync.Mutex
@@ -222,5 +226,8 @@ func (t *tally) String() string {
 	line(reportedBefore)
 	line(reportedAfter)
 	line(reportedSound)
+	for n := range mostRepeats {
+		line(failedTimes(n + 1))
+	}
 	return strings.Join(lines, "\n")
 }

@@ -221,6 +221,7 @@ func (o *faultyOrigin) handler() http.HandlerFunc {
 		o.mu.Unlock()
 
 		maps.Copy(w.Header(), o.data.label(r.Method))
+		w.Header().Set(header.Origin, o.name)
 		if isLost {
 			rig.Respond(http.StatusServiceUnavailable, `{"error":"no database"}`)(w, r)
 			return

@@ -32,15 +32,18 @@ var (
 const (
 	faultsSettle  = 15 * time.Second // how long the faults must be unchanged before the promise holds
 	answerTimeout = 30 * time.Second // the default of timeouts.answer
+	mostRepeats   = 4                // of a request at an origin that fails it
 )
 
-// The promise of availability has five parts:
+// The promise of availability has six parts:
 //
 //  1. If a node can reach an origin that has the release in use and can answer, its client gets an answer.
 //  2. If a node's leading origin is not away and does not fail the request, its client gets only the data in use.
 //  3. A node stores only the data that it then has in use.
 //  4. A client gets another assembly only with a later release or publication, and never two versions of a species.
 //  5. If a request fails, its node's list of problems has an entry. In a sound network, the list is empty.
+//  6. If all regions share their origins, without a parent or a replica, one that fails a request gets it at most four
+//     times.
 //
 // availability_exceptions_test.go lists the exceptions. With -v, the test counts the requests that each has excused.
 func TestWhatCanBeAnsweredIsAnswered(t *testing.T) {
@@ -104,6 +107,7 @@ func playDrawnCase(t *testing.T, n *rig.Network, seed uint64, counts *tally) {
 				q.checkAnswered()
 				q.checkData()
 				q.checkAssembly()
+				q.checkRepeats()
 
 				mu.Lock()
 				defer mu.Unlock()
@@ -217,6 +221,36 @@ func (q *trial) checkAssembly() {
 			q.t.Errorf("%s: got another assembly of %s in %v; %s", q, s, q.got, q.itinerary())
 		}
 	}
+}
+
+// checkRepeats checks part 6, which has no exceptions.
+func (q *trial) checkRepeats() {
+	if !q.sharesOrigins() {
+		return
+	}
+
+	for name, o := range q.origins {
+		count := len(o.visitsOf(q.name()))
+		if count == 0 || o.lostClass != q.kind.class || q.isOut[name] {
+			continue
+		}
+
+		q.counts.add(failedTimes(count))
+		if count > mostRepeats {
+			q.t.Errorf("%s: %s has failed it %d times, want at most %d; %s", q, name, count, mostRepeats, q.itinerary())
+		}
+	}
+}
+
+// sharesOrigins reports whether all regions list the same origins, and none has a parent or a replica.
+func (m *faultyNetwork) sharesOrigins() bool {
+	for home, origins := range m.originsOf {
+		r, _ := m.n.Map().Region(home)
+		if r.Parent != "" || !slices.Equal(origins, m.originsOf["europe"]) {
+			return false
+		}
+	}
+	return true
 }
 
 // watchedStore checks part 3.
