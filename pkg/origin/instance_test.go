@@ -21,14 +21,14 @@ func TestOriginTellsEdgesWhoItIs(t *testing.T) {
 		return w.Code, w.Result().Header.Get(header.Origin)
 	}
 
-	one := newHandler(t, func(c *Config) { c.Timeout = 50 * time.Millisecond })
+	one := newHandler(t, func(c *Config) { c.Timeout = time.Millisecond })
 	_, own := ask(one, apispec.WellKnown, true)
 	_, other := ask(newHandler(t, func(*Config) {}), apispec.WellKnown, true)
 	if own == "" || own == other {
 		t.Fatalf("two origins call themselves %q and %q, want different names", own, other)
 	}
 
-	for _, target := range []string{"/thing/a", "/thing/none", "/thing/panic", "/thing/slow"} {
+	for _, target := range []string{"/thing/a", "/thing/none", "/thing/panic", "/slow"} {
 		if status, got := ask(one, target, true); got != own {
 			t.Errorf("%s: the %d to an edge names %q, want %q", target, status, got, own)
 		}

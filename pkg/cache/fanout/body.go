@@ -61,7 +61,7 @@ type Body struct {
 	filing       bool   // the file has all bytes so far, and there are no chunks
 	partSize     int64  // see EndAtMultiplesOf; zero without parts
 	partEnd      int64  // the end of the part in which the last reader closed; the download goes on at least to there
-	kept         bool   // the file is completed without readers
+	kept         bool   // see Keep
 	catchUpEnded bool   // the file failed at least catchUpTime ago
 	scratch      []byte // for Space while filing
 
@@ -69,6 +69,12 @@ type Body struct {
 	timeout time.Duration       // applies while the body has no reader
 	stalled bool                // see SetStalled
 	cut     bool                // the pending read must fail
+
+	// deserted.go uses these.
+	hadClient bool
+	grewAt    time.Time   // or when the body was admitted
+	relayed   bool        // see SetRelayed
+	silence   *time.Timer // calls watchSilence; may be nil
 }
 
 // New returns an empty Body. length is -1 if unknown. limit is at most [MaxBuffered], and a body of up to [SmallBody]
@@ -100,7 +106,7 @@ func NewLong(content int64, compressed bool) *Body {
 func (b *Body) Admit(memory *budget.Budget, events bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.budget = memory
+	b.budget, b.grewAt = memory, time.Now()
 
 	if events {
 		b.single, b.unbuffered = true, true
@@ -211,6 +217,11 @@ func (b *Body) weight() int64 { return max(b.Content, b.end, b.unpacked) }
 
 // announceGrowth announces new bytes. The caller holds b.mu.
 func (b *Body) announceGrowth() {
+	b.grewAt = time.Now()
+	for _, r := range b.readers {
+		r.hesitates = false
+	}
+
 	if b.isWanted() { // a download that nobody awaits gets no more time
 		b.updateTimeout()
 	}
@@ -266,6 +277,7 @@ func (b *Body) SetTimeout(bound func(time.Duration), timeout time.Duration) {
 	b.within, b.timeout = bound, timeout
 	b.cut = false
 	b.updateTimeout()
+	b.watchSilence()
 }
 
 // updateTimeout sets the source's read timeout. While a body has readers, only [Body.Cut] ends a read. A body that is

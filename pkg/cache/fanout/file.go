@@ -91,7 +91,8 @@ func (r *Reader) AllowFallingBehind() {
 	r.mayFallBehind = true
 }
 
-// Keep makes the download of a file go on when its last reader leaves.
+// Keep marks a download that is wanted for the store. It is never [Body.Deserted], and that of a file goes on when its
+// last reader leaves.
 func (b *Body) Keep() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

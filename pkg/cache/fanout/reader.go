@@ -14,6 +14,7 @@ type Reader struct {
 	took int64 // length of that slice
 
 	mayFallBehind bool
+	hesitates     bool // it is no client yet; see [Reader.hesitate]
 
 	blocks store.Blocks // of the body's file, once it is read; only the reader's goroutine uses it
 }
@@ -24,17 +25,28 @@ func (b *Body) Open(leader bool) (*Reader, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
+	r := b.open(leader)
+	if r == nil {
+		return nil, false
+	}
+	b.hadClient = true
+	return r, true
+}
+
+// open adds a reader, or returns nil. The caller holds b.mu.
+func (b *Body) open(leader bool) *Reader {
 	failed := (b.state != nil && b.state != io.EOF) || (b.file != nil && b.file.Damaged())
 	leaderOnly := b.single || b.stalled
 	if failed || !b.admitsReaders() || (leaderOnly && !leader) {
-		return nil, false
+		return nil
 	}
+
 	b.taken = true
 	r := &Reader{body: b}
 	b.readers = append(b.readers, r)
 	b.updateTimeout()
 	b.notify()
-	return r, true
+	return r
 }
 
 // admitsReaders reports whether a new reader would find the first byte. After the failure of a file, only the first
@@ -138,9 +150,14 @@ func (r *Reader) Close() {
 		r.blocks = nil
 	}
 
+	r.body.mu.Lock()
+	defer r.body.mu.Unlock()
+	r.detach()
+}
+
+// detach removes the reader from its Body. The caller holds body.mu.
+func (r *Reader) detach() {
 	b := r.body
-	b.mu.Lock()
-	defer b.mu.Unlock()
 	for i := range b.readers {
 		if b.readers[i] == r {
 			b.readers = append(b.readers[:i], b.readers[i+1:]...)
@@ -149,6 +166,7 @@ func (r *Reader) Close() {
 			}
 
 			b.updateTimeout()
+			b.watchSilence()
 			b.release()
 			break
 		}

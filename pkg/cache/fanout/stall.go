@@ -3,6 +3,7 @@ package fanout
 import (
 	"context"
 	"io"
+	"time"
 )
 
 // SetStalled says whether the source has sent nothing for too long. A stalled body opens only for the request that
@@ -15,11 +16,11 @@ func (b *Body) SetStalled(stalled bool) {
 	b.notify()
 }
 
-// Stalled returns the last argument of SetStalled.
+// Stalled reports whether new clients need another fetch, after SetStalled or because the body is [Body.GivenUp].
 func (b *Body) Stalled() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.stalled
+	return b.stalled || b.isGivenUp()
 }
 
 // Cut makes the pending read from the source fail.
@@ -40,22 +41,16 @@ func (b *Body) Progress() int64 {
 
 func (b *Body) progress() int64 { return max(b.end, b.unpacked) }
 
-// AwaitLife waits for a sign that the download is of use to a client that needs the content from offset on. The first
-// row that fits gives the result:
+// awaitLife waits for a sign that the download is of use to a new client. The first row that fits gives the result:
 //
-//	the content has a byte at offset, or has grown since the call   true
+//	the content has a byte at the offset awaited                    true
 //	the body is a window that has got bytes, even if it has failed  true
 //	the body is complete                                            true
 //	the body is stalled or has failed, or ctx has ended             false
 //
-// Call it before the client gets anything, so that the client can still turn to another fetch.
-func (r *Reader) AwaitLife(ctx context.Context, offset int64) bool {
+// The caller holds body.mu.
+func (r *Reader) awaitLife(ctx context.Context, awaited int64) bool {
 	b := r.body
-	b.mu.Lock()
-	defer b.mu.Unlock()
-
-	// The download may be far from offset. Its very next byte then shows that it is alive.
-	awaited := min(offset, b.progress())
 
 	for b.progress() <= awaited {
 		// The download may be waiting for this reader, and would then never grow.
@@ -65,14 +60,20 @@ func (r *Reader) AwaitLife(ctx context.Context, offset int64) bool {
 		if b.stalled || b.state != nil || ctx.Err() != nil {
 			return b.state == io.EOF
 		}
-
-		change := b.change()
-		b.mu.Unlock()
-		select {
-		case <-change:
-		case <-ctx.Done():
-		}
-		b.mu.Lock()
+		b.awaitChange(ctx, nil)
 	}
 	return true
+}
+
+// awaitChange releases b.mu until the body changes, ctx ends or the timeout fires. timeout may be nil.
+func (b *Body) awaitChange(ctx context.Context, timeout <-chan time.Time) {
+	change := b.change()
+	b.mu.Unlock()
+	defer b.mu.Lock()
+
+	select {
+	case <-change:
+	case <-timeout:
+	case <-ctx.Done():
+	}
 }

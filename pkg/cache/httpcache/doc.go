@@ -56,7 +56,7 @@
 //
 //	place                  who waits                 what ends the wait
 //	Cache.flights          identical requests        the answer to a retry (package singleflight), or Flight.Deadline
-//	Cache.downloads        clients of a long body    a stall of BodyTimeout (stall.go)
+//	Cache.downloads        clients of a long body    a stall of BodyTimeout, or of 5 s without clients (stall.go)
 //	Cache.revalidations    the next revalidation     singleflight.Overdue, which doubles each time
 //	fileparts.Downloads    readers of the same part  the header's timeout, or BodyTimeout; each then fetches itself
 //	gather.claims          overlapping batches       singleflight.Overdue, or their deadline if the source is slow

@@ -18,7 +18,7 @@ import (
 // download that breaks off. The body is in one of three places, and package fanout moves it:
 //
 //	place   the body                     is stored  after its last client has left, the download
-//	memory  fits there                   yes        goes on
+//	memory  fits there                   yes        goes on, but is not resumed
 //	file    is long, and storable        yes        ends, unless it is a background revalidation
 //	window  has room in neither of them  no         ends
 //
@@ -140,6 +140,7 @@ func (c *Cache) prepareDownload(ctx context.Context, req *Request, resp *Respons
 	body, d := resp.Stream, resp.in
 
 	d.watchdog = c.newWatchdog(req, resp)
+	body.SetRelayed(d.Source.Kind.Edge())
 	c.moveToFile(ctx, req, resp)
 	c.noteTooLongAndPause(req, body)
 
@@ -233,7 +234,7 @@ func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) 
 // readToEnd passes the source's bytes on to the readers. It returns how the download has ended:
 //
 //	io.EOF               the body is complete
-//	fanout.ErrAbandoned  the body is not in memory, and nobody wants the rest
+//	fanout.ErrAbandoned  nobody wants the rest, and the body is not in memory or has fallen silent
 //	fanout.ErrTruncated  the source has broken off, and no source could send the rest
 func (c *Cache) readToEnd(ctx context.Context, req *Request, resp *Response, timeout time.Duration) error {
 	body, d := resp.Stream, resp.in
@@ -251,8 +252,8 @@ func (c *Cache) readToEnd(ctx context.Context, req *Request, resp *Response, tim
 			return io.EOF
 		}
 		if err != nil {
-			// The body ends the pending read when its last client leaves. The source is not at fault then.
-			if body.Abandoned() {
+			// The body may have ended the pending read because its last client has left. The source is not at fault then.
+			if body.Abandoned() || body.GivenUp() {
 				return fanout.ErrAbandoned
 			}
 

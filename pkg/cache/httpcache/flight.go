@@ -64,9 +64,8 @@ type flightKey struct {
 
 	// A request changes one of these fields if a flight's response cannot serve it. The other waiters of that flight
 	// make the same change, so they all meet again in one further flight.
-	afterFetch  int64 // when the first flight's request was sent, in Unix nanoseconds
-	afterPurge  purge.Stamp
-	afterStalls int
+	afterFetch int64 // when the first flight's request was sent, in Unix nanoseconds
+	afterPurge purge.Stamp
 }
 
 func (c *Cache) flightKey(flight Flight) flightKey {
@@ -114,6 +113,7 @@ func (c *Cache) work(flight Flight) singleflight.Work[*Response] {
 		Failed:   (*Response).isFailure,
 		Deadline: flight.Deadline,
 		Anew:     anew,
+		Replaces: (*Response).giveWay,
 		Waited:   adoptTrail,
 	}
 }

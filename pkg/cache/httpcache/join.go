@@ -63,7 +63,7 @@ func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 
 	var last *Response
 	for range maxRounds {
-		resp, collapsed, err := c.share(ctx, w.key, w.flight)
+		resp, collapsed, err := c.flights.Do(ctx, w.key, c.work(w.flight))
 		if err != nil {
 			return Result{}, err
 		}
@@ -201,7 +201,7 @@ func (w *waiter) fetchAlone(ctx context.Context) (Result, error) {
 // Await is [Cache.Join] for a background revalidation, which no client waits for. The caller must not read the body of
 // the response.
 func (c *Cache) Await(ctx context.Context, flight Flight) (*Response, error) {
-	resp, _, err := c.share(ctx, c.flightKey(flight), flight)
+	resp, _, err := c.flights.Do(ctx, c.flightKey(flight), c.work(flight))
 	if err != nil {
 		return resp, err
 	}
@@ -214,7 +214,7 @@ func (c *Cache) Await(ctx context.Context, flight Flight) (*Response, error) {
 		}
 	}
 
-	// The download of a file would otherwise end with the last client that happens to read it, and not be stored.
+	// The download would otherwise depend on the last client that happens to read it, and might not be stored.
 	if resp.Stream != nil {
 		resp.Stream.Keep()
 	}

@@ -64,6 +64,7 @@ func (c *Cache) resume(ctx context.Context, resp *Response, cause error) bool {
 
 	c.Metrics.Broken("resumed")
 	d.Answer = rest
+	body.SetRelayed(d.Source.Kind.Edge())
 	body.SetTimeout(d.Within, cfg.BodyTimeout)
 	return true
 }
@@ -71,6 +72,11 @@ func (c *Cache) resume(ctx context.Context, resp *Response, cause error) bool {
 // mayResume reports whether the sources should be asked for the rest of a body.
 func (c *Cache) mayResume(resp *Response, cause error) bool {
 	if c.Resumer == nil {
+		return false
+	}
+
+	// Nobody waits for the rest, and each try may keep one of the source's connections from other clients.
+	if resp.Stream.Deserted() {
 		return false
 	}
 
@@ -118,7 +124,7 @@ func (c *Cache) awaitRest(ctx context.Context, resp *Response, sources []fetch.S
 		}
 
 		// The last client has left during the wait.
-		if resp.Stream.Abandoned() {
+		if resp.Stream.Abandoned() || resp.Stream.Deserted() {
 			return nil, err
 		}
 

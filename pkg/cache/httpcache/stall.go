@@ -19,6 +19,9 @@ import (
 // at once. Any other source may still be computing the rest. Its read is cut when the source is down, when another
 // fetch has got further, or after maxStall. A download that is cut is resumed if it can be.
 //
+// If all its clients have left, a download takes no new readers after a far shorter silence, and is not resumed. See
+// deserted.go of package fanout.
+//
 // A stream may be stalled for ever, and is never marked. A stream is an event stream, or a body without a length that
 // no other client could use.
 
@@ -138,6 +141,19 @@ func (w *watchdog) check() {
 	w.timer.Reset(min(left, stallCheck))
 }
 
+// noteRetry has the new request for a download that is given up ask the silent origin last.
+func (w *watchdog) noteRetry() {
+	if w == nil {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if w.answer != nil {
+		w.answer.NoteStall()
+	}
+}
+
 // passRivals tells the stalled downloads of the same content how far this one has got.
 func (w *watchdog) passRivals() {
 	if w != nil && w.cache.stalls.exist() {
@@ -210,29 +226,30 @@ func (s *stalls) noteComplete(req *Request, resp *Response) {
 	}
 }
 
-// share joins or starts the flight of a key. The requests that find its body stalled share another flight.
-func (c *Cache) share(ctx context.Context, key flightKey, flight Flight) (resp *Response, collapsed bool, err error) {
-	for {
-		resp, collapsed, err = c.flights.Do(ctx, key, c.work(flight))
-		if err != nil || !collapsed || resp.Stream == nil || !resp.Stream.Stalled() {
-			return resp, collapsed, err
+// giveWay reports whether a new request must fetch a streamed response again, because its download has stalled or
+// failed.
+func (resp *Response) giveWay() bool {
+	if resp.Stream.GivenUp() {
+		resp.in.watchdog.noteRetry()
+
+		// The new request needs one of the site's few connections. Any other origin may still be computing the rest, and a
+		// client that never waits that long can only get it from the store.
+		if resp.in.request.Kind == File {
+			resp.Stream.Cut()
 		}
-		key.afterStalls++
 	}
+	return resp.Stream.Stalled() || resp.Stream.Err() != nil
 }
 
-// join opens the body of another request's fetch, for a client that needs the content from offset on. If that has yet
-// to arrive, join waits for a sign of life. Without one, stalled is true, and the client needs another fetch.
+// join opens the body of another request's fetch, for a client that needs the content from offset on. It waits for a
+// sign of life, if there is doubt. Without one, stalled is true, and the client needs another fetch.
 func (resp *Response) join(ctx context.Context, offset int64) (_ *fanout.Reader, stalled bool) {
-	r, ok := resp.Stream.Open(false)
-	if !ok {
-		return nil, resp.Stream.Stalled()
+	if resp.in.watchdog != nil {
+		return resp.Stream.Join(ctx, offset)
 	}
 
-	if resp.in.watchdog != nil && !r.AwaitLife(ctx, offset) {
-		r.Close()
-		return nil, true
-	}
+	// A stream may pause for any time.
+	r, _ := resp.Stream.Open(false)
 	return r, false
 }
 

@@ -173,6 +173,7 @@ func (m *miss) follow(ctx context.Context, plan httpcache.Plan, stored httpcache
 
 	// A short body is streamed only if it trickles. Its download goes on, and is stored.
 	if err == nil && m.Endpoint != nil && res.Trickles() {
+		res.Stream.Keep()
 		res.Close()
 		useStored, err = true, fetch.ErrTime
 	}

@@ -65,6 +65,9 @@ type Work[V any] struct {
 	Run func(ctx context.Context, publish func(V) bool) (V, error)
 	// Anew keeps the caller from taking over a flight that has lost its callers.
 	Anew bool
+	// Replaces, if not nil, judges a result that a running flight has published. If it returns true, the caller starts a
+	// new flight, which later callers join. The old run goes on. Replaces must not block.
+	Replaces func(V) bool
 	// Waited, if not nil, is called before Do returns, for each run of another caller that the flight has had. It gets
 	// the contexts of both callers, and the time at which this one began to wait.
 	Waited func(own, other context.Context, since time.Time)
@@ -195,8 +198,9 @@ func (g *Group[K, V]) join(ctx context.Context, key K, work Work[V]) (f *flight[
 
 	f = g.flights[key]
 	abandoned := f != nil && f.waiters == 0 && f.result == nil
+	replaced := f != nil && f.result != nil && work.Replaces != nil && work.Replaces(f.result.value)
 
-	if f == nil || (abandoned && work.Anew) {
+	if f == nil || replaced || (abandoned && work.Anew) {
 		if g.flights == nil {
 			g.flights = map[K]*flight[V]{}
 		}

@@ -1,0 +1,63 @@
+package files_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/test/sim/edgetest"
+	"mirrornet/pkg/test/sim/rig"
+)
+
+// A site stalls in as many files as it has connections, and their clients hang up. Then it works again.
+func TestDesertedDownloadsFreeTheSitesConnections(t *testing.T) {
+	const connections, timeout = 20, 30 * time.Second
+	hungFile := func(i int) string { return fmt.Sprint(edgetest.MirroredFile, i) }
+
+	for name, c := range map[string]struct {
+		after  time.Duration
+		target string
+	}{
+		"for a retry at once":                {0, hungFile(0)},
+		"for another file after the timeout": {timeout + time.Second, edgetest.MirroredFile},
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			site := edgetest.NewMirroredSite(t, n, edgetest.ShortFile)
+			e := site.Edge("europe-1", func(c *rig.Config) { c.BodyTimeout = timeout })
+
+			var stalls atomic.Int64
+			site.Handle(func(w http.ResponseWriter, r *http.Request) {
+				if rig.IsRoutine(r) || stalls.Add(1) > connections {
+					site.ServeFile(w, r)
+					return
+				}
+
+				w.Header().Set("ETag", `"v0"`)
+				io.WriteString(edgetest.Flushing{ResponseWriter: w}, site.Content()[:500])
+				rig.Pause(r, edgetest.Forever)
+			})
+
+			ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
+			defer cancel()
+
+			var clients sync.WaitGroup
+			for i := range connections {
+				clients.Go(func() { e.Send(e.NewRequest("GET", hungFile(i), nil).WithContext(ctx)) })
+			}
+			clients.Wait()
+			time.Sleep(c.after)
+
+			if got := e.Get(c.target); got.Body != site.Content() || got.Took > time.Second {
+				t.Errorf("got %v, want the file at once", got)
+			}
+			if got := stalls.Load(); got != connections+1 {
+				t.Errorf("the site got %d requests, want %d", got, connections+1)
+			}
+		})
+	}
+}
