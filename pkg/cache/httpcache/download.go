@@ -141,6 +141,7 @@ func (c *Cache) prepareDownload(ctx context.Context, req *Request, resp *Respons
 
 	d.watchdog = c.newWatchdog(req, resp)
 	body.SetRelayed(d.Source.Kind.Edge())
+	announceStream(ctx, body)
 	c.moveToFile(ctx, req, resp)
 	c.noteTooLongAndPause(req, body)
 

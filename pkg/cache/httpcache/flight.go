@@ -144,6 +144,7 @@ func (c *Cache) runFlight(ctx context.Context, flight Flight, publish func(*Resp
 		return hit, nil
 	}
 
+	ctx = req.withStream(ctx)
 	resp, err := c.fetchResponse(ctx, flight)
 	if err != nil {
 		return nil, err

@@ -4,8 +4,10 @@ import (
 	"context"
 	"io"
 	"slices"
+	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/cache/fanout"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/util/wake"
 )
@@ -144,4 +146,36 @@ func (c *Cache) askForRest(ctx context.Context, resp *Response, sources []fetch.
 
 	body := resp.Stream
 	return c.Resumer.Resume(ctx, sources, resp.in.req, body.Size(), resp.Entry.Header.Get("ETag"), body.Length)
+}
+
+// streamKey is the context key of a flight's streamed body, which exists only long after its request was sent.
+type streamKey struct{}
+
+// withStream returns the context of a flight, for [WantsRest].
+func (req *Request) withStream(ctx context.Context) context.Context {
+	if req.Kind != File {
+		return ctx
+	}
+	return context.WithValue(ctx, streamKey{}, new(atomic.Pointer[fanout.Body]))
+}
+
+func announceStream(ctx context.Context, body *fanout.Body) {
+	if stream, ok := ctx.Value(streamKey{}).(*atomic.Pointer[fanout.Body]); ok {
+		stream.Store(body)
+	}
+}
+
+// WantsRest tells the transport of a mirrored site whether it should resume the response to a request with this
+// context. wasInterrupted means that the response has not failed, but has given its connection to another request.
+func WantsRest(ctx context.Context, wasInterrupted bool) bool {
+	stream, inFlight := ctx.Value(streamKey{}).(*atomic.Pointer[fanout.Body])
+	if !inFlight || stream.Load() == nil {
+		return true
+	}
+
+	// A download that gets bytes goes on without clients, also if it must take turns.
+	if wasInterrupted {
+		return !stream.Load().GivenUp()
+	}
+	return !stream.Load().Deserted()
 }

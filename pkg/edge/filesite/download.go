@@ -177,6 +177,11 @@ func (d *download) readOrRecover(p []byte) (int, error) {
 	mismatches := 0
 
 	for pause := time.Duration(0); isFailure(err); pause += pauseStep {
+		// The clients have left, and a further request would keep a connection from other files.
+		if !httpcache.WantsRest(d.ctx, errors.Is(err, rangefetch.ErrYielded)) {
+			break
+		}
+
 		isReplaced := mismatches == maxMismatches
 
 		// A further request is the faster way, because the reserve must first catch up.

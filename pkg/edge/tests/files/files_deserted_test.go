@@ -61,3 +61,44 @@ func TestDesertedDownloadsFreeTheSitesConnections(t *testing.T) {
 		})
 	}
 }
+
+// The site has ranges, so its transport could resume the file without the cache's help.
+func TestBrokenFileIsResumedOnlyForAClient(t *testing.T) {
+	const size = 2 << 20
+
+	for name, c := range map[string]struct {
+		patience time.Duration
+		requests int64
+	}{
+		"the client waits":    {time.Minute, 2},
+		"the client has left": {time.Second, 1},
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			site := edgetest.NewMirroredSite(t, n, size)
+			e := site.Edge("europe-1")
+
+			var requests atomic.Int64
+			site.Handle(func(w http.ResponseWriter, r *http.Request) {
+				if rig.IsRoutine(r) || requests.Add(1) > 1 {
+					site.ServeFile(w, r)
+					return
+				}
+
+				w.Header().Set("ETag", `"v0"`)
+				w.Header().Set("Accept-Ranges", "bytes")
+				w.Header().Set("Content-Length", fmt.Sprint(size))
+				io.WriteString(edgetest.Flushing{ResponseWriter: w}, site.Content()[:size*3/4])
+				rig.After(3*time.Second, rig.Abort)(w, r)
+			})
+
+			ctx, cancel := context.WithTimeout(t.Context(), c.patience)
+			defer cancel()
+			e.Send(e.NewRequest("GET", edgetest.MirroredFile, nil).WithContext(ctx))
+
+			time.Sleep(time.Minute)
+			if got := requests.Load(); got != c.requests {
+				t.Errorf("the site got %d requests, want %d", got, c.requests)
+			}
+		})
+	}
+}
