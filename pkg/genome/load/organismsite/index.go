@@ -27,8 +27,6 @@ type Genome struct {
 	CommonName     string    `json:"common_name"`
 	TaxonID        int       `json:"taxon_id"`
 	GeneSets       []GeneSet `json:"gene_sets"` // the default comes first
-
-	sequences paths
 }
 
 // GeneSet is one annotation of an assembly.
@@ -37,7 +35,7 @@ type GeneSet struct {
 	Date        string `json:"date"`
 	HasVariants bool   `json:"has_variants"`
 
-	annotations, variation paths
+	sequences, annotations, variation paths
 }
 
 func (s GeneSet) String() string { return s.Provider + "/" + s.Date }
@@ -51,28 +49,6 @@ type speciesEntry struct {
 	ScientificName string                   `json:"scientific_name"`
 	CommonName     string                   `json:"common_name"`
 	Assemblies     map[string]assemblyEntry `json:"assemblies"`
-}
-
-type assemblyEntry struct {
-	Name      string                             `json:"name"`
-	Level     string                             `json:"level"`
-	Assembly  datasetEntry                       `json:"assembly"`
-	Providers map[string]map[string]geneSetEntry `json:"genebuild_providers"`
-}
-
-type geneSetEntry struct {
-	Paths struct {
-		Genebuild datasetEntry `json:"genebuild"`
-		Variants  datasetEntry `json:"short_variants"`
-	} `json:"paths"`
-}
-
-type datasetEntry struct {
-	Files struct {
-		Sequences   paths `json:"genome_sequences"`
-		Annotations paths `json:"annotations"`
-		Variation   paths `json:"variation_data"`
-	} `json:"files"`
 }
 
 // readIndex calls visit for each assembly that has a gene set. It holds one species in memory at a time.
@@ -140,24 +116,14 @@ func (s speciesEntry) genome(name, accession string) Genome {
 	taxon, _ := strconv.Atoi(s.TaxonID.String()) // 0 if the index has none
 	g := Genome{
 		Accession:      accession,
-		Assembly:       assembly.Name,
-		Level:          assembly.Level,
+		Assembly:       assembly.name,
+		Level:          assembly.level,
 		Species:        strings.Trim(notInName.ReplaceAllString(strings.ToLower(name), "_"), "_"),
 		StrainOf:       s.strainOf(),
 		ScientificName: cmp.Or(s.ScientificName, strings.ReplaceAll(name, "_", " ")),
 		CommonName:     s.CommonName,
 		TaxonID:        taxon,
-		sequences:      assembly.Assembly.Files.Sequences,
-	}
-
-	for provider, dates := range assembly.Providers {
-		for date, entry := range dates {
-			annotations := entry.Paths.Genebuild.Files.Annotations
-			variation := entry.Paths.Variants.Files.Variation
-			if len(annotations) > 0 {
-				g.GeneSets = append(g.GeneSets, GeneSet{provider, date, len(variation) > 0, annotations, variation})
-			}
-		}
+		GeneSets:       assembly.geneSets,
 	}
 
 	// Ensembl's own gene sets come first, because the API's clients expect their IDs.

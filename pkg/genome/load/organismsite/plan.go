@@ -113,7 +113,7 @@ func (s *Site) plan(ctx context.Context, r Request, unversioned string) ([]file,
 	for _, name := range fileNames[sequence] {
 		copies = append(copies, path.Join(path.Dir(path.Dir(genes)), "genome", name))
 	}
-	for _, listed := range r.Genome.sequences.of(sequence) {
+	for _, listed := range set.sequences.of(sequence) {
 		if !slices.Contains(copies, listed) {
 			copies = append(copies, listed)
 		}

@@ -107,10 +107,9 @@ func genomesOf(matches []match) []Genome {
 }
 
 func (g Genome) withoutPaths() Genome {
-	g.sequences = nil
 	g.GeneSets = slices.Clone(g.GeneSets)
-	for i := range g.GeneSets {
-		g.GeneSets[i].annotations, g.GeneSets[i].variation = nil, nil
+	for i, set := range g.GeneSets {
+		g.GeneSets[i] = GeneSet{Provider: set.Provider, Date: set.Date, HasVariants: set.HasVariants}
 	}
 	return g
 }

@@ -271,6 +271,7 @@ func FuzzReadIndex(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(index)
+	f.Add([]byte(indexOfVersion2))
 
 	f.Fuzz(func(t *testing.T, data []byte) {
 		readIndex(bytes.NewReader(data), func(g Genome) {
