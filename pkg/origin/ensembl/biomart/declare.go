@@ -20,6 +20,10 @@ type dataset struct {
 	loadable ensembl.Loadable // the request's
 }
 
+// hasTitlesOf116 reports whether the dataset has the titles that release 116 has changed. Earlier data keeps its own,
+// because pybiomart names a result's columns by them.
+func (d *dataset) hasTitlesOf116() bool { return d.species.Release >= 116 }
+
 // schema holds the attributes and filters of a dataset. Metadata and queries both read it.
 //
 // It also lists what Ensembl offers but this server has not loaded. biomaRt refuses a name that the metadata lacks

@@ -42,6 +42,13 @@ var knownAnalyses = []analysis{
 	{"tmhmm", "Transmembrane helices", false},
 }
 
+// analysesOf116 are those that Ensembl's mart has had since release 116.
+var analysesOf116 = []analysis{
+	{"phobius", "Phobius", false},
+	{"signalp_gn", "SignalP_GRAM_NEGATIVE", false},
+	{"signalp_gp", "SignalP_GRAM_POSITIVE", false},
+}
+
 // declareDomains declares the features of proteins.
 func declareDomains(_ context.Context, s *schema) error {
 	interPro := ofTranscript(genetable.ProteinInterPro, s.needs(datakind.InterPro))
@@ -55,6 +62,17 @@ func declareDomains(_ context.Context, s *schema) error {
 
 	for _, known := range knownAnalyses {
 		s.declareAnalysis(known)
+	}
+
+	for _, added := range analysesOf116 {
+		// Earlier data keeps the titles that it gets like any other loaded analysis, and all data keeps that filter.
+		switch {
+		case !s.hasAnalysis(added.name):
+			s.declareAnalysis(added)
+		case s.hasTitlesOf116():
+			s.declareAnalysis(added)
+			s.addIDFilter(s.attribute(added.name), added.title+" ID(s)", genetable.ByDomain, added.name)
+		}
 	}
 
 	for _, loaded := range s.summary.Analyses {
@@ -71,13 +89,15 @@ func declareDomains(_ context.Context, s *schema) error {
 
 func domainOf(r *row) *genetable.Domain { return r.record.(*genetable.Domain) }
 
-func (s *schema) declareAnalysis(a analysis) {
-	isLoaded := slices.ContainsFunc(s.summary.Analyses, func(loaded genetable.Analysis) bool {
-		return strings.EqualFold(loaded.Name, a.name)
+func (s *schema) hasAnalysis(name string) bool {
+	return slices.ContainsFunc(s.summary.Analyses, func(loaded genetable.Analysis) bool {
+		return strings.EqualFold(loaded.Name, name)
 	})
+}
 
+func (s *schema) declareAnalysis(a analysis) {
 	what := "protein features from " + a.title + " for the genes"
-	features := ofTranscript(0, s.needsPart(datakind.Domains, isLoaded, what, advice.Data.NoCoreTables))
+	features := ofTranscript(0, s.needsPart(datakind.Domains, s.hasAnalysis(a.name), what, advice.Data.NoCoreTables))
 	features.table = coreTable(func(r *genetable.Reader) { r.Analyses = append(r.Analyses, a.name) },
 		func(r *row) []genetable.Domain { return r.transcript.DomainsOf(a.name) })
 

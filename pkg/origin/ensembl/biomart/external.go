@@ -93,6 +93,7 @@ var knownDatabases = []externalDatabase{
 	{"Reactome_transcript", "Reactome transcript", "", nil},
 	{"RFAM", "RFAM", "", nil},
 	{"RNAcentral", "RNAcentral", "", nil},
+	{"STRING", "STRING", "", nil},
 	{"UCSC", "UCSC Stable ID", "", nil},
 	{"EntrezGene_trans_name", "EntrezGene transcript name", "", nil},
 	{"miRBase_trans_name", "miRBase transcript name", "", nil},

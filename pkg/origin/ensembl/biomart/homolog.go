@@ -89,7 +89,11 @@ type partner struct {
 // partner gives a species its title. A download must not change it, because biomaRt finds a result's columns by the
 // titles that it has listed before the query.
 func (d *dataset) partner(name string) partner {
-	if slices.Contains(usualPartners, name) { // scripts have these titles as the names of columns
+	isUsual := slices.Contains(usualPartners, name) // scripts have these titles as the names of columns
+	if isUsual && d.hasTitlesOf116() {
+		return partner{name, knownspecies.DisplayName(name, d.species.Release)}
+	}
+	if isUsual {
 		return partner{name, knownspecies.DisplayName(name, knownspecies.MartRelease)}
 	}
 

@@ -112,6 +112,9 @@ func TestListsAndConfigurationAgree(t *testing.T) {
 
 			// Ensembl gives the query's side of each homology the same display name.
 			isShared := names[display] != "" && names[display] != name && f[3] != "homologs"
+
+			// Scripts know this column by its title under both of its names.
+			isShared = isShared && name != "transcript_primary_basic"
 			if listed[onPage] || isShared || f[2] == "" {
 				t.Errorf("%q is listed twice, has no description, or has the display name of %s", f, names[display])
 			}
@@ -194,6 +197,8 @@ func recordedList(t *testing.T, name string, width int) [][]string {
 	return listFields(t, strings.TrimRight(string(text), "\n")+"\n\n", width)
 }
 
+var exampleInTitle = regexp.MustCompile(` \[e\.g\. .*\]$`)
+
 // The lists have all that Ensembl's have, but for variants and the homologues in species that are not loaded.
 func TestListsHaveTheRecordedNames(t *testing.T) {
 	attributes := recordedList(t, "attributes-111-human.tsv.gz", 7)
@@ -220,14 +225,49 @@ func TestListsHaveTheRecordedNames(t *testing.T) {
 		}
 	}
 
-	example := regexp.MustCompile(` \[e\.g\. .*\]$`)
 	ours = listFields(t, humanList(t, genome, "filters"), 9)
 	for _, want := range filters {
-		name, display, kind, operators := want[0], example.ReplaceAllString(want[1], ""), want[5], want[6]
+		name, display, kind, operators := want[0], exampleInTitle.ReplaceAllString(want[1], ""), want[5], want[6]
 
 		isIt := func(f []string) bool { return f[0] == name && f[1] == display && f[5] == kind && f[6] == operators }
 		if !isLeftOut(name) && !slices.ContainsFunc(ours, isIt) {
 			t.Errorf("the filters lack %s, %q, %s, %s", name, display, kind, operators)
 		}
+	}
+}
+
+// A dump's lists leave out what the species lacks, so this test reads the schema.
+func TestNamesAndTitlesOfRelease116(t *testing.T) {
+	schemaOf := func(release string) *schema {
+		core := strings.Replace(fileText(t, "testdata/awkward_core.txt"), "version|115", "version|"+release, 1)
+		return humanSchema(t, goldentest.FolderOf(t, map[string]string{"homo_sapiens_core_" + release + "_38": core}))
+	}
+	s := schemaOf("116")
+
+	// Only the usual partners are listed without their homologies.
+	isLeftOut := func(name string) bool {
+		isDeclared := s.attribute(name) != nil || s.filter(name) != nil
+		return !isDeclared && (strings.Contains(name, "_homolog") || explainUnsupported(name) != nil)
+	}
+
+	for _, want := range recordedList(t, "release-116/attributes.hsapiens_gene_ensembl.txt.gz", 7) {
+		name, display := want[0], want[1]
+		if strings.HasPrefix(want[3], "snp") || isLeftOut(name) || strings.HasSuffix(display, "(within cDNA)") {
+			continue
+		}
+		if a := s.attribute(name); a == nil || a.display != display {
+			t.Errorf("the attribute %s is %+v, want the title %q", name, a, display)
+		}
+	}
+
+	for _, want := range recordedList(t, "release-116/filters.hsapiens_gene_ensembl.txt.gz", 9) {
+		name, display := want[0], exampleInTitle.ReplaceAllString(want[1], "")
+		if f := s.filter(name); !isLeftOut(name) && (f == nil || f.display != display) {
+			t.Errorf("the filter %s is %+v, want the title %q", name, f, display)
+		}
+	}
+
+	if got := schemaOf("115").attribute("rnorvegicus_homolog_associated_gene_name").display; got != "Rat gene name" {
+		t.Errorf("release 115 has the title %q, want that of release 111", got)
 	}
 }

@@ -292,6 +292,17 @@ func (s *schema) declareTranscriptFlags() {
 		s.filters = append(s.filters, &filter{name: flag.filter, display: flag.filterDisplay, description: keeps,
 			kind: booleanFilter, provider: tags})
 	}
+
+	// Ensembl's mart has this attribute under another name than its filter. Scripts for this mart use both.
+	primary := *s.attribute("transcript_gencode_primary")
+	primary.description = "Another name of " + primary.name
+	primary.name = "transcript_primary_basic"
+	s.attributes = append(s.attributes, &primary)
+
+	if s.hasTitlesOf116() {
+		s.filter("transcript_gencode_basic").display = "GENCODE basic"
+		s.filter("transcript_gencode_primary").display = "GENCODE primary"
+	}
 }
 
 // exonParts are the stretches of an exon. Each gives the attributes NAME_start and NAME_end.
