@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/origin/intercept/hostroute"
 	"mirrornet/pkg/origin/intercept/proxy"
 )
 
@@ -88,7 +89,8 @@ func (s settings) variables(folder, proxyURL string, authority []byte) ([]string
 	}
 
 	profile := strings.NewReplacer("USERS_PROFILE", strconv.Quote(s.getenv("R_PROFILE_USER")),
-		"RUNS_CACHE", strconv.Quote(cache)).Replace(rProfile)
+		"RUNS_CACHE", strconv.Quote(cache), "DEFAULT_HOST", strconv.Quote(hostroute.DefaultHost),
+		"PINNED_HOST", strconv.Quote(hostroute.PinnedHost)).Replace(rProfile)
 	if s.waitsForLoads {
 		profile += "\n" + rWait
 		all = append(all, rTimeout)

@@ -31,3 +31,21 @@ local({
 
   if (isNamespaceLoaded("httr")) trust() else setHook(packageEvent("httr", "onLoad"), trust)
 })
+
+# Since version 2.69.5, biomaRt takes the host of `version = 116` from a table of its own. That is also its default host,
+# which may get data of another release. The archive's other name never does.
+local({
+  pin <- function(...) {
+    package <- asNamespace("biomaRt")
+    if (!exists("ensembl_versions", package, inherits = FALSE)) return(invisible())
+
+    versions <- package$ensembl_versions
+    versions$url <- sub(DEFAULT_HOST, PINNED_HOST, versions$url, fixed = TRUE)
+
+    unlockBinding("ensembl_versions", package)
+    assign("ensembl_versions", versions, package)
+    lockBinding("ensembl_versions", package)
+  }
+
+  if (isNamespaceLoaded("biomaRt")) pin() else setHook(packageEvent("biomaRt", "onLoad"), pin)
+})

@@ -253,3 +253,22 @@ func TestRKeepsItsProfileButNotItsCache(t *testing.T) {
 		t.Errorf("%s: got %q and %v, want \"own biomart\"", script, got, err)
 	}
 }
+
+// The package has the table of biomaRt 2.69.5 and later, which Debian does not have.
+func TestRPinsTheHostOfRelease116(t *testing.T) {
+	if _, err := exec.LookPath("R"); err != nil {
+		t.Skip("R is not installed")
+	}
+
+	const script = `mkdir -p biomaRt/R lib && touch biomaRt/NAMESPACE
+		printf 'Package: biomaRt\nVersion: 2.70.6\n' >biomaRt/DESCRIPTION
+		echo 'ensembl_versions <- data.frame(url = paste0("https://", c("jun2026", "sep2025"), ".archive.ensembl.org"))
+			hosts <- function() ensembl_versions$url' >biomaRt/R/hosts.R
+		R CMD INSTALL --no-docs --no-test-load --no-byte-compile -l lib biomaRt >&2
+		R_LIBS=lib $RUN Rscript --default-packages=base -e 'cat(biomaRt:::hosts())'`
+
+	const want = "https://e116.ensembl.org https://sep2025.archive.ensembl.org"
+	if got, err := shell(t, script).Output(); string(got) != want {
+		t.Errorf("%s: got %q and %v, want %q", script, got, err, want)
+	}
+}

@@ -11,8 +11,8 @@ import (
 // From version 2.69 on, biomaRt asks an archive in place of www if a script names no host.
 const (
 	defaultRelease = 116
-	defaultHost    = "jun2026.archive." + domain
-	pinnedHost     = "e116." + domain // the archive's other name, which always promises its release
+	DefaultHost    = "jun2026.archive." + domain
+	PinnedHost     = "e116." + domain // the archive's other name, which always promises its release
 )
 
 var biomaRtAgent = regexp.MustCompile(`^biomaRt R package \([^)]*\) version (\d+)\.(\d+)`)
@@ -37,7 +37,7 @@ func (rt *Router) divertsDefault() bool {
 // promiseTo returns what a host promises to the client of a request.
 func (rt *Router) promiseTo(r *http.Request, host string) (apispec.Promise, bool) {
 	promise, isKnown := apispec.PromiseOf(host)
-	if hostname(host) == defaultHost && hasDefaultHost(r.UserAgent()) && rt.divertsDefault() {
+	if hostname(host) == DefaultHost && hasDefaultHost(r.UserAgent()) && rt.divertsDefault() {
 		promise.Release = 0
 	}
 	return promise, isKnown

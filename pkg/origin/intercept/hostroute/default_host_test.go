@@ -15,7 +15,7 @@ func askAs(rt *Router, agent, host string) *httptest.ResponseRecorder {
 }
 
 func TestBiomaRtsDefaultHost(t *testing.T) {
-	const newest, atEnsembl = agentBeforeVersion + "2.69.4", "Ensembl https://" + defaultHost
+	const newest, atEnsembl = agentBeforeVersion + "2.69.4", "Ensembl https://" + DefaultHost
 
 	w := newWorld(t)
 	w.set("own", humanMock("own", "111", "GRCh38"))
@@ -23,15 +23,15 @@ func TestBiomaRtsDefaultHost(t *testing.T) {
 	w.set("old", humanMock("old", "111", "GRCh37"))
 
 	for _, c := range []struct{ servers, agent, host, want, listed string }{
-		{"http://own", newest, defaultHost, "own", pinnedHost},
-		{"http://own", agentBeforeVersion + "2.100.0", defaultHost, "own", pinnedHost},
-		{"http://own", agentBeforeVersion + "3.0", defaultHost, "own", pinnedHost},
-		{"http://own", agentBeforeVersion + "2.68.9", defaultHost, atEnsembl, pinnedHost},
-		{"http://own", "curl/8.0", defaultHost, atEnsembl, pinnedHost},
-		{"http://own", newest, pinnedHost, atEnsembl, pinnedHost},
-		{"http://own", newest, "sep2025.archive.ensembl.org", "Ensembl https://sep2025", pinnedHost},
-		{"http://own http://last", newest, defaultHost, "last", defaultHost},
-		{"http://old", newest, defaultHost, atEnsembl, defaultHost},
+		{"http://own", newest, DefaultHost, "own", PinnedHost},
+		{"http://own", agentBeforeVersion + "2.100.0", DefaultHost, "own", PinnedHost},
+		{"http://own", agentBeforeVersion + "3.0", DefaultHost, "own", PinnedHost},
+		{"http://own", agentBeforeVersion + "2.68.9", DefaultHost, atEnsembl, PinnedHost},
+		{"http://own", "curl/8.0", DefaultHost, atEnsembl, PinnedHost},
+		{"http://own", newest, PinnedHost, atEnsembl, PinnedHost},
+		{"http://own", newest, "sep2025.archive.ensembl.org", "Ensembl https://sep2025", PinnedHost},
+		{"http://own http://last", newest, DefaultHost, "last", DefaultHost},
+		{"http://old", newest, DefaultHost, atEnsembl, DefaultHost},
 	} {
 		rt := w.router(strings.Fields(c.servers)...)
 		expect(t, rt, "https://www.ensembl.org"+archivesPath, 200, c.listed+`">Ensembl 116`)
@@ -43,7 +43,7 @@ func TestBiomaRtsDefaultHost(t *testing.T) {
 		var summary strings.Builder
 		rt.WriteSummary(&summary, func() string { return "--download" })
 		for part, want := range map[string]bool{
-			"release 111": c.want == "own", "version = 116": c.want == "own",
+			"release 111": c.want == "own", `host = "https://e116.ensembl.org"`: c.want == "own",
 			"--download": strings.HasPrefix(c.want, "Ensembl"),
 		} {
 			if strings.Contains(summary.String(), part) != want {
@@ -57,10 +57,10 @@ func TestNoRedirectLeadsAPinnedScriptToTheDefault(t *testing.T) {
 	w := newWorld(t)
 	w.set("own", humanMock("own", "111", "GRCh38"))
 	rt := w.router("http://own")
-	rt.ensembl = redirectingEnsembl("https://" + defaultHost + martPath)
+	rt.ensembl = redirectingEnsembl("https://" + DefaultHost + martPath)
 
 	for agent, want := range map[string]int{agentBeforeVersion + "2.70.0": 502, "curl/8.0": 302} {
-		for _, host := range []string{pinnedHost, "e90.ensembl.org"} {
+		for _, host := range []string{PinnedHost, "e90.ensembl.org"} {
 			if got := askAs(rt, agent, host).Code; got != want {
 				t.Errorf("%s at %s: status %d, want %d", agent, host, got, want)
 			}

@@ -70,7 +70,7 @@ func (rt *Router) forward(w http.ResponseWriter, r *http.Request, s *server, p a
 
 	// The count comes first, because the command may end as soon as it has the response.
 	rt.count(ex, a)
-	if hostname(r.URL.Host) == defaultHost && !isPinned(p) {
+	if hostname(r.URL.Host) == DefaultHost && !isPinned(p) {
 		rt.diverted.Store(new(s.identityFor(p, *s.latest.Load())))
 	}
 	rt.deliver(w, r, a)

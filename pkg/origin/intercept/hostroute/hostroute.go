@@ -179,8 +179,8 @@ func (rt *Router) passOn(w http.ResponseWriter, r *http.Request, why string) {
 	out.RequestURI = ""
 	out.Close = false
 	out.Header = forwardedHeader(r.Header)
-	if name == pinnedHost && rt.divertsDefault() { // Ensembl would redirect the client there, and so to our data
-		out.URL.Host, out.Host = defaultHost, defaultHost
+	if name == PinnedHost && rt.divertsDefault() { // Ensembl would redirect the client there, and so to our data
+		out.URL.Host, out.Host = DefaultHost, DefaultHost
 	}
 
 	resp, err := rt.ensembl.RoundTrip(out)

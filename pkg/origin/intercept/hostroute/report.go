@@ -288,7 +288,7 @@ func (rt *Router) WriteSummary(w io.Writer, withDownload func() string) {
 
 	if data := rt.diverted.Load(); data != nil {
 		fmt.Fprintf(&text, "origin run: %s is biomaRt's default host, so it got your data (%s). "+
-			"For release %d, write useEnsembl(..., version = %[3]d)\n", defaultHost, data, defaultRelease)
+			"For release %d, write useEnsembl(..., host = \"https://%s\")\n", DefaultHost, data, defaultRelease, PinnedHost)
 	}
 	if n := t.counts[tallyKey{"", tunnelled}]; n > 0 {
 		fmt.Fprintf(&text, "origin run: %s to other hosts passed unread\n", words.Count(n, "connection"))

@@ -38,7 +38,7 @@ func (rt *Router) servePage(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == archivesPath {
 		content = archiveList(rt.releaseOfSite(), time.Now())
 		if rt.divertsDefault() { // version = 116 must differ from no version
-			content = strings.Replace(content, defaultHost, pinnedHost, 1)
+			content = strings.Replace(content, DefaultHost, PinnedHost, 1)
 		}
 	}
 
