@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/cache/warm"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 )
 
 // ServeHTTP handles a request on the public listener.
@@ -18,6 +19,15 @@ func (e *Edge) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		e.deps.Purges.ServeHTTP(w, r)
 		return
 	}
+
+	// A page makes the browser validate its copies, because no purge or new release reaches those. The browser then adds
+	// max-age=0, which would lead each such request past this node's cache to the origin.
+	if r.Header[header.Page] != nil {
+		for _, name := range [...]string{header.Page, "Cache-Control", "Pragma"} {
+			delete(r.Header, name)
+		}
+	}
+
 	e.handler.ServeHTTP(w, r)
 }
 

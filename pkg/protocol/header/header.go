@@ -33,6 +33,8 @@ const (
 	// Failed lists the origins that have answered a request with a 5xx; see fetch.Failures. It needs no signature,
 	// because it can only keep its own request from an origin.
 	Failed = "Mirror-Failed"
+	// Page marks a request of the dashboard's scripts. Its cache directives concern only the browser's own copy.
+	Page = "Mirror-Page"
 	// Forward, with the value "never", keeps the body of a POST from an upstream server.
 	Forward = "Ensembl-Forward"
 

@@ -1,6 +1,6 @@
 // Holds the menu of assemblies, and finds out what this network can do for variants of another assembly.
 import {assembliesIn, isLiftable, otherAssemblyIn, positionTitle} from './assembly.js';
-import {request, resolve} from '../shared/api.js';
+import {fetchCurrent, request, resolve} from '../shared/api.js';
 import {$, el} from '../shared/base.js';
 
 const patience = 5000; // milliseconds; a dataset may be down, and the warning waits for this advice
@@ -93,7 +93,7 @@ export class AssemblyMenu {
 async function datasetAdvice(link, {species, own}) {
   const name = link.firstChild.data.trim();
   const options = {headers: {Accept: 'application/json'}, signal: AbortSignal.timeout(patience)};
-  const response = await fetch(`/datasets/${name}${resolve(assemblyCall(species)).target}`, options);
+  const response = await fetchCurrent(`/datasets/${name}${resolve(assemblyCall(species)).target}`, options);
 
   const {default_coord_system_version: assembly} = await response.json();
   if (!assembly || assembly === own) return [];

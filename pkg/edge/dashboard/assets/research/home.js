@@ -1,5 +1,5 @@
 // Entry point of the home page. It lists the species, and writes the lines for curl, R and Python.
-import {localSpecies, offline, prefix, release, releaseOf, request} from '../shared/api.js';
+import {fetchCurrent, localSpecies, offline, prefix, release, releaseOf, request} from '../shared/api.js';
 import {$, copyButton, el} from '../shared/base.js';
 import {allSpecies, currentSpecies, mostUsed} from '../shared/species.js';
 
@@ -72,7 +72,7 @@ async function martRow() {
 
 async function showLines() {
   const {path} = lines.dataset;
-  const isMissing = offline && !(await fetch(prefix + path).catch(() => ({}))).ok;
+  const isMissing = offline && !(await fetchCurrent(prefix + path).catch(() => ({}))).ok;
   const url = address + (isMissing ? '/info/ping' : path);
 
   const curl = codeRow('curl', `curl -L ${/^[\w.:/%-]+$/.test(url) ? url : `'${url.replaceAll("'", '%27')}'`}`);
@@ -100,7 +100,7 @@ const exampleCells = {
 
 // A card's example is the server's own answer.
 async function showExample(table) {
-  const response = await fetch(prefix + table.dataset.path, {headers: {Accept: 'application/json'}});
+  const response = await fetchCurrent(prefix + table.dataset.path, {headers: {Accept: 'application/json'}});
   const cells = exampleCells[table.dataset.job](await response.json());
   if (!response.ok) table.remove();
   table.rows[1].replaceChildren(...cells.map((cell) => el('td', {}, cell)));

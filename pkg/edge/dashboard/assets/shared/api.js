@@ -291,6 +291,17 @@ function takePreloaded(call) {
   return response;
 }
 
+/**
+ * fetchCurrent is like fetch, but the edge must confirm the browser's copy. That copy would otherwise last for a day,
+ * also after a rollback or a purge. The header lets the edge answer from its own cache.
+ * @param {string} url
+ * @param {RequestInit & {headers?: Record<string, string>}} [options]
+ * @returns {Promise<Response>}
+ */
+export function fetchCurrent(url, options = {}) {
+  return fetch(url, {...options, cache: 'no-cache', headers: {...options.headers, 'Mirror-Page': '1'}});
+}
+
 /** send resolves to the successful Response of a call, or throws an ApiError. It waits out a short rate limit. */
 export async function send(call, {signal} = {}) {
   const lacking = kindsNamed(call).find(({kind}) => refuses(call, kind));
@@ -305,7 +316,7 @@ export async function send(call, {signal} = {}) {
 
   try {
     for (let retries = 0; ; retries++) {
-      const response = await fetch(prefix + target, {method, headers, body, signal});
+      const response = await fetchCurrent(prefix + target, {method, headers, body, signal});
       if (response.ok) return response;
 
       const error = await errorOf(response);
