@@ -162,6 +162,8 @@ var adviceCases = []adviceCase{
 		fails: "printf X | dd of=$(ls data/databases/*) conv=notrunc && origin publish --db data/ --key-file secret"},
 	{name: "VCF file beside a dump", covers: "RemoveVariants", before: loadHuman + "core,variation", gives: "Added to",
 		fails: `tr G N <$FILES/known.vcf >n.vcf && origin load --variants n.vcf --db data/`},
+	{name: "lost VCF file", covers: "RemoveVariantFiles", setUp: loadAndLoseVCF, gives: "Added to",
+		fails: "origin load --variants $FILES/known.vcf --db data/"},
 	{name: "samples in an older folder", covers: "DropSamples", setUp: unpackOlderCohort, gives: "samples",
 		fails: "origin publish --db data/ --key-file secret"},
 	{name: "single file", covers: "Convert", before: loadGTF + " --db 'one file.db'",
@@ -514,4 +516,14 @@ func (sh *shell) get(target string) (status int, body string) {
 	text, err := io.ReadAll(response.Body)
 	must(sh.t, err)
 	return response.StatusCode, string(text)
+}
+
+// loadAndLoseVCF loads a file that is read in place, and deletes it.
+func loadAndLoseVCF(sh *shell) {
+	sh.must("cp $FILES/known.vcf text")
+	text, err := os.ReadFile(filepath.Join(sh.dir, "text"))
+	must(sh.t, err)
+
+	tabixtest.Write(sh.t, filepath.Join(sh.dir, "lost one.vcf.gz"), string(text), 1, 2, 2)
+	sh.must(loadGTF + " --variants 'lost one.vcf.gz' && rm 'lost one.vcf.gz'")
 }

@@ -86,7 +86,7 @@ func TestCommandsOfADataFolder(t *testing.T) {
 	run("publish --db $SOURCE --key-file $KEYS --serial -1", 2, "…--serial -1…")
 	run("publish --db $SOURCE --key-file $KEYS --serial 4503599627370497", 2, "…write a number…")
 	published := run("publish --db $SOURCE --key-file $KEYS --serial $SERIAL", 0,
-		"published serial $SERIAL: 3 files, $TWO, …")
+		"homo_sapiens (core) … published serial $SERIAL: 3 files, $TWO, …")
 	names["PULL"] = expand("pull $SOURCE --db $REPLICA --public-key") + published[strings.LastIndex(published, " "):]
 
 	run("$PULL", 0, "fetched … pulled serial $SERIAL, 2 of 2 databases: $TWO in … of traffic")

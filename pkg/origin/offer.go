@@ -39,6 +39,14 @@ func (h *Handler) servePublishedFile(w http.ResponseWriter, r *http.Request) {
 
 	rec.Header().Set("Cache-Control", "no-store, no-transform") // for failures and signatures
 
+	// While the publisher is down, an edge asks the region's replica. After a 404, or after the replica's own signature,
+	// it would not go on to a standby of another region, and the replica would miss a rollback.
+	isOwnPull := h.cfg.IsOwnPull != nil && h.cfg.IsOwnPull(r)
+	if !h.cfg.Offer || isOwnPull {
+		writeOwnError(rec, r, refuseAsSource(r))
+		return
+	}
+
 	// A download does not count against the rate limit, because a replica signs nothing, and one pull may need thousands
 	// of files. The budget limits each client's downloads instead.
 	address, _ := h.limiter.client(r)
@@ -59,6 +67,18 @@ func (h *Handler) servePublishedFile(w http.ResponseWriter, r *http.Request) {
 		h.cfg.Logger.Error("cannot offer a published file", "err", causeOf(err))
 		writeOwnError(rec, r, &ensembl.Error{Status: http.StatusInternalServerError, Message: internalMessage})
 	}
+}
+
+// refuseAsSource returns the error of a replica that is no source for a pull.
+func refuseAsSource(r *http.Request) *ensembl.Error {
+	refusal := ensembl.NotFound("This replica is no source of its data. Pull from its publisher, or from another " +
+		"replica that runs with --offer.")
+
+	// Only an edge has other origins to try.
+	if r.Header["Cdn-Loop"] != nil {
+		refusal.Status = http.StatusMisdirectedRequest
+	}
+	return refusal
 }
 
 var errManyDownloads = unavailable("The server is at its limit of downloads. Try again in a few seconds.")

@@ -120,3 +120,39 @@ func TestPullsAreFreeOfTheRateLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestReplicaLetsAnEdgeFindAnotherSource(t *testing.T) {
+	source := t.TempDir()
+	if _, err := load.Run(t.Context(), load.Config{From: "testdata/dump", DB: source}); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(source, manifest.SignatureName), nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	genome := replicaWithout(t, source)
+
+	for _, c := range []struct {
+		offers, isOwnPull, viaEdge bool
+		want                       int
+	}{
+		{want: http.StatusNotFound},
+		{viaEdge: true, want: http.StatusMisdirectedRequest},
+		{offers: true, viaEdge: true, want: http.StatusOK},
+		{offers: true, isOwnPull: true, viaEdge: true, want: http.StatusMisdirectedRequest},
+	} {
+		h := newHandler(t, func(cfg *Config) {
+			cfg.Offer, cfg.Genome = c.offers, genome
+			cfg.IsOwnPull = func(*http.Request) bool { return c.isOwnPull }
+		})
+
+		w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, offerPrefix+manifest.SignatureName, nil)
+		if c.viaEdge {
+			r.Header.Set("Cdn-Loop", "mirrornet")
+		}
+
+		h.ServeHTTP(w, r)
+		if w.Code != c.want {
+			t.Errorf("%+v: got %d %s", c, w.Code, w.Body)
+		}
+	}
+}

@@ -30,7 +30,7 @@ func replicaWithout(t *testing.T, source string, lacking ...string) *genomedb.Re
 		}
 	}
 	text, _, err := w.Signed()
-	if err := errors.Join(err, w.CommitPulled(text, []byte("signed"), names), w.Close()); err != nil {
+	if err := errors.Join(err, w.CommitPulled(text, []byte("signed"), names, folder.Selection{}), w.Close()); err != nil {
 		t.Fatal(err)
 	}
 	return openGenome(t, dir)

@@ -50,7 +50,7 @@ func (h *Handler) routes() http.Handler {
 		r.Get(path, f)
 		r.Head(path, f)
 	}
-	if h.cfg.Offer && h.cfg.Genome != nil {
+	if h.cfg.Genome != nil && (h.cfg.Offer || h.cfg.Genome.IsReplica()) {
 		r.Get(offerPrefix+"*", h.servePublishedFile)
 		r.Head(offerPrefix+"*", h.servePublishedFile)
 	}

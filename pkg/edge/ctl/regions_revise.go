@@ -1,7 +1,6 @@
 package ctl
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"crypto/ed25519"
@@ -208,11 +207,7 @@ func askToAgree(c *cobra.Command, question string) error {
 		return cli.Usagef("there is no terminal to ask on; give --yes to apply this change")
 	}
 
-	fmt.Fprint(prompts, question+" [y/N] ")
-	reply, _ := bufio.NewReader(in).ReadString('\n') // the end of the input means no
-
-	reply = strings.ToLower(strings.TrimSpace(reply))
-	if reply != "y" && reply != "yes" {
+	if !cli.Confirm(c.Context(), in, prompts, question) {
 		return errors.New("nothing was applied")
 	}
 	return nil

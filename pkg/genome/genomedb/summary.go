@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strconv"
 
 	"mirrornet/pkg/genome/genomedb/sqlitepool"
 	"mirrornet/pkg/protocol/manifest"
@@ -88,4 +89,16 @@ func (d *Database) summarize(ctx context.Context) (s manifest.Database, err erro
 	files, err := d.readVariantFiles(ctx)
 	s.SetVariantFiles(files)
 	return s, err
+}
+
+// ReleaseOf returns the release of a manifest's database, or [NoRelease].
+func ReleaseOf(d manifest.Database) string {
+	stated := d.Meta[ReleaseKey]
+	switch {
+	case len(stated) > 0:
+		return stated[0]
+	case d.SchemaVersion == 0:
+		return NoRelease
+	}
+	return strconv.Itoa(d.SchemaVersion)
 }

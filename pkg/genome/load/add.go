@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/load/organism"
+	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/util/lists"
 )
 
@@ -22,6 +23,8 @@ type AddConfig struct {
 	// Variants are VCF files. Each replaces the loaded file with its content, or its own earlier version. The others
 	// stay. The species must not have a variation dump.
 	Variants []string
+	// Older tells what becomes of a loaded VCF file whose path differs from a new one's only by a date or a version.
+	Older vcfscan.Older
 	// Xrefs are tables as in [GenomeConfig]. All loaded cross-references stay.
 	Xrefs []string
 	// Descriptions is a GFF3 file as in [GenomeConfig], for a genome from annotation files. A gene that it does not
@@ -88,7 +91,7 @@ func Add(ctx context.Context, c AddConfig) (report AddReport, err error) {
 func (c AddConfig) CheckFiles() error { return newAddition(c).measureInputs() }
 
 func newAddition(c AddConfig) *addition {
-	return &addition{genomeLoader: &genomeLoader{
+	return &addition{older: c.Older, genomeLoader: &genomeLoader{
 		loader: newLoader(Config{DB: c.DB, Progress: c.Progress}),
 		config: GenomeConfig{DB: c.DB, Species: c.Species, MoreVariants: c.Variants, MoreXrefs: c.Xrefs,
 			Descriptions: c.Descriptions, Chains: c.Chains, Homologies: c.Homologies},
@@ -103,6 +106,8 @@ type addition struct {
 	earlier      *genomedb.Registry
 	species      *genomedb.Species // nil if the files need none
 	keptVariants []string
+	older        vcfscan.Older
+	unwanted     []string // see [RemoveVariantsConfig.Files]
 }
 
 // writeAll writes a new version of each database that gets a file.
@@ -115,6 +120,9 @@ func (a *addition) writeAll(ctx context.Context, checkDisk func(Disk) error) (al
 	defer func() { err = errors.Join(err, a.earlier.Close()) }()
 
 	if err := a.findSpecies(); err != nil {
+		return nil, err
+	}
+	if err := a.checkVersions(ctx); err != nil {
 		return nil, err
 	}
 	if checkDisk != nil && a.needsGenes() {
@@ -154,7 +162,9 @@ func (a *addition) publish(ctx context.Context, loaded []Loaded) error {
 }
 
 // needsGenes reports whether a file refers to the species' genes or sequences, and rewrites one of its databases.
-func (a *addition) needsGenes() bool { return len(a.config.variantFiles()) > 0 || a.extendsCore() }
+func (a *addition) needsGenes() bool {
+	return len(a.config.variantFiles())+len(a.unwanted) > 0 || a.extendsCore()
+}
 
 func (a *addition) findSpecies() (err error) {
 	onlyHomologies := !a.needsGenes() && len(a.chains) == 0 // their files name the species

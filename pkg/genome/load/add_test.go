@@ -216,13 +216,13 @@ func TestRefusedAdditionsChangeNothing(t *testing.T) {
 	wrongRef := []string{tabFile(t, "known.vcf.gz", vcfHeader+"1|5|rs2|C|G|.|.|.\n")}
 
 	for want, add := range map[string]load.AddConfig{
-		"several species are loaded":      {Xrefs: table},
-		"which --xrefs needs":             {Species: "ape", Xrefs: table},
-		"origin data remove my_species":   {Species: "my_species", Variants: good},
-		"read from known.vcf.gz, and":     {Species: "my_species", Variants: good},
-		"REF differs from the genome":     {Species: "my_species", Xrefs: table, Variants: wrongRef},
-		"expected a header":               {Species: "my_species", Xrefs: good},
-		"https://a.invalid/a.gz is a URL": {Species: "my_species", Variants: []string{"https://a.invalid/a.gz"}},
+		"several species are loaded":              {Xrefs: table},
+		"which --xrefs needs":                     {Species: "ape", Xrefs: table},
+		"origin data remove --species my_species": {Species: "my_species", Variants: good},
+		"read from known.vcf.gz, and":             {Species: "my_species", Variants: good},
+		"REF differs from the genome":             {Species: "my_species", Xrefs: table, Variants: wrongRef},
+		"expected a header":                       {Species: "my_species", Xrefs: good},
+		"https://a.invalid/a.gz is a URL":         {Species: "my_species", Variants: []string{"https://a.invalid/a.gz"}},
 	} {
 		add.DB = c.DB
 
@@ -277,7 +277,7 @@ func TestNotesOnTheHeadersOfAddedVariants(t *testing.T) {
 		{"##fileDate=2024-01-07\n##source=ClinVar", "warning", false},
 		{"##source=ClinVar\n##fileDate=2024-01-07", "warning", false},
 		{"##fileDate=2025-01-06\n##source=ClinVar", "warning", false},
-		{"##source=ClinVar", "origin data remove my_species", true},
+		{"##source=ClinVar", "origin data remove --species my_species", true},
 	} {
 		name := fmt.Sprintf("%d.vcf", i)
 		text := step.header + "\n" + strings.ReplaceAll(vcfHeader+"1|5|rs2|A|G|.|.|.\n", "|", "\t")

@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/folder/sharing"
@@ -15,7 +16,7 @@ import (
 // addVariants writes the variation database of a loaded species with further VCF files, if there are any. The core
 // database stays as it is, so the variation database lists its sources itself.
 func (a *addition) addVariants(ctx context.Context) (loaded []Loaded, err error) {
-	if len(a.config.variantFiles()) == 0 {
+	if len(a.config.variantFiles())+len(a.unwanted) == 0 {
 		return nil, nil
 	}
 
@@ -54,19 +55,52 @@ func (a *addition) scanVariants(ctx context.Context) (*vcfscan.Index, error) {
 	}
 	config := a.scanConfig(a.species.Assembly, genome, tempDir)
 
-	variation, hasVariants := a.species.Database("variation")
-	if !hasVariants {
+	loaded, err := a.loadedVariants()
+	if err != nil {
+		return nil, err
+	}
+	if loaded == nil {
 		return vcfscan.Scan(ctx, config)
 	}
+	return vcfscan.Extend(ctx, config, *loaded)
+}
 
-	sources, err := variantSources(core, variation)
+// loadedVariants describes the species' VCF files, and what the operator wants of them. It returns nil if there are none.
+func (a *addition) loadedVariants() (*vcfscan.Loaded, error) {
+	variation, found := a.species.Database("variation")
+	if !found || len(variation.VariantFiles()) == 0 {
+		return nil, nil
+	}
+
+	sources, err := variantSources(a.species.Core(), variation)
 	if err != nil {
 		return nil, err
 	}
 
 	replaced := func(name, path string) { a.note("%s replaces the earlier variants of %s", path, name) }
-	return vcfscan.Extend(ctx, config, vcfscan.Loaded{DB: variation, Sources: sources, Replaced: replaced,
-		HowToDrop: advice.RemoveVariants(a.species.Name, a.target)})
+	howToDrop := func(name string) string {
+		if name == "" {
+			return advice.RemoveVariants(a.species.Name, a.target)
+		}
+		return advice.RemoveVariantFiles(a.species.Name, a.target, append(slices.Clip(a.unwanted), name)...)
+	}
+	return &vcfscan.Loaded{DB: variation, Sources: sources, Older: a.older, Unwanted: a.unwanted, Replaced: replaced,
+		HowToDrop: howToDrop}, nil
+}
+
+// checkVersions fails before any work if it is unclear whether a new VCF file replaces a loaded one.
+func (a *addition) checkVersions(ctx context.Context) error {
+	if len(a.config.variantFiles()) == 0 {
+		return nil
+	}
+
+	loaded, err := a.loadedVariants()
+	if err != nil || loaded == nil {
+		return err
+	}
+
+	_, err = loaded.Going(ctx, a.config.variantFiles())
+	return err
 }
 
 // tempDir returns a directory that the end of the load removes.

@@ -79,6 +79,9 @@ func beginChange(ctx context.Context, dir string, replace bool, note func(string
 	if err := writer.CheckOwn(); err != nil {
 		return nil, errors.Join(err, writer.Close())
 	}
+	if err := CheckLinks(dir); err != nil {
+		return nil, errors.Join(err, writer.Close())
+	}
 	if err := writer.CheckWritable(); err != nil {
 		return nil, errors.Join(err, writer.Close())
 	}
@@ -105,6 +108,22 @@ func beginChange(ctx context.Context, dir string, replace bool, note func(string
 	}
 	c.lacks = lacksIn(c.next)
 	return c, nil
+}
+
+// CheckLinks creates the data folder db, and fails if it can have no hard links. A single file needs none. Each load
+// checks that itself, so only a caller that first downloads files has to.
+func CheckLinks(db string) error {
+	if !folder.Is(db) {
+		return nil
+	}
+	if err := os.MkdirAll(db, 0o755); err != nil {
+		return err
+	}
+
+	if err := folder.CheckLinks(db); err != nil {
+		return fmt.Errorf("%w; choose another disk, or load into a single file with --db NAME.sqlite", err)
+	}
+	return nil
 }
 
 // path returns a path below partialDir.

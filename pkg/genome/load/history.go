@@ -24,7 +24,7 @@ func (c *change) removeReleases(ctx context.Context, cfg RemoveConfig) (RemoveRe
 	report := RemoveReport{Databases: []string{}, Unfinished: []string{}}
 	var releases []*folder.Release
 	for _, name := range cfg.Names {
-		r, err := c.findSpare(name)
+		r, err := c.findUnserved(name)
 		if err != nil {
 			return RemoveReport{}, err
 		}
@@ -46,8 +46,8 @@ func (c *change) removeReleases(ctx context.Context, cfg RemoveConfig) (RemoveRe
 	return report, nil
 }
 
-// findSpare returns the previous or withdrawn release whose serial is name.
-func (c *change) findSpare(name string) (*folder.Release, error) {
+// findUnserved returns the release whose serial is name, if the folder can do without it.
+func (c *change) findUnserved(name string) (*folder.Release, error) {
 	if !isSerial(name) {
 		return nil, fmt.Errorf("%s is no serial; remove species and releases by separate commands", name)
 	}
@@ -79,8 +79,8 @@ func SpareRoomAdvice(dir string) string {
 	defer snapshot.Close()
 
 	history, err := snapshot.History()
-	if err != nil || len(history.Previous)+len(history.Withdrawn) == 0 {
+	if err != nil || len(history.Releases()) < 2 {
 		return ""
 	}
-	return "; origin data remove SERIAL frees a release that origin data history lists as previous or withdrawn"
+	return "; origin data remove SERIAL frees a release that origin data history lists as previous, withdrawn or kept"
 }

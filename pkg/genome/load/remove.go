@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/manifest"
+	"mirrornet/pkg/util/lists"
 )
 
 // RemoveConfig configures [Remove].
@@ -20,6 +21,9 @@ type RemoveConfig struct {
 	Names []string
 	// Kinds selects kinds of database, such as variation. The default is all.
 	Kinds []string
+
+	// Confirm, if not nil, is called before databases leave the releases with these serials. Its error ends the removal.
+	Confirm func(databases []string, serials []int64) error
 }
 
 // RemoveReport tells what [Remove] did.
@@ -167,7 +171,42 @@ func (c *change) removeDatabases(ctx context.Context, cfg RemoveConfig, want sel
 			return RemoveReport{}, err
 		}
 	}
+
+	if err := c.confirmLoss(cfg, report.Databases); err != nil {
+		return RemoveReport{}, err
+	}
 	return report, c.remove(ctx, report)
+}
+
+// confirmLoss calls cfg.Confirm if the publication or a kept release has one of the databases.
+func (c *change) confirmLoss(cfg RemoveConfig, databases []string) error {
+	if cfg.Confirm == nil {
+		return nil
+	}
+
+	// Without a history, only the signed manifest tells what is published.
+	offered, err := c.writer.Offered()
+	if err != nil {
+		return err
+	}
+
+	releases := []*manifest.Manifest{offered}
+	for _, r := range c.writer.History().Releases() {
+		releases = append(releases, r.Manifest)
+	}
+
+	isRemoved := func(d manifest.Database) bool { return slices.Contains(databases, d.Name) }
+	var serials []int64
+	for _, m := range releases {
+		if m != nil && slices.ContainsFunc(m.Databases, isRemoved) {
+			serials = append(serials, m.Serial)
+		}
+	}
+
+	if len(serials) == 0 {
+		return nil
+	}
+	return cfg.Confirm(databases, lists.SortedSet(serials))
 }
 
 // distinctEntries describes the first database of each name.

@@ -3,7 +3,7 @@ package load
 import (
 	"context"
 	"fmt"
-	"path/filepath"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genome/genomedb"
@@ -99,35 +99,33 @@ func loadedVCFs(registry *genomedb.Registry, species string) (names []string) {
 	return names
 }
 
-// warnOfVersions names the files that may be versions of each other, because all of them are served.
+// warnOfVersions names the files that may be versions of each other although their paths do not tell, because all of
+// them are served.
 func (g *genomeLoader) warnOfVersions(species string, files []vcfscan.File) {
-	const remedy = "To serve only one, load the wanted files again after you "
+	remedy := func(name string) string {
+		return fmt.Sprintf("If the loaded %s is outdated, %s", name, advice.RemoveVariantFiles(species, g.target, name))
+	}
 
 	var clinVar []string
 	lacksDate := false
-	keptNames := map[string]bool{}
 
 	for _, f := range files {
-		isKept := f.Kept != nil
-		keptNames[f.Name()] = keptNames[f.Name()] || isKept
-
 		// Not every version of the loader records the traits.
-		if f.Traits.ClinVar || (isKept && strings.HasPrefix(strings.ToLower(f.Name()), "clinvar")) {
+		if f.Traits.ClinVar || (f.Kept != nil && strings.HasPrefix(strings.ToLower(f.Name()), "clinvar")) {
 			clinVar = append(clinVar, f.Name())
 			lacksDate = lacksDate || f.Traits.ClinVarDate().IsZero()
 		}
-	}
 
-	for _, f := range files {
-		if f.Kept == nil && keptNames[f.Name()] {
-			g.note("warning: %s is served beside a loaded %s from another folder. %s", f.Path, filepath.Base(f.Path),
-				remedy+advice.RemoveVariants(species, g.target))
+		like := slices.IndexFunc(files, f.MayOutdate)
+		if like >= 0 {
+			g.note("warning: %s is served beside a file of a like name from another folder, or with another compression. %s",
+				f.Path, remedy(files[like].Name()))
 		}
 	}
 
 	// Only the dates tell which file counts for a shared variant.
 	if len(clinVar) > 1 && lacksDate {
 		g.note("warning: not all files of ClinVar (%s) have a known ##fileDate, so a reclassified variant may also keep "+
-			"its old significance. %s", strings.Join(clinVar, ", "), remedy+advice.RemoveVariants(species, g.target))
+			"its old significance. %s", strings.Join(clinVar, ", "), remedy(clinVar[0]))
 	}
 }

@@ -238,12 +238,21 @@ func (d *download) pause(idleRounds int) time.Duration {
 // failure tells why each source failed.
 func (d *download) failure() error {
 	var failed []offer
+	isNowhere := true
+
 	for _, s := range d.sources {
 		err := d.lastErrors[s]
+		isNowhere = isNowhere && errors.Is(err, fs.ErrNotExist)
 		if !errors.Is(err, errDamaged) {
 			err = unavailableError{err}
 		}
 		failed = append(failed, offer{source: s, err: err})
+	}
+
+	// A removal has no key, so the signed manifest lists the database until the next publication.
+	if isNowhere {
+		return fmt.Errorf("%w; if its publisher has removed it, the publisher must run origin publish again",
+			joinFailures(failed))
 	}
 	return joinFailures(failed)
 }

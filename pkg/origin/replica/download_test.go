@@ -247,6 +247,7 @@ func TestNotesOfAPublication(t *testing.T) {
 	} {
 		notes, c := "", p.config()
 		c.Serial, c.KeyFile = step.serial, p.keyFile+step.key
+		c.NewKey = step.key != ""
 		c.Note = func(format string, args ...any) { notes += fmt.Sprintf(format, args...) }
 
 		report, err := Publish(t.Context(), c)

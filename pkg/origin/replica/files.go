@@ -2,12 +2,8 @@ package replica
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
-	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/protocol/manifest"
-	"mirrornet/pkg/protocol/published"
 )
 
 // file is a file that travels from a publisher to its replicas.
@@ -61,32 +57,4 @@ func namesOf(files []file) []string {
 		names = append(names, f.name)
 	}
 	return names
-}
-
-// lacking returns the databases that a replica of some species and kinds does not hold. It holds the shared kinds, and
-// the core database and the chains of each selected one.
-func lacking(m *manifest.Manifest, species, kinds []string) (map[string]bool, error) {
-	selected, err := load.Select(m, species, kinds)
-	if err != nil {
-		return nil, err
-	}
-	if len(selected) == 0 && len(kinds) > 0 {
-		return nil, fmt.Errorf("no selected database is of the kind %s", strings.Join(kinds, " or "))
-	}
-
-	owners := map[string]bool{}
-	for _, d := range m.Databases {
-		if selected[d.Name] {
-			owners[d.Owner] = true
-		}
-	}
-
-	lacks := map[string]bool{}
-	for _, d := range m.Databases {
-		neededCore := (d.Kind == "core" || d.Kind == "chain") && owners[d.Owner]
-		if !selected[d.Name] && !neededCore && !slices.Contains(published.SharedKinds, d.Kind) {
-			lacks[d.Name] = true
-		}
-	}
-	return lacks, nil
 }

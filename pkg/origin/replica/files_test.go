@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/protocol/manifest"
 )
 
@@ -23,7 +24,8 @@ func TestPartialReplicaHoldsWhatItsDatabasesNeed(t *testing.T) {
 		}
 	}
 
-	lacks, err := lacking(&m, []string{"homo_sapiens"}, []string{"variation"})
+	want := folder.Selection{Species: []string{"homo_sapiens"}, Kinds: []string{"variation"}}
+	lacks, _, err := lacking(&m, want, past{})
 	must(t, err)
 	wantNames(t, "lacking", slices.Sorted(maps.Keys(lacks)),
 		"homo_sapiens_funcgen", "multi_compara", "mus_musculus_chain", "mus_musculus_core")

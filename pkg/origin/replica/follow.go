@@ -2,9 +2,13 @@ package replica
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/http"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -26,6 +30,7 @@ type Follower struct {
 	config Config
 	every  time.Duration
 	logger *slog.Logger
+	via    string // names this replica in its requests (RFC 9110 §7.6.3)
 
 	offers    []offer // of the last pull
 	settled   bool    // that pull has left nothing to do
@@ -50,12 +55,24 @@ type Status struct {
 func NewFollower(c Config, every time.Duration, logger *slog.Logger) *Follower {
 	f := &Follower{every: every, logger: logger, stamps: stamps{}, logged: map[string]bool{}}
 
+	f.via = "1.1 replica-" + rand.Text()
+	c.Sources = slices.Clone(c.Sources)
+	for i, s := range c.Sources {
+		c.Sources[i] = withVia(s, f.via)
+	}
+
 	c.Progress = f.setProgress
 	c.Note = func(format string, args ...any) {
 		f.logOnce(slog.LevelWarn, "the replica or a source has a problem", fmt.Sprintf(format, args...))
 	}
 	f.config = c
 	return f
+}
+
+// HasSent reports whether a request is one of the Follower's own, which an edge has led back to its origin. It is safe
+// for concurrent use.
+func (f *Follower) HasSent(r *http.Request) bool {
+	return slices.ContainsFunc(r.Header["Via"], func(hops string) bool { return strings.Contains(hops, f.via) })
 }
 
 // Status is safe for concurrent use.

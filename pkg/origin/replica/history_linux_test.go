@@ -58,6 +58,7 @@ const (
 	rollsBack      verb = "rollback"
 	removesSpecies verb = "remove species"
 	removesSerial  verb = "remove serial"
+	keeps          verb = "keep"
 )
 
 // A command is one change of a folder, and what befalls it.
@@ -93,6 +94,8 @@ func (c command) run(ctx context.Context, at place) error {
 		_, err = load.Remove(ctx, load.RemoveConfig{DB: at.Dir, Names: []string{c.Species}})
 	case removesSerial:
 		_, err = load.Remove(ctx, load.RemoveConfig{DB: at.Dir, Names: []string{strconv.FormatInt(c.Serial, 10)}})
+	case keeps:
+		err = Keep(at.Dir, c.Serial)
 	}
 	return err
 }
@@ -161,7 +164,9 @@ type trial struct {
 	place
 	random  *rand.Rand
 	replica Config
-	release int // of the last load
+	partial Config         // names two species, which come and go
+	release int            // of the last load
+	kept    map[int64]bool // the serials that were spared, and not removed since
 
 	seen        sight
 	files       map[manifest.File]bool // all that any manifest has had
@@ -186,7 +191,8 @@ type childPlan struct {
 	Place   place
 }
 
-// TestRandomHistory draws loads, publications, rollbacks and removals. Some are killed, and some meet a full disk.
+// TestRandomHistory draws loads, publications, rollbacks, removals and releases to keep. Some commands are killed, and
+// some meet a full disk.
 func TestRandomHistory(t *testing.T) {
 	race.SkipCostly(t)
 
@@ -218,15 +224,21 @@ func TestRandomHistory(t *testing.T) {
 func runTrial(t *testing.T) {
 	tr := &trial{T: t, place: place{t.TempDir(), t.TempDir()}, random: rand.New(rand.NewPCG(*historySeed, 0)),
 		release: 100, files: map[manifest.File]bool{}, goneSerials: map[int64]bool{}, counts: map[string]int{},
-		switched: make(chan dataSet, 100)}
+		kept: map[int64]bool{}, switched: make(chan dataSet, 100)}
 	must(t, syscall.Mount("tmpfs", tr.Dir, "tmpfs", 0, diskOptions))
 	defer syscall.Unmount(tr.Dir, syscall.MNT_DETACH)
 
-	must(t, tr.newLoad().run(t.Context(), tr.place))
+	for _, species := range trialSpecies {
+		must(t, tr.loadOf(species).run(t.Context(), tr.place))
+	}
 	p := &publisher{t: t, dir: tr.Dir, keyFile: tr.Scratch + "/key"}
 	p.publish()
 	tr.replica, tr.seen = p.newReplica(), tr.look()
 	defer tr.startOrigin()()
+
+	tr.partial = p.newReplica()
+	tr.partial.Species = trialSpecies[:2]
+	pull(t, tr.partial)
 
 	steps := *historySteps
 	if steps == 0 && testing.Short() {
@@ -242,6 +254,7 @@ func runTrial(t *testing.T) {
 
 		tr.checkEffect(c, err, before, tr.seen)
 		tr.checkNothingReturns(before, tr.seen)
+		tr.checkKept(c, err, before, tr.seen)
 		tr.checkOrigin(before, tr.seen)
 		tr.checkOffer()
 
@@ -285,9 +298,11 @@ func (tr *trial) startOrigin() (stop func()) {
 
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
-func (tr *trial) newLoad() command {
+var trialSpecies = []string{"avis_ficta", "bos_fictus", "canis_fictus"}
+
+func (tr *trial) loadOf(species string) command {
 	tr.release++
-	c := command{Verb: loads, Species: pick(tr.random, "avis_ficta", "bos_fictus", "canis_fictus"), Release: tr.release}
+	c := command{Verb: loads, Species: species, Release: tr.release}
 	c.writeDump(tr.T, tr.place)
 	return c
 }
@@ -297,7 +312,7 @@ func (tr *trial) draw() command {
 	s := tr.seen
 	some := pick(tr.random, s.history.Releases()...)
 	wanted := pick(tr.random, loads, loads, loads, publishes, publishes, rollsBack, rollsBack,
-		removesSpecies, removesSerial)
+		removesSpecies, removesSerial, keeps)
 
 	c := command{Verb: wanted}
 	switch {
@@ -309,8 +324,10 @@ func (tr *trial) draw() command {
 		c.Species = pick(tr.random, some.Databases...).Owner
 	case wanted == removesSerial && some != s.history.Published && some.Serial != s.current.Serial:
 		c.Serial = some.Serial
+	case wanted == keeps && len(some.Databases) > 0:
+		c.Serial = some.Serial
 	default:
-		c = tr.newLoad()
+		c = tr.loadOf(pick(tr.random, trialSpecies...))
 	}
 
 	switch tr.random.IntN(5) {
@@ -493,6 +510,31 @@ func (tr *trial) checkNothingReturns(before, after sight) {
 	}
 }
 
+// checkKept requires that a spared release stays under its serial, and loses only what is removed.
+func (tr *trial) checkKept(c command, err error, before, after sight) {
+	if c.Verb == keeps && err == nil {
+		tr.kept[c.Serial] = true
+	}
+
+	for serial := range tr.kept {
+		was, now := dataSetOf(before.history.Find(serial).Manifest), after.history.Find(serial)
+		rest := was
+		if c.Verb == removesSpecies {
+			rest = was.less(c.Species)
+		}
+
+		mayGo := len(rest) == 0 || (c.Verb == removesSerial && c.Serial == serial)
+		switch {
+		case mayGo && (now == nil || len(now.Databases) == 0):
+			delete(tr.kept, serial)
+		case now == nil:
+			tr.Errorf("the kept release %d is lost", serial)
+		case !dataSetOf(now.Manifest).is(was) && !dataSetOf(now.Manifest).is(rest):
+			tr.Errorf("the kept release %d has become %v", serial, dataSetOf(now.Manifest))
+		}
+	}
+}
+
 // checkOrigin waits until the origin has followed. It must have served nothing in between.
 func (tr *trial) checkOrigin(before, after sight) {
 	old, now := dataSetOf(before.served), dataSetOf(after.served)
@@ -535,5 +577,20 @@ func (tr *trial) checkOffer() {
 	}
 	if got := pull(tr.T, tr.replica).Serial; got != s.Manifest.Serial {
 		tr.Errorf("the replica has the serial %d, want %d", got, s.Manifest.Serial)
+	}
+	tr.checkPartialReplica(s.Manifest)
+}
+
+// checkPartialReplica requires that a replica holds those of its species that are published, and no other.
+func (tr *trial) checkPartialReplica(published *manifest.Manifest) {
+	want := dataSetOf(published).less(trialSpecies[2])
+	if len(want) < len(tr.partial.Species) {
+		tr.counts["pull: names a removed species"]++
+	}
+
+	report := pull(tr.T, tr.partial)
+	held := readPast(tr.partial.Dir).held
+	if got := dataSetOf(&held); !got.is(want) || report.Serial != published.Serial {
+		tr.Errorf("the partial replica has %v of serial %d, want %v of %d", got, report.Serial, want, published.Serial)
 	}
 }

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,14 +17,31 @@ import (
 // PublicKey verifies signatures. Its String method returns the form that "minisign -P" takes.
 type PublicKey = minisign.PublicKey
 
-// loadKey reads a secret key. If the file does not exist, it creates a key.
-func loadKey(path string) (key minisign.PrivateKey, created bool, err error) {
-	key, err = readKey(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		key, err = createKey(path)
-		return key, err == nil, err
+// loadKey reads the secret key of a publication, or creates it.
+func loadKey(ctx context.Context, c PublishConfig) (minisign.PrivateKey, error) {
+	key, err := readKey(c.KeyFile)
+	exists := !errors.Is(err, fs.ErrNotExist)
+
+	// The operator would otherwise believe that the key has changed.
+	if exists && c.NewKey {
+		return key, fmt.Errorf("%s exists, and --new-key overwrites no key; name another file, or leave out --new-key to "+
+			"publish with this one", c.KeyFile)
 	}
-	return key, false, err
+	if exists {
+		return key, err
+	}
+
+	// A relative path misses the key when the command runs in another folder, and a new key would stop all replicas.
+	if id, isPublished := signingKeyID(ctx, c.Dir); isPublished && !c.NewKey {
+		return key, fmt.Errorf("there is no file %s, and %s was published with the key %s; give --key-file the path of "+
+			"that key, or add --new-key if you will give each replica a new public key", c.KeyFile, c.Dir, published.KeyID(id))
+	}
+
+	key, err = createKey(c.KeyFile)
+	if err == nil {
+		c.Note("made the secret key %s; keep a backup of it", c.KeyFile)
+	}
+	return key, err
 }
 
 func readKey(path string) (key minisign.PrivateKey, err error) {

@@ -24,7 +24,8 @@ import (
 // PublishConfig configures [Publish].
 type PublishConfig struct {
 	Dir     string // a data folder
-	KeyFile string // a minisign secret key; it is created if it does not exist
+	KeyFile string // a minisign secret key; a folder's first publication creates it if it does not exist
+	NewKey  bool   // creates the key also for a published folder
 
 	// The publication's serial exceeds the folder's, and is at least Serial and the Unix time of Now. So a restored
 	// backup or a new folder succeeds all earlier publications, although it knows nothing of them.
@@ -45,6 +46,7 @@ type PublishReport struct {
 	CompressedBytes int64    `json:"compressed_bytes"`
 	Compressed      []string `json:"compressed"` // the files that had no compressed copy
 	PublicKey       string   `json:"public_key"`
+	Changes
 }
 
 // Publish compresses the files of a folder that have no compressed copy, and signs its manifest. Until it succeeds,
@@ -62,17 +64,19 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 		return PublishReport{}, fmt.Errorf("%s cannot be published while %s", c.Dir, cores[0])
 	}
 
+	changes, err := Preview(ctx, c)
+	if err != nil {
+		return PublishReport{}, err
+	}
+
 	m := w.Manifest()
 	if err := prepare(ctx, w, m, c); err != nil {
 		return PublishReport{}, err
 	}
 
-	key, created, err := loadKey(c.KeyFile)
+	key, err := loadKey(ctx, c)
 	if err != nil {
 		return PublishReport{}, err
-	}
-	if created {
-		c.Note("made the secret key %s; keep a backup of it", c.KeyFile)
 	}
 
 	report, err := compressAll(ctx, w, m, c.Progress)
@@ -99,10 +103,11 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 	tidy(ctx, w, c)
 
 	report.Serial, report.PublicKey = m.Serial, publicHalf(key).String()
+	report.Changes = changes
 	return report, nil
 }
 
-// prepare checks the files that m reads in place, and adds their hashes to m.
+// prepare checks the files that m reads in place, and adds their hashes and the numbers of genes to m.
 func prepare(ctx context.Context, w *folder.Writer, m *manifest.Manifest, c PublishConfig) error {
 	inPlace, err := load.FilesInPlace(ctx, w, m)
 	if err != nil {
@@ -115,6 +120,8 @@ func prepare(ctx context.Context, w *folder.Writer, m *manifest.Manifest, c Publ
 	for _, f := range inPlace {
 		c.Note("%s is published whole, with its path and its header; check both for private names", f.Path)
 	}
+
+	recordGenes(ctx, w, m)
 	return completeManifest(ctx, w, m)
 }
 
@@ -168,22 +175,30 @@ func isInside(path, dir string) bool {
 }
 
 func lockPublisher(c PublishConfig) (*folder.Writer, error) {
-	if isInside(c.KeyFile, c.Dir) {
+	if c.KeyFile != "" && isInside(c.KeyFile, c.Dir) {
 		return nil, fmt.Errorf("a web server would publish the secret key %s with %s; keep it elsewhere", c.KeyFile, c.Dir)
 	}
 
 	// Lock would accept any directory.
-	snapshot, err := folder.Open(c.Dir)
+	snapshot, err := openPublisher(c.Dir)
 	if err != nil {
 		return nil, err
 	}
 	defer snapshot.Close()
 
-	if snapshot.IsReplica() {
-		return nil, fmt.Errorf("%s is a replica, and others can pull from it as it is; publish the folder that "+
-			"origin load writes", c.Dir)
-	}
 	return folder.Lock(c.Dir)
+}
+
+// openPublisher opens a data folder that is no replica. The caller closes the snapshot.
+func openPublisher(dir string) (*folder.Snapshot, error) {
+	snapshot, err := folder.Open(dir)
+	if err != nil || !snapshot.IsReplica() {
+		return snapshot, err
+	}
+	defer snapshot.Close()
+
+	return nil, fmt.Errorf("%s is a replica, and others can pull from it as it is; publish the folder that "+
+		"origin load writes", dir)
 }
 
 // unlockPublisher first renews the reserve. A publication that has failed on a full disk may have used it, and the

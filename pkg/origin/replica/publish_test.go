@@ -215,7 +215,7 @@ func FuzzKeyFile(f *testing.F) {
 			ids[0] = public.ID()
 		}
 
-		private, _, privateErr := loadKey(path)
+		private, privateErr := readKey(path)
 		if privateErr == nil {
 			ids[1] = private.ID()
 		}

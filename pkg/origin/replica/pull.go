@@ -114,10 +114,14 @@ func (p *puller) pullNewest(ctx context.Context, offers []offer) (_ Report, err 
 		}
 	}
 
-	lacks, err := lacking(next.manifest, p.Species, p.Kinds)
+	lacks, gone, err := lacking(next.manifest, folder.Selection{Species: p.Species, Kinds: p.Kinds}, readPast(p.Dir))
 	if err != nil {
 		return Report{}, err
 	}
+	for _, name := range gone.Species {
+		p.Note("the publisher has removed %s, so the replica goes on without it; you can take it out of --species", name)
+	}
+
 	files, err := filesOf(next.manifest, lacks)
 	if err != nil {
 		return Report{}, err
@@ -130,7 +134,7 @@ func (p *puller) pullNewest(ctx context.Context, offers []offer) (_ Report, err 
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
 
-	c := &change{puller: p, writer: w, next: next, lacks: lacks}
+	c := &change{puller: p, writer: w, next: next, lacks: lacks, gone: gone}
 	report, err := c.run(ctx, files, offers)
 
 	if inherits {
@@ -147,6 +151,7 @@ type change struct {
 	writer *folder.Writer
 	next   *publication
 	lacks  map[string]bool
+	gone   folder.Selection
 }
 
 func (c *change) run(ctx context.Context, files []file, offers []offer) (Report, error) {
@@ -174,6 +179,13 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 	missing, err := c.missingFiles(ctx, files)
 	if err != nil {
 		return Report{}, err
+	}
+
+	// The commit links the files, so it would fail after the whole download.
+	if len(missing) > 0 {
+		if err := folder.CheckLinks(c.Dir); err != nil {
+			return Report{}, fmt.Errorf("%w; give --db a folder on another disk", err)
+		}
 	}
 	if err := c.fetchAll(ctx, missing, offers); err != nil {
 		return Report{}, explainFullDisk(err)
@@ -255,10 +267,11 @@ func (c *change) checkOwnData() error {
 		}
 	}
 
-	// A rollback has only set these aside, and they may never have left the folder.
-	for _, r := range c.writer.History().Withdrawn {
+	// A rollback has only set the withdrawn releases aside, and they may never have left the folder.
+	history := c.writer.History()
+	for _, r := range slices.Concat(history.Withdrawn, history.Spared) {
 		if i := slices.IndexFunc(r.Databases, isLost); i >= 0 {
-			return refuse(fmt.Sprintf("the database %s of its withdrawn release %d", r.Databases[i].Name, r.Serial))
+			return refuse(fmt.Sprintf("the database %s of its release %d", r.Databases[i].Name, r.Serial))
 		}
 	}
 	return nil
@@ -300,7 +313,7 @@ func (c *change) commit(ctx context.Context, fetched []file) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	return c.writer.CommitPulled(c.next.text, c.next.signature.text, slices.Sorted(maps.Keys(c.lacks)))
+	return c.writer.CommitPulled(c.next.text, c.next.signature.text, slices.Sorted(maps.Keys(c.lacks)), c.gone)
 }
 
 // finish makes the folder a source for others, and deletes what it no longer needs.

@@ -93,7 +93,7 @@ func signEdited(t *testing.T, p *publisher, old, replacement string) {
 	text = bytes.Replace(text[:bytes.LastIndex(text, []byte(`"crc32"`))], []byte(old), []byte(replacement), 1)
 	text = fmt.Appendf(text, "\"crc32\":%d}\n", crc32.ChecksumIEEE(text))
 
-	key, _, err := loadKey(p.keyFile)
+	key, err := readKey(p.keyFile)
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(p.dir, manifest.PublishedPath(text)), text, 0o644))
 	must(t, os.WriteFile(filepath.Join(p.dir, manifest.SignatureName), sign(key, text, 0, time.Now()), 0o644))
@@ -135,8 +135,10 @@ func TestBadPublicationsLeaveTheOldData(t *testing.T) {
 		"changed manifest": {func(t *testing.T, p *publisher, _ manifest.File) {
 			edit(t, p.dir+"/"+manifest.PublishedPath(read(t, p.dir, manifest.Name)), flipLastByte)
 		}, "does not match its signature"},
-		"foreign key": {func(_ *testing.T, p *publisher, _ manifest.File) {
+		"foreign key": {func(t *testing.T, p *publisher, _ manifest.File) {
 			p.keyFile += "2"
+			_, err := createKey(p.keyFile)
+			must(t, err)
 			p.publish()
 		}, "which is not a --public-key"},
 	} {
@@ -236,7 +238,7 @@ func (p *publisher) publishAs(serial int64) {
 
 // signAt signs the manifest as 0.3.0 does, without the serial.
 func (p *publisher) signAt(at time.Time) {
-	key, _, err := loadKey(p.keyFile)
+	key, err := readKey(p.keyFile)
 	must(p.t, err)
 
 	signature := sign(key, read(p.t, p.dir, manifest.Name), 0, at)
@@ -296,7 +298,7 @@ func TestWithdrawnDataIsNotReplacedUnasked(t *testing.T) {
 
 	c := p.newReplica()
 	c.Dir = own.dir
-	wantRefused(t, c, "would delete the database mus_musculus_core of its withdrawn release")
+	wantRefused(t, c, "would delete the database mus_musculus_core of its release")
 
 	c.Replace = true
 	pull(t, c)

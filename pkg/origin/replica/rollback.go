@@ -79,19 +79,11 @@ func Rollback(ctx context.Context, c RollbackConfig) (err error) {
 
 // chooseRelease returns the release to which a folder with the manifest current goes back.
 func chooseRelease(h folder.History, current *manifest.Manifest, c RollbackConfig) (*folder.Release, error) {
-	if h.Published == nil {
-		return nil, fmt.Errorf("%s keeps no history; that begins when origin publish runs without --no-history", c.Dir)
-	}
-
 	if c.To != 0 {
-		target := h.Find(c.To)
-		switch {
-		case target != nil:
-			return target, nil
-		case c.To == current.Serial:
-			return nil, fmt.Errorf("%d is the unpublished state of %s; origin publish publishes it", c.To, c.Dir)
-		}
-		return nil, fmt.Errorf("%s keeps no release with the serial %d; %s", c.Dir, c.To, advice.History(c.Dir))
+		return findRelease(h, current.Serial, c.Dir, c.To)
+	}
+	if h.Published == nil {
+		return nil, noHistoryError(c.Dir)
 	}
 
 	hasLoads := !h.Published.Has(current)

@@ -276,7 +276,7 @@ func TestReplicasAndLabsKeepNoHistory(t *testing.T) {
 }
 
 func TestDamagedHistoryServesNoLoad(t *testing.T) {
-	for _, text := range []string{"{", `{"version":2}`, "{}"} {
+	for _, text := range []string{"{", `{"version":3}`, "{}"} {
 		p := newPublisher(t)
 		p.loadMouse("a")
 		must(t, os.WriteFile(p.dir+"/.retired/history.json", []byte(text), 0o644))

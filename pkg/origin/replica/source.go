@@ -90,6 +90,7 @@ type webSource struct {
 	base    *url.URL
 	client  *http.Client
 	noCache bool
+	via     string // the value of the header Via, or ""
 }
 
 // uncached returns a source whose requests no cache may answer without asking the server (RFC 9111 §5.2.1.4).
@@ -98,7 +99,22 @@ func uncached(s Source) Source {
 	if !ok {
 		return s
 	}
-	return &webSource{base: web.base, client: web.client, noCache: true}
+
+	direct := *web
+	direct.noCache = true
+	return &direct
+}
+
+// withVia returns a source whose requests have a Via header.
+func withVia(s Source, via string) Source {
+	web, ok := s.(*webSource)
+	if !ok {
+		return s
+	}
+
+	named := *web
+	named.via = via
+	return &named
 }
 
 func (s *webSource) String() string {
@@ -111,6 +127,9 @@ func (s *webSource) String() string {
 
 func (s *webSource) open(ctx context.Context, m *meter, path string, offset, length int64) (io.ReadCloser, error) {
 	header := http.Header{"User-Agent": {"mirrornet-origin-pull"}}
+	if s.via != "" {
+		header.Set("Via", s.via)
+	}
 	if s.noCache {
 		header.Set("Cache-Control", "no-cache")
 		header.Set("Pragma", "no-cache")

@@ -64,6 +64,15 @@ func DropSamples(files []VariantFile, db string) string {
 	return recommend("load the variants again, which copies them without header and samples", loads...)
 }
 
+// RemoveVariantFiles tells how to remove the variants of some loaded VCF files from db.
+func RemoveVariantFiles(species, db string, names ...string) string {
+	remove := command{"data", "remove", "--species", species, "--db", db}
+	for _, name := range names {
+		remove = append(remove, "--variants", name)
+	}
+	return recommend("remove its variants", remove)
+}
+
 // SearchGenomes tells how to search a site's genomes for a query, which may be empty. So is site for Ensembl's.
 func SearchGenomes(site, query string) string {
 	search := command{"genomes"}

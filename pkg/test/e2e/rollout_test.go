@@ -60,6 +60,7 @@ func (f folder) checkRollout(text string) {
 	f.expectGene("oldA", leadingPort, europeReplicaPort, europePort)
 	trial.interrupt()
 
+	p.follow("--dry-run")
 	p.follow("origin data history")
 	f.expectGene("newA", leadingPort, europeReplicaPort, europePort)
 	f.expect("edge regions", difference)
@@ -72,11 +73,14 @@ func (f folder) checkRollout(text string) {
 	p.follow("rollback --db")
 	f.expectGene("oldA", leadingPort, europeReplicaPort, europePort)
 
+	p.followWithSerial("origin data keep", "published")
+
 	f.loadGene("lateA", 3)
 	p.followWithSerial("origin data rollback", "published")
 	p.followWithSerial("origin data remove", "withdrawn")
 	p.follow("remove other_species")
 	f.expect("origin data list --db replica/ >out && ! grep other_species out", "")
+	p.updateClinVar()
 	f.run("origin data verify --db data/")
 
 	leader.interrupt()
@@ -88,11 +92,41 @@ func (f folder) checkRollout(text string) {
 	}
 }
 
+// updateClinVar publishes two months, and goes back. The second month lacks a record of the first.
+func (p *rolloutPage) updateClinVar() {
+	const header = `##fileformat=VCFv4.2\n##source=ClinVar\n##INFO=<ID=CLNSIG,Number=.,Type=String,Description="">\n` +
+		`#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n`
+
+	write := func(date, records string) {
+		p.run(fmt.Sprintf(`printf '%s%s' | gzip >clinvar_%s.vcf.gz`, header, records, date))
+	}
+	write("20261201", `chr1\t4\t1\tG\tT\t.\t.\tCLNSIG=Benign\nchr1\t7\t2\tA\tT\t.\t.\tCLNSIG=Pathogenic\n`)
+	write("20270101", `chr1\t4\t1\tG\tT\t.\t.\tCLNSIG=Likely_benign\n`)
+
+	expectOnly := func(want string) {
+		for _, port := range []int{europeReplicaPort, europePort} {
+			p.expect(fmt.Sprintf(`curl -sf http://127.0.0.1:%d/vep/my_species/region/chr1:{4,7}/T?content-type=application/json |
+				grep -oE 'likely_benign|benign|pathogenic' | sort -u | xargs echo begin | sed 's/$/ end/'`, port),
+				"begin "+want+" end")
+		}
+	}
+
+	p.run(`origin load --variants clinvar_20261201.vcf.gz --replace-older --db data/
+		origin publish --db data/ --key-file publish.key`)
+	expectOnly("benign pathogenic")
+
+	p.follow("--replace-older")
+	expectOnly("likely_benign")
+
+	p.run("origin data rollback --db data/ --key-file publish.key")
+	expectOnly("benign pathogenic")
+}
+
 var (
 	serialInText = regexp.MustCompile(`\b\d{10}\b`)
 
-	// varyingOutput matches serials, sizes and public keys.
-	varyingOutput = regexp.MustCompile(`\b\d{10}\b|[\d.]+ [kM]?B\b *|\bRW\S+`)
+	// varyingOutput matches serials, dates, sizes and public keys.
+	varyingOutput = regexp.MustCompile(`\b\d{10}\b|\d{4}-\d\d-\d\d \d\d:\d\d|[\d.]+ [kM]?B\b *|\bRW\S+`)
 )
 
 // follow runs the first waiting block that has the given words. It returns the server that the block starts, or nil.

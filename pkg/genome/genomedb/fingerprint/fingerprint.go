@@ -140,8 +140,8 @@ func (f File) Compute(ctx context.Context, database string) (string, error) {
 
 	// The path of a VCF file is not content: servers with the same data keep it in different folders.
 	rows, err := f.Conn.QueryContext(ctx, `SELECT name, sql, rootpage FROM sqlite_schema
-		WHERE type = 'table' AND instr(name, ?) = 1 AND name NOT IN (?, ?) ORDER BY name`,
-		database+".", database+".vcf_path", database+".vcf_place_1")
+		WHERE type = 'table' AND instr(name, ?) = 1 AND name NOT IN (?, ?, ?) ORDER BY name`,
+		database+".", database+".vcf_path", database+".vcf_place_1", database+".vcf_series_1")
 	if err != nil {
 		return "", err
 	}

@@ -161,8 +161,8 @@ func (w *Writer) ownFiles(dir string) (paths []string, err error) {
 }
 
 // list reads a directory of the folder. A missing one is empty.
-func (w *Writer) list(dir string) ([]os.DirEntry, error) {
-	entries, err := os.ReadDir(w.join(dir))
+func (r root) list(dir string) ([]os.DirEntry, error) {
+	entries, err := os.ReadDir(r.join(dir))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

@@ -12,13 +12,14 @@ import (
 
 // Release is a state of a folder whose files the folder keeps.
 type Release struct {
-	*manifest.Manifest // must not be modified
+	*manifest.Manifest           // must not be modified
+	Date               time.Time // of its publication; for loads that were never published, of the last one
 	text               []byte
 }
 
-func newRelease(m *manifest.Manifest) (*Release, error) {
+func newRelease(m *manifest.Manifest, date time.Time) (*Release, error) {
 	text, err := manifest.Encode(m)
-	return &Release{m.Clone(), text}, err
+	return &Release{m.Clone(), date, text}, err
 }
 
 // History lists what a published folder keeps beside its current manifest.
@@ -28,12 +29,15 @@ func newRelease(m *manifest.Manifest) (*Release, error) {
 //	Previous       no             any rollback           a publication of other data, or Forget
 //	Withdrawn      no             a rollback that        the same
 //	                              names its serial
+//	Spared         no             the same               Forget
 //
-// The removal of a database takes it out of all of them.
+// A spared release may be in one of the other states too, and outlasts that. The removal of a database takes it out of
+// all releases.
 type History struct {
 	Published *Release   // nil if the folder keeps no history
 	Previous  []*Release // the latest is first
 	Withdrawn []*Release // the latest is first
+	Spared    []*Release // see [Writer.Spare]
 
 	signature string    // the digest of the signature under which this history applies
 	isStored  bool      // the history's file describes it
@@ -41,12 +45,43 @@ type History struct {
 	changed   time.Time // of the first change since the publication
 }
 
-// Releases returns all kept releases.
+// Releases returns each kept release once.
 func (h History) Releases() []*Release {
 	if h.Published == nil {
 		return nil
 	}
-	return slices.Concat([]*Release{h.Published}, h.Previous, h.Withdrawn)
+
+	listed := slices.Concat([]*Release{h.Published}, h.Previous, h.Withdrawn)
+	return append(listed, without(h.Spared, listed...)...)
+}
+
+// afterPublishing returns the history that follows from the publication of a release.
+func (h History) afterPublishing(release *Release) History {
+	after := History{Published: release, Spared: h.Spared}
+
+	switch {
+	case h.Published == nil: // the history begins
+
+	// A job that publishes each night must not displace the release to which its operator may want to return.
+	case h.Published.Has(release.Manifest):
+		after.Previous, after.Withdrawn = h.Previous, h.Withdrawn
+
+	default:
+		after.Previous = []*Release{h.Published}
+	}
+	return after
+}
+
+// LostByPublishing returns the releases to which no rollback leads after [Writer.Release] of m. If keepsHistory is
+// false, it returns those of [Writer.ReleaseWithoutHistory].
+func (h History) LostByPublishing(m *manifest.Manifest, keepsHistory bool) []*Release {
+	lost := h.Releases()
+	if keepsHistory {
+		lost = without(lost, h.afterPublishing(&Release{Manifest: m}).Releases()...)
+	}
+
+	// This data only gets another serial.
+	return slices.DeleteFunc(lost, func(r *Release) bool { return r.Has(m) })
 }
 
 // Find returns the kept release with a serial, or nil.
@@ -98,28 +133,16 @@ type Signer func(text []byte) []byte
 func (w *Writer) Release(m *manifest.Manifest, sign Signer) error {
 	before := w.historyBeforeChange()
 
-	release, err := newRelease(m)
+	release, err := newRelease(m, time.Now())
 	if err != nil {
 		return err
 	}
-	after := History{Published: release}
-
-	switch {
-	case before.Published == nil: // the history begins
-
-	// A job that publishes each night must not displace the release to which its operator may want to return.
-	case before.Published.Has(m):
-		after.Previous, after.Withdrawn = before.Previous, before.Withdrawn
-
-	default:
-		after.Previous = []*Release{before.Published}
-	}
-	return w.commitSigned(release, sign, before, after)
+	return w.commitSigned(release, sign, before, before.afterPublishing(release))
 }
 
 // ReleaseWithoutHistory is like Release, but ends the history until the next call of Release.
 func (w *Writer) ReleaseWithoutHistory(m *manifest.Manifest, sign Signer) error {
-	release, err := newRelease(m)
+	release, err := newRelease(m, time.Now())
 	if err != nil {
 		return err
 	}
@@ -134,23 +157,23 @@ func (w *Writer) RollBack(target *Release, m *manifest.Manifest, sign Signer) er
 	// The loads enter the old history too, because the commit replaces them before the new signature applies.
 	isKept := slices.ContainsFunc(before.Releases(), func(r *Release) bool { return r.Has(w.current) })
 	if !isKept {
-		loads, err := newRelease(w.current)
+		loads, err := newRelease(w.current, w.modTimeOf(manifest.Name))
 		if err != nil {
 			return err
 		}
 		before.Withdrawn = slices.Concat([]*Release{loads}, before.Withdrawn)
 	}
 
-	release, err := newRelease(m)
+	release, err := newRelease(m, time.Now())
 	if err != nil {
 		return err
 	}
-	after := History{Published: release}
+	after := History{Published: release, Spared: before.Spared}
 
 	line := slices.Concat([]*Release{before.Published}, before.Previous)
 	if i := slices.Index(line, target); i >= 0 {
 		after.Previous, after.Withdrawn = line[i+1:], slices.Concat(line[:i], before.Withdrawn)
-	} else { // a withdrawn release returns, so the next rollback must undo that
+	} else { // a withdrawn or spared release returns, so the next rollback must undo that
 		after.Previous, after.Withdrawn = line, without(before.Withdrawn, target)
 	}
 	return w.commitSigned(release, sign, before, after)
@@ -180,7 +203,16 @@ func (w *Writer) commitSigned(release *Release, sign Signer, before, after Histo
 	return w.readCurrent()
 }
 
-// Forget takes previous and withdrawn releases out of the history. The next Clean deletes their files.
+// Spare makes releases of [Writer.History] outlast all publications and rollbacks, under their present serials.
+func (w *Writer) Spare(releases ...*Release) error {
+	h := w.history
+	for _, r := range releases {
+		h.Spared = append(without(h.Spared, r), r)
+	}
+	return w.withReserve(func() error { return w.storeHistory(h) })
+}
+
+// Forget takes releases out of the history. The next Clean deletes their files.
 func (w *Writer) Forget(releases ...*Release) error {
 	h := w.history
 	if slices.Contains(releases, h.Published) {
@@ -188,6 +220,7 @@ func (w *Writer) Forget(releases ...*Release) error {
 	}
 
 	h.Previous, h.Withdrawn = without(h.Previous, releases...), without(h.Withdrawn, releases...)
+	h.Spared = without(h.Spared, releases...)
 	return w.withReserve(func() error { return w.storeHistory(h) })
 }
 
@@ -209,8 +242,9 @@ func (w *Writer) Strike(names []string) error {
 	}
 
 	h := w.historyBeforeChange()
-	releases := h.Releases()
-	for i, r := range releases {
+	successors := map[*Release]*Release{}
+	for _, r := range h.Releases() {
+		successors[r] = r
 		if !slices.ContainsFunc(r.Databases, isNamed) {
 			continue
 		}
@@ -220,14 +254,24 @@ func (w *Writer) Strike(names []string) error {
 		rest.Databases = slices.DeleteFunc(rest.Databases, isNamed)
 
 		var err error
-		releases[i], err = newRelease(rest)
+		successors[r], err = newRelease(rest, r.Date)
 		if err != nil {
 			return err
 		}
 	}
 
-	h.isTrimmed = h.isTrimmed || releases[0] != h.Published
-	h.Published = releases[0]
-	h.Previous, h.Withdrawn = releases[1:1+len(h.Previous)], releases[1+len(h.Previous):]
+	h.isTrimmed = h.isTrimmed || successors[h.Published] != h.Published
+	h.Published = successors[h.Published]
+	h.Previous = lookUp(successors, h.Previous)
+	h.Withdrawn = lookUp(successors, h.Withdrawn)
+	h.Spared = lookUp(successors, h.Spared)
 	return w.withReserve(func() error { return w.storeHistory(h) })
+}
+
+// lookUp returns the release of each key.
+func lookUp[K comparable](releases map[K]*Release, keys []K) (found []*Release) {
+	for _, key := range keys {
+		found = append(found, releases[key])
+	}
+	return found
 }

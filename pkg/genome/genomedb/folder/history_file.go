@@ -24,6 +24,8 @@ const (
 	historyName = retiredDir + "/history.json"
 	// historyVersion is the format of that file.
 	historyVersion = 1
+	// versionWithSpared replaces it while a release is spared. A program that reads only version 1 would delete that.
+	versionWithSpared = 2
 )
 
 // historyFile is the content of historyName. It cannot be replaced together with the signature, so a publication
@@ -35,12 +37,14 @@ type historyFile struct {
 
 // historyState is a stored [History]. It names each release by the digest of its manifest.
 type historyState struct {
-	Signature string    `json:"signature"`
-	Published string    `json:"published,omitempty"` // empty if the publication keeps no history
-	Previous  []string  `json:"previous,omitempty"`
-	Withdrawn []string  `json:"withdrawn,omitempty"`
-	Trimmed   bool      `json:"trimmed,omitzero"`
-	Changed   time.Time `json:"changed,omitzero"`
+	Signature string               `json:"signature"`
+	Published string               `json:"published,omitempty"` // empty if the publication keeps no history
+	Previous  []string             `json:"previous,omitempty"`
+	Withdrawn []string             `json:"withdrawn,omitempty"`
+	Spared    []string             `json:"spared,omitempty"`
+	Dates     map[string]time.Time `json:"dates,omitempty"` // by digest
+	Trimmed   bool                 `json:"trimmed,omitzero"`
+	Changed   time.Time            `json:"changed,omitzero"`
 }
 
 var digestForm = regexp.MustCompile(`^[0-9a-f]{16}$`)
@@ -86,12 +90,12 @@ func (s Stamp) state() (_ historyState, found bool, _ error) {
 	var file historyFile
 	err := json.Unmarshal([]byte(s.history), &file)
 	switch {
-	case file.Version > historyVersion:
+	case file.Version > versionWithSpared:
 		return historyState{}, false, fmt.Errorf("it has version %d, and this program reads version %d: %w",
-			file.Version, historyVersion, manifest.ErrNewer)
+			file.Version, versionWithSpared, manifest.ErrNewer)
 	case err != nil:
 		return historyState{}, false, err
-	case file.Version != historyVersion:
+	case file.Version < historyVersion:
 		return historyState{}, false, errors.New("it has no valid version")
 	}
 
@@ -110,12 +114,12 @@ func (s Stamp) state() (_ historyState, found bool, _ error) {
 	return state, true, nil
 }
 
-// digests lists the releases in the order of [History.Releases].
+// digests lists the releases. A spared one may occur twice.
 func (s historyState) digests() []string {
 	if s.Published == "" {
 		return nil
 	}
-	return slices.Concat([]string{s.Published}, s.Previous, s.Withdrawn)
+	return slices.Concat([]string{s.Published}, s.Previous, s.Withdrawn, s.Spared)
 }
 
 // explainHistory adds the remedy to an error in a folder's history.
@@ -141,18 +145,25 @@ func (r root) readHistory(stamp Stamp) (History, error) {
 		return h, err
 	}
 
-	var releases []*Release
+	releases := map[string]*Release{}
 	for _, name := range state.digests() {
 		release, err := r.readRelease(keptPath(name))
 		if err != nil {
 			return History{}, r.explainHistory(err)
 		}
-		releases = append(releases, release)
+
+		// The file's own time is lost in a copy of the folder, but not every version has recorded the date.
+		if date, isRecorded := state.Dates[name]; isRecorded {
+			release.Date = date
+		}
+		releases[name] = release
 	}
 
 	if len(releases) > 0 {
-		h.Published = releases[0]
-		h.Previous, h.Withdrawn = releases[1:1+len(state.Previous)], releases[1+len(state.Previous):]
+		h.Published = releases[state.Published]
+		h.Previous = lookUp(releases, state.Previous)
+		h.Withdrawn = lookUp(releases, state.Withdrawn)
+		h.Spared = lookUp(releases, state.Spared)
 	}
 	return h, nil
 }
@@ -187,7 +198,16 @@ func (r root) readRelease(path string) (*Release, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.join(path), err)
 	}
-	return &Release{m, text}, nil
+	return &Release{m, r.modTimeOf(path), text}, nil
+}
+
+// modTimeOf returns the time at which a file of the folder was written, or the present if that is unknown.
+func (r root) modTimeOf(path string) time.Time {
+	info, err := os.Stat(r.join(path))
+	if err != nil {
+		return time.Now()
+	}
+	return info.ModTime()
 }
 
 // History reads the folder's history as it is now. A replica has none.
@@ -230,7 +250,12 @@ func (w *Writer) storeHistory(h History, later ...History) error {
 		one := &all[i]
 		one.Previous = slices.DeleteFunc(slices.Clone(one.Previous), isEmpty)
 		one.Withdrawn = slices.DeleteFunc(slices.Clone(one.Withdrawn), isEmpty)
+		one.Spared = slices.DeleteFunc(slices.Clone(one.Spared), isEmpty)
 		one.isStored = true
+
+		if len(one.Spared) > 0 {
+			file.Version = versionWithSpared
+		}
 
 		for _, r := range one.Releases() {
 			if err := w.storeRelease(r); err != nil {
@@ -240,7 +265,7 @@ func (w *Writer) storeHistory(h History, later ...History) error {
 		file.States = append(file.States, one.state())
 	}
 
-	text, err := json.Marshal(file)
+	text, err := json.Marshal(file, json.Deterministic(true))
 	if err != nil {
 		return err
 	}
@@ -301,7 +326,13 @@ func (h History) state() historyState {
 
 	s.Published = digest(h.Published.text)
 	s.Previous, s.Withdrawn = digests(h.Previous), digests(h.Withdrawn)
+	s.Spared = digests(h.Spared)
 	s.Trimmed, s.Changed = h.isTrimmed, h.changed
+
+	s.Dates = map[string]time.Time{}
+	for _, r := range h.Releases() {
+		s.Dates[digest(r.text)] = r.Date.UTC().Truncate(time.Second)
+	}
 	return s
 }
 

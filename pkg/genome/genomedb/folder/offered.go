@@ -74,14 +74,14 @@ func (r root) openStamped(stamp Stamp) (*Snapshot, error) {
 
 		// No Writer has noted the change, because a tool such as rsync has brought the manifest.
 		if state.Changed.IsZero() {
-			s.unpublishedSince = current.modTime()
+			s.unpublishedSince = current.ModTime()
 		}
 	}
 	return s, nil
 }
 
-// modTime returns the time at which the manifest was written, or the present if that is unknown.
-func (s *Snapshot) modTime() time.Time {
+// ModTime returns the time at which the manifest was written, or the present if that is unknown.
+func (s *Snapshot) ModTime() time.Time {
 	info, err := s.lock.Stat()
 	if err != nil {
 		return time.Now()

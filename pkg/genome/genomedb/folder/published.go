@@ -135,15 +135,15 @@ func (w *Writer) AddPulled(path string, f manifest.File) error {
 }
 
 // CommitPulled makes the folder a replica of a signed manifest, atomically and durably. lacks names the databases that
-// it does not hold. Call Publish afterwards.
-func (w *Writer) CommitPulled(text, signature []byte, lacks []string) error {
+// it does not hold, and gone is for [Snapshot.Gone]. Call Publish afterwards.
+func (w *Writer) CommitPulled(text, signature []byte, lacks []string, gone Selection) error {
 	if err := writefile.SyncFolder(w.join(manifest.LinkedDir)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if err := w.addSigned(text, signature); err != nil {
 		return err
 	}
-	return w.commitReplica(text, lacks)
+	return w.commitReplica(text, lacks, gone)
 }
 
 // KeyID returns the ID of the key that signed the manifest, as minisign prints it. It is "" if the manifest is not
@@ -175,21 +175,49 @@ func (r root) hasCompressed(f manifest.File) bool {
 	return err == nil
 }
 
-// Compressed returns the databases of the signed manifest that have a compressed copy. Without a history, the folder
-// may have no other trace of them.
-func (w *Writer) Compressed() (databases []manifest.Database, err error) {
-	entries, err := w.list(manifest.PublishedDir)
+// Offered returns the manifest that replicas get, as it was signed. It is nil if the folder has none, or if another
+// program has signed it.
+func (r root) Offered() (*manifest.Manifest, error) {
+	signature, err := os.ReadFile(r.join(manifest.SignatureName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
 	if err != nil {
 		return nil, err
 	}
 
+	paths, err := r.publishedManifests()
+	for _, p := range paths {
+		own, _ := os.ReadFile(p + manifest.SignatureSuffix) // an interrupted publication may lack it
+		if bytes.Equal(own, signature) {
+			return readManifestAt(p)
+		}
+	}
+	return nil, err
+}
+
+// publishedManifests returns the paths of the published copies of manifests. An interrupted publication leaves two.
+func (r root) publishedManifests() (paths []string, err error) {
+	entries, err := r.list(manifest.PublishedDir)
 	for _, e := range entries {
 		p := path.Join(manifest.PublishedDir, e.Name())
-		if !manifest.IsPublishedPath(p) {
-			continue
+		if manifest.IsPublishedPath(p) {
+			paths = append(paths, r.join(p))
 		}
+	}
+	return paths, err
+}
 
-		m, err := readManifestAt(w.join(p))
+// Compressed returns the databases of the signed manifest that have a compressed copy. Without a history, the folder
+// may have no other trace of them.
+func (w *Writer) Compressed() (databases []manifest.Database, err error) {
+	paths, err := w.publishedManifests()
+	if err != nil {
+		return nil, err
+	}
+
+	for _, p := range paths {
+		m, err := readManifestAt(p)
 		if err != nil {
 			return nil, err
 		}

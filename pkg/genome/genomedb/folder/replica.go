@@ -32,8 +32,23 @@ type replicaFile struct {
 
 // replicaState lists the databases that a replica holds of one manifest.
 type replicaState struct {
-	Manifest  string   `json:"manifest_sha256"`
-	Databases []string `json:"databases"`
+	Manifest  string    `json:"manifest_sha256"`
+	Databases []string  `json:"databases"`
+	Gone      Selection `json:"gone,omitzero"`
+}
+
+// Selection holds species and kinds, as in the flags of a pull.
+type Selection struct {
+	Species []string `json:"species,omitempty"`
+	Kinds   []string `json:"kinds,omitempty"`
+}
+
+// Gone returns the part of a replica's selection whose databases the publisher has removed.
+func (h *holdings) Gone() Selection {
+	if !h.IsReplica() {
+		return Selection{}
+	}
+	return h.states[0].Gone
 }
 
 // holdings tells which databases of its manifest a folder holds.
@@ -134,13 +149,15 @@ func (w *Writer) CheckOwn() error {
 
 // commitReplica makes text the current manifest, byte for byte, atomically and durably. The folder must have the index
 // and all databases except those that lacks names. text may be the current manifest.
-func (w *Writer) commitReplica(text []byte, lacks []string) error {
+func (w *Writer) commitReplica(text []byte, lacks []string, gone Selection) error {
 	m, err := manifest.Decode(text)
 	if err != nil {
 		return fmt.Errorf("the new manifest of %s: %w", w.root, err)
 	}
 
 	state := newReplicaState(text, m, lacks)
+	state.Gone = gone
+
 	next := newHoldings(state)
 	for _, f := range next.needed(m).Files() {
 		if _, err := w.Stat(f); err != nil {

@@ -40,7 +40,7 @@ func TestReplicaKeepsTheManifestAndOnlyItsOwnFiles(t *testing.T) {
 	dir := t.TempDir()
 	w := lock(t, dir)
 	text := sourceText(t, w, 7, "cow", "fly", "rat")
-	must(t, w.commitReplica(text, []string{"fly"}))
+	must(t, w.commitReplica(text, []string{"fly"}, Selection{}))
 	wantAfterClean(t, w, 0, "cow", "rat")
 
 	before := open(t, dir)
@@ -51,10 +51,10 @@ func TestReplicaKeepsTheManifestAndOnlyItsOwnFiles(t *testing.T) {
 		t.Errorf("replica: %v, with the manifest %s: %v", before.IsReplica(), stored, err)
 	}
 
-	wantError(t, w.commitReplica(text, nil), "fly.")
+	wantError(t, w.commitReplica(text, nil, Selection{}), "fly.")
 	wantError(t, w.Commit(w.Manifest()), "is a replica")
 
-	must(t, w.commitReplica(text, []string{"fly", "rat"}))
+	must(t, w.commitReplica(text, []string{"fly", "rat"}, Selection{}))
 	wantHeld(t, open(t, dir), "cow")
 	wantAfterClean(t, w, int64(len("rat")), "cow", "rat")
 
@@ -74,7 +74,7 @@ func TestInterruptedCommitOfAReplica(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			w := lock(t, dir)
-			must(t, w.commitReplica(sourceText(t, w, 7, "cow", "fly", "rat"), []string{"rat"}))
+			must(t, w.commitReplica(sourceText(t, w, 7, "cow", "fly", "rat"), []string{"rat"}, Selection{}))
 
 			text := sourceText(t, w, c.serial, "cow", "fly", "rat")
 			next := newReplicaState(text, w.current, []string{"fly", "rat"})
@@ -89,7 +89,7 @@ func TestInterruptedCommitOfAReplica(t *testing.T) {
 func TestInvalidReplicaFile(t *testing.T) {
 	dir := t.TempDir()
 	w := lock(t, dir)
-	must(t, w.commitReplica(sourceText(t, w, 1, "cow"), nil))
+	must(t, w.commitReplica(sourceText(t, w, 1, "cow"), nil, Selection{}))
 
 	for text, want := range map[string]string{
 		`{"version":1,"states":[{"manif`: "run origin pull again",

@@ -43,10 +43,26 @@ func (w *Writer) CheckWritable() error {
 		return nil
 	}
 
-	// A file system without hard links gives the same error. It is the cause if this user has the rights.
-	const readAndWrite = 0o6
-	if syscall.Access(w.join(manifest.Name), readAndWrite) != nil {
-		err = &fs.PathError{Op: "link", Path: w.join(manifest.Name), Err: fs.ErrPermission}
+	return fmt.Errorf("cannot keep a hard link to the manifest: %w",
+		&fs.PathError{Op: "link", Path: w.join(manifest.Name), Err: fs.ErrPermission})
+}
+
+// CheckLinks fails if a directory is on a file system without hard links, such as SMB, exFAT or gcsfuse. It links a
+// file of its own, so that no right is lacking. Clean deletes the file and the link if they are left.
+func CheckLinks(dir string) error {
+	own, err := os.CreateTemp(dir, ".new-*")
+	if err != nil {
+		return nil // a failure such as a full disk need not stop a change that frees space
 	}
-	return fmt.Errorf("cannot keep a hard link to the manifest: %w", err)
+	own.Close()
+	defer os.Remove(own.Name())
+
+	link := own.Name() + "0"
+	defer os.Remove(link)
+
+	err = os.Link(own.Name(), link)
+	if errors.Is(err, syscall.EPERM) || errors.Is(err, errors.ErrUnsupported) {
+		return fmt.Errorf("a data folder needs hard links, and the file system of %s has none", dir)
+	}
+	return nil
 }

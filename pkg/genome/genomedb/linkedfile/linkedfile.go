@@ -127,6 +127,19 @@ func (f *File) Path() string {
 	return f.data.Name()
 }
 
+// Expected returns the first of the file's possible paths that ends in name, or "".
+func (f *File) Expected(name string) string {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+
+	for _, path := range f.paths {
+		if filepath.Base(path) == name {
+			return path
+		}
+	}
+	return ""
+}
+
 // Release closes the descriptor, unless it is in use. The next use opens it again.
 func (f *File) Release() {
 	if !f.mu.TryLock() {

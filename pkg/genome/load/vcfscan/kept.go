@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"mirrornet/pkg/genome/format/sqlitefile"
@@ -20,10 +19,15 @@ import (
 type Loaded struct {
 	DB      *genomedb.Database
 	Sources []genomedb.SourceFile // in the order of its files
+	// Older tells what becomes of a file of which a new path is another version.
+	Older Older
+	// Unwanted are the names or paths of files that go, without a successor.
+	Unwanted []string
+
 	// Replaced is called for each of its files that gives way to a new one with other content.
 	Replaced func(name, path string)
-	// HowToDrop ends a message with the way to remove all its files.
-	HowToDrop string
+	// HowToDrop ends a message with the way to remove one file, or all if name is empty.
+	HowToDrop func(name string) string
 }
 
 // loadedFile is a file of a [Loaded] database.
@@ -31,8 +35,11 @@ type loadedFile struct {
 	File
 	inPlace    *linkedfile.File // nil if the database holds a copy
 	firstChunk int64
-	successor  string // the path of the new file that replaces it, or ""
-	shift      int64  // from the IDs of its chunks to their new ones
+	shift      int64 // from the IDs of its chunks to their new ones
+
+	goes       bool   // the new database lacks its records
+	successor  string // the path of the new file that takes its position, or ""
+	outdatedBy string // the path of a new file with other content for which it goes, or ""
 }
 
 // Extend is like [Scan], but the Index also has the files of earlier, which are not read again. A new file takes the
@@ -47,11 +54,7 @@ func Extend(ctx context.Context, c Config, earlier Loaded) (*Index, error) {
 }
 
 func (idx *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
-	files, err := earlier.readFiles(ctx)
-	if err != nil {
-		return err
-	}
-	further, err := earlier.findSuccessors(ctx, files, c.Paths)
+	files, further, err := earlier.plan(ctx, c.Paths)
 	if err != nil {
 		return err
 	}
@@ -63,9 +66,14 @@ func (idx *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
 	}
 
 	for _, f := range files {
-		if f.successor != "" {
+		if f.outdatedBy != "" {
+			earlier.Replaced(f.Name(), f.outdatedBy)
+		}
+
+		switch {
+		case f.successor != "":
 			err = idx.addFile(ctx, c, f.successor)
-		} else {
+		case !f.goes:
 			err = idx.keepFile(ctx, earlier, f)
 			keptBytes += f.identity.Bytes
 		}
@@ -79,7 +87,8 @@ func (idx *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
 		}
 	}
 
-	if !slices.ContainsFunc(idx.Files, func(f File) bool { return f.Short+f.Structural > 0 }) {
+	hasVariants := slices.ContainsFunc(idx.Files, func(f File) bool { return f.Short+f.Structural > 0 })
+	if len(c.Paths) > 0 && !hasVariants {
 		firstNew := slices.IndexFunc(idx.Files, func(f File) bool { return f.Kept == nil })
 		return noVariants(idx.Files[max(firstNew, 0)], c.Genome)
 	}
@@ -124,76 +133,7 @@ func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) 
 		f.inPlace = loaded[i].File
 		f.HasAF = l.DB.MetaFirst(vcffreq.CohortKey) != ""
 	}
-	return files, l.readPlaces(ctx, files)
-}
-
-// findSuccessors gives files the paths that replace them, and returns the other paths.
-func (l Loaded) findSuccessors(ctx context.Context, files []*loadedFile, paths []string) (further []string, err error) {
-	var withNewContent []string
-	for _, path := range paths {
-		identity, err := linkedfile.Identify(ctx, path)
-		if err != nil {
-			return nil, err
-		}
-
-		same := slices.IndexFunc(files, func(f *loadedFile) bool { return f.successor == "" && f.identity == identity })
-		if same >= 0 {
-			files[same].successor = path
-		} else {
-			withNewContent = append(withNewContent, path)
-		}
-	}
-
-	for _, path := range withNewContent {
-		earlier, err := l.earlierVersion(ctx, files, path)
-		switch {
-		case err != nil:
-			return nil, err
-		case earlier == nil:
-			further = append(further, path)
-		default:
-			earlier.successor = path
-			l.Replaced(earlier.Kept.Name, path)
-		}
-	}
-	return further, nil
-}
-
-// earlierVersion returns the loaded file of which path is a new version, or nil. Files in different folders may share
-// a name. So one that is read in place and still intact is another file. So is a copy from another folder,
-// unless it is ClinVar's.
-func (l Loaded) earlierVersion(ctx context.Context, files []*loadedFile, path string) (*loadedFile, error) {
-	place, err := placeOf(path)
-	if err != nil {
-		return nil, err
-	}
-
-	var copies []*loadedFile // from unknown folders
-	for _, f := range files {
-		if f.successor != "" || f.Kept.Name != filepath.Base(path) {
-			continue
-		}
-
-		switch {
-		case f.inPlace != nil:
-			if f.inPlace.Check(ctx) != nil {
-				return f, ctx.Err()
-			}
-		case f.place == place, f.Traits.ClinVar:
-			return f, nil
-		case f.place == "":
-			copies = append(copies, f)
-		}
-	}
-
-	switch len(copies) {
-	case 0:
-		return nil, nil
-	case 1:
-		return copies[0], nil
-	}
-	return nil, fmt.Errorf("%s has the name of %d loaded files, and could replace any of them: rename it to add it, or "+
-		"load the wanted files again after you %s", path, len(copies), l.HowToDrop)
+	return files, l.readWhereabouts(ctx, files)
 }
 
 // keepFile adds the chunks of a loaded file.
@@ -203,7 +143,7 @@ func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile) e
 	} else {
 		if err := f.inPlace.Check(ctx); err != nil {
 			return fmt.Errorf("the loaded variants are read from %s, and %w: put that file back, or give it to "+
-				"--variants too. If it is outdated, load the wanted files again after you %s", f.Path, err, earlier.HowToDrop)
+				"--variants too. If it is outdated, %s", f.Path, err, earlier.HowToDrop(f.Name()))
 		}
 		f.Path = f.inPlace.Path()
 	}
@@ -240,7 +180,7 @@ func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile) e
 
 // keepNames adds the name keys of the loaded files that stay.
 func (idx *Index) keepNames(ctx context.Context, db *genomedb.Database, files []*loadedFile) error {
-	if !slices.ContainsFunc(files, func(f *loadedFile) bool { return f.successor == "" }) {
+	if !slices.ContainsFunc(files, func(f *loadedFile) bool { return !f.goes }) {
 		return nil
 	}
 
@@ -256,7 +196,7 @@ func (idx *Index) keepNames(ctx context.Context, db *genomedb.Database, files []
 		}
 
 		owner, _ := slices.BinarySearch(lastChunks, key&vcfstore.MaxChunk)
-		if owner == len(files) || files[owner].successor != "" {
+		if owner == len(files) || files[owner].goes {
 			return nil
 		}
 

@@ -37,13 +37,14 @@ func (idx *Index) Tables(d Database) (tables []generate.Table, err error) {
 	}
 
 	filled := map[string]generate.Table{
-		"meta":        idx.metaTable(d),
-		"source":      idx.sourceTable(),
-		"vcf_file":    idx.fileTable(),
-		"vcf_path":    idx.pathTable(d.GenomeFile),
-		"vcf_chunk":   idx.chunkTable(),
-		"vcf_name":    idx.nameTable(),
-		"vcf_place_1": idx.placeTable(),
+		"meta":         idx.metaTable(d),
+		"source":       idx.sourceTable(),
+		"vcf_file":     idx.fileTable(),
+		"vcf_path":     idx.pathTable(d.GenomeFile),
+		"vcf_chunk":    idx.chunkTable(),
+		"vcf_name":     idx.nameTable(),
+		"vcf_place_1":  idx.digestTable(func(f File) string { return f.place }),
+		"vcf_series_1": idx.digestTable(func(f File) string { return f.series }),
 	}
 	for i, definition := range schema.Tables {
 		t := filled[definition.Name]

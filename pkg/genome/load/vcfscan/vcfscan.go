@@ -69,7 +69,7 @@ type File struct {
 	Kept      *genomedb.SourceFile // set if an earlier load read the file; its Summary then counts nothing
 	identity  linkedfile.Identity
 	lastChunk int64
-	place     string // see placeOf; empty if its load did not record it
+	whereabouts
 	dataTypes string // of a kept file, as in the table source
 }
 
@@ -151,7 +151,7 @@ func (idx *Index) addFile(ctx context.Context, c Config, path string) error {
 	}
 
 	file := File{Summary: summary, Path: path, identity: identity, lastChunk: idx.open.ID}
-	file.place, err = placeOf(path)
+	file.whereabouts, err = whereaboutsOf(path)
 	idx.Files = append(idx.Files, file)
 	return err
 }

@@ -4,7 +4,6 @@ package data
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 
@@ -22,7 +21,7 @@ import (
 func Command() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "data",
-		Short: "List, verify, remove and roll back the data of a folder, or convert a single file",
+		Short: "List, verify, remove, keep and roll back the data of a folder, or convert a single file",
 		Args:  cli.NoArgs,
 		Long: `Manage a data folder. "origin load" adds and replaces its databases.
 
@@ -30,7 +29,8 @@ Every command is safe while an origin serves the folder, and the origin follows
 each change. With --offer, it waits for "origin publish" before it serves a load.`,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(listCommand(), verifyCommand(), removeCommand(), historyCommand(), rollbackCommand(), convertCommand())
+	c.AddCommand(listCommand(), verifyCommand(), removeCommand(), historyCommand(), keepCommand(), rollbackCommand(),
+		convertCommand())
 	return c
 }
 
@@ -70,70 +70,6 @@ func (f *folderFlags) open() (*folder.Snapshot, error) {
 		return nil, err
 	}
 	return folder.Open(f.dir)
-}
-
-func removeCommand() *cobra.Command {
-	var flags folderFlags
-	var kinds []string
-
-	c := &cobra.Command{
-		Use:   "remove (NAME... | SERIAL...) --db DIR",
-		Short: "Remove species, databases or kept releases from a data folder",
-		Args:  cli.Args(cobra.MinimumNArgs(1)),
-		Long: `Remove species or databases from a data folder, and delete their files.
-
-NAME is a species or a database, as "origin data list" shows them. The work of
-its unfinished load is deleted too. If a name matches nothing, nothing changes.
-VCF files and downloads are never deleted.
-
-In a published folder, the databases also leave the publication and all kept
-releases, so no rollback brings them back. The origin stops serving and offering
-them at once. Replicas drop them when you run "origin publish".
-
-SERIAL is a previous or withdrawn release, as "origin data history" shows them.
-
---db may also be a single genome file. It keeps its size.`,
-		Example: `  origin data remove mus_musculus --db data/
-  origin data remove human --kinds variation,funcgen --db data/
-  origin data remove ensembl_compara_115 --db data/
-  origin data remove 1799200000 --db data/`,
-	}
-	flags.add(c)
-	c.Flags().StringSliceVar(&kinds, "kinds", nil, "remove only these kinds of database: variation, funcgen …")
-
-	c.PostRun = func(c *cobra.Command, _ []string) { loadcmd.NoteUnpublished(c.ErrOrStderr(), flags.dir) }
-	c.RunE = func(c *cobra.Command, names []string) error {
-		if _, err := os.Stat(flags.dir); err != nil {
-			return flags.checkExists() // which explains it
-		}
-
-		report, err := load.Remove(c.Context(), load.RemoveConfig{DB: flags.dir, Names: names, Kinds: kinds})
-		if errors.Is(err, load.ErrHalfRemoved) {
-			return err
-		}
-		if err != nil {
-			return fmt.Errorf("no database of %s was removed: %w", flags.dir, err)
-		}
-
-		display.Notes(c.ErrOrStderr(), report.Notes)
-		return printRemoved(c.OutOrStdout(), flags.output, report)
-	}
-	return c
-}
-
-func printRemoved(w io.Writer, output string, report load.RemoveReport) error {
-	text := ""
-	for _, name := range report.Databases {
-		text += "removed " + name + "\n"
-	}
-	for _, name := range report.Unfinished {
-		text += "removed the unfinished load of " + name + "\n"
-	}
-	for _, serial := range report.Releases {
-		text += fmt.Sprintf("removed the release %d\n", serial)
-	}
-
-	return display.Result(w, output, report, text)
 }
 
 func convertCommand() *cobra.Command {

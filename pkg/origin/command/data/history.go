@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/origin/display"
 	"mirrornet/pkg/origin/replica"
@@ -27,12 +28,15 @@ const (
 	statePublished   releaseState = "published"
 	statePrevious    releaseState = "previous"
 	stateWithdrawn   releaseState = "withdrawn"
+	stateKept        releaseState = "kept"
 )
 
 // listedRelease is a row of origin data history.
 type listedRelease struct {
 	Serial   int64             `json:"serial"`
 	State    releaseState      `json:"state"`
+	IsKept   bool              `json:"kept"` // by origin data keep, in any state
+	Date     time.Time         `json:"date"`
 	OwnBytes int64             `json:"own_bytes"` // of the files that no other row has
 	Species  map[string]string `json:"species"`   // the release of each
 
@@ -51,9 +55,11 @@ func historyCommand() *cobra.Command {
   published    what replicas and "origin serve --offer" serve
   previous     where "origin data rollback" returns to
   withdrawn    what a rollback has left; it returns only if you name its serial
+  kept         what "origin data keep" has spared; it returns in the same way
 
+DATE is the time of the publication, or else of the last load, in UTC.
 OWN SIZE counts the files that no other row has. "origin data remove SERIAL" frees
-those of a previous or withdrawn release.`,
+those of a previous, withdrawn or kept release.`,
 	}
 	flags.add(c)
 
@@ -86,40 +92,45 @@ func whyNoHistory(s *folder.Snapshot, dir string) string {
 
 // listReleases returns the rows of a folder, the highest serial first.
 func listReleases(s *folder.Snapshot, history folder.History) (rows []listedRelease) {
-	add := func(m *manifest.Manifest, state releaseState) {
-		row := listedRelease{Serial: m.Serial, State: state, Species: map[string]string{}}
-		for _, d := range m.Databases {
+	add := func(r *folder.Release, state releaseState) {
+		row := listedRelease{Serial: r.Serial, State: state, IsKept: slices.Contains(history.Spared, r),
+			Date: r.Date.UTC().Truncate(time.Second), Species: map[string]string{}}
+		for _, d := range r.Databases {
 			if !s.Holds(d.Name) {
 				continue
 			}
 
 			row.files = append(row.files, d.File)
 			if d.Kind == "core" {
-				row.Species[d.Owner] = releaseOf(d)
+				row.Species[d.Owner] = genomedb.ReleaseOf(d)
 			}
 		}
 		rows = append(rows, row)
 	}
 
+	current := &folder.Release{Manifest: s.Manifest, Date: s.ModTime()}
 	switch {
 	case history.Published != nil:
 		if !history.Published.Has(s.Manifest) {
-			add(s.Manifest, stateUnpublished)
+			add(current, stateUnpublished)
 		}
-		add(history.Published.Manifest, statePublished)
 	case s.KeyID() != "" || s.IsReplica():
-		add(s.Manifest, statePublished)
+		add(current, statePublished)
 	default:
-		add(s.Manifest, stateUnpublished)
+		add(current, stateUnpublished)
 	}
 
-	for _, r := range history.Previous {
-		add(r.Manifest, statePrevious)
-	}
-	for _, r := range history.Withdrawn {
-		// An interrupted rollback has set the loads aside, but has not replaced them.
-		if r.Serial != s.Manifest.Serial {
-			add(r.Manifest, stateWithdrawn)
+	for _, r := range history.Releases() {
+		switch {
+		case r == history.Published:
+			add(r, statePublished)
+		case slices.Contains(history.Previous, r):
+			add(r, statePrevious)
+		case r.Serial == current.Serial: // an interrupted rollback has set the loads aside, but has not replaced them
+		case slices.Contains(history.Withdrawn, r):
+			add(r, stateWithdrawn)
+		default:
+			add(r, stateKept)
 		}
 	}
 
@@ -149,9 +160,15 @@ func printHistory(w io.Writer, output string, rows []listedRelease) error {
 	var text strings.Builder
 	t := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 
-	fmt.Fprintln(t, "SERIAL\tSTATE\tOWN SIZE\tRELEASES")
+	fmt.Fprintln(t, "SERIAL\tSTATE\tDATE (UTC)\tOWN SIZE\tRELEASES")
 	for _, row := range rows {
-		fmt.Fprintf(t, "%d\t%s\t%s\t%s\n", row.Serial, row.State, display.Bytes(row.OwnBytes), describeSpecies(row.Species))
+		state := row.State
+		if row.IsKept && state != stateKept {
+			state += " (kept)"
+		}
+
+		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%s\n", row.Serial, state, formatDate(row.Date), display.Bytes(row.OwnBytes),
+			describeSpecies(row.Species))
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -162,6 +179,8 @@ func printHistory(w io.Writer, output string, rows []listedRelease) error {
 	}{rows}
 	return display.Result(w, output, result, text.String())
 }
+
+func formatDate(date time.Time) string { return date.UTC().Format("2006-01-02 15:04") }
 
 // describeSpecies names the release of each species. Of a release with many species, it gives only their number.
 func describeSpecies(releases map[string]string) string {
@@ -185,6 +204,57 @@ func describeSpecies(releases map[string]string) string {
 
 	slices.Sort(parts)
 	return cmp.Or(strings.Join(parts, ", "), "-")
+}
+
+func parseSerial(text string) (int64, error) {
+	serial, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || serial < 1 {
+		return 0, cli.Usagef("%q is no serial; write a number from the first column of origin data history", text)
+	}
+	return serial, nil
+}
+
+func keepCommand() *cobra.Command {
+	var flags folderFlags
+
+	c := &cobra.Command{
+		Use:   "keep SERIAL... --db DIR",
+		Short: "Spare a publication, so that you can return to it after any number of later ones",
+		Args:  cli.Args(cobra.MinimumNArgs(1)),
+		Long: `Spare a release of "origin data history". Without this command, a folder keeps
+only the publication before the present one.
+
+"origin data rollback SERIAL" returns to the release. It stays, and takes disk
+space, until you run "origin data remove SERIAL".`,
+		Example: `  origin data keep 1799200000 --db data/`,
+	}
+	flags.add(c)
+
+	c.RunE = func(c *cobra.Command, args []string) error {
+		var result struct {
+			Serials []int64 `json:"kept"`
+		}
+		text := ""
+
+		for _, arg := range args {
+			serial, err := parseSerial(arg)
+			if err != nil {
+				return err
+			}
+
+			result.Serials = append(result.Serials, serial)
+			text += fmt.Sprintf("%d is kept until you remove it\n", serial)
+		}
+
+		if err := flags.checkExists(); err != nil {
+			return err
+		}
+		if err := replica.Keep(flags.dir, result.Serials...); err != nil {
+			return err
+		}
+		return display.Result(c.OutOrStdout(), flags.output, result, text)
+	}
+	return c
 }
 
 func rollbackCommand() *cobra.Command {
@@ -215,9 +285,9 @@ publish other data or remove it. It is neither served nor offered.`,
 			return cli.Usagef("data rollback requires --key-file FILE, the secret key of origin publish")
 		}
 		if len(args) > 0 {
-			serial, err := strconv.ParseInt(args[0], 10, 64)
-			if err != nil || serial < 1 {
-				return cli.Usagef("%q is no serial; write a number from the first column of origin data history", args[0])
+			serial, err := parseSerial(args[0])
+			if err != nil {
+				return err
 			}
 			config.To = serial
 		}

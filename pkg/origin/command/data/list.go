@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
@@ -109,23 +108,12 @@ func (l *listing) addDatabases(s *folder.Snapshot) {
 
 		l.Bytes += d.File.Size
 		l.Databases = append(l.Databases, listedDatabase{Name: d.Name, Kind: d.Kind, Owner: d.Owner,
-			Release: releaseOf(d), Assembly: d.Assembly, File: d.File, Linked: d.Linked, VCFs: d.VCFs,
+			Release: genomedb.ReleaseOf(d), Assembly: d.Assembly, File: d.File, Linked: d.Linked, VCFs: d.VCFs,
 			Skipped: d.Skipped})
 	}
 
 	slices.Sort(l.Lacking)
 	slices.SortFunc(l.Databases, func(a, b listedDatabase) int { return cmp.Compare(a.Name, b.Name) })
-}
-
-func releaseOf(d manifest.Database) string {
-	stated := d.Meta[genomedb.ReleaseKey]
-	switch {
-	case len(stated) > 0:
-		return stated[0]
-	case d.SchemaVersion == 0:
-		return genomedb.NoRelease
-	}
-	return strconv.Itoa(d.SchemaVersion)
 }
 
 func (l *listing) print(w io.Writer) error {

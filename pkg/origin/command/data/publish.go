@@ -20,6 +20,7 @@ const maxSerial int64 = 1 << 52
 
 func PublishCommand() *cobra.Command {
 	var flags folderFlags
+	var isDryRun bool
 	config := replica.PublishConfig{Now: time.Now}
 
 	c := &cobra.Command{
@@ -33,22 +34,30 @@ Run it again after each load, and after you have restored a backup. It compresse
 only new files. Until it has ended, replicas get the previous publication.
 
 "origin serve --offer" serves the publication, and not the later loads. The folder
-keeps the previous publication for "origin data rollback".
+keeps the previous publication for "origin data rollback", and drops older ones
+unless "origin data keep" has spared them.
 
-The key file is a minisign secret key, and is made if it does not exist. The last
-line of the output is the public key that replicas need.`,
-		Example: `  origin publish --db data/ --key-file publish.key`,
+The output lists the species that change, and the releases that are dropped. Its
+last line is the public key that replicas need.
+
+The key file is a minisign secret key. A folder's first publication makes it if it
+does not exist.`,
+		Example: `  origin publish --db data/ --dry-run
+  origin publish --db data/ --key-file publish.key`,
 	}
 	flags.add(c)
 	c.Flags().StringVar(&config.KeyFile, "key-file", "", "the secret key, outside the data folder (required)")
+	c.Flags().BoolVar(&isDryRun, "dry-run", false, "only list what would change; this needs no key")
+	c.Flags().BoolVar(&config.NewKey, "new-key", false,
+		"make the key although the folder is published; replicas stop until they get its public key")
 	c.Flags().Int64Var(&config.Serial, "serial", 0,
 		"raise the serial to this `number`, above the replicas', if a clock is or was wrong (default: the Unix time)")
 	c.Flags().BoolVar(&config.NoHistory, "no-history", false,
 		"save disk space: keep no release for a rollback, and let the origin serve each later load at once")
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		if config.KeyFile == "" {
-			return cli.Usagef("publish requires --key-file FILE; it makes the key if the file does not exist")
+		if config.KeyFile == "" && !isDryRun {
+			return cli.Usagef("publish requires --key-file FILE; the first publication makes the key if the file does not exist")
 		}
 		if config.Serial < 0 || config.Serial > maxSerial {
 			return cli.Usagef("--serial %d: write a number from 1 to %d", config.Serial, maxSerial)
@@ -57,8 +66,16 @@ line of the output is the public key that replicas need.`,
 			return err
 		}
 
-		p := display.NewProgress(c.ErrOrStderr())
 		config.Dir = flags.dir
+		if isDryRun {
+			changes, err := replica.Preview(c.Context(), config)
+			if err != nil {
+				return err
+			}
+			return display.Result(c.OutOrStdout(), flags.output, changes, describeChanges(changes, "would drop"))
+		}
+
+		p := display.NewProgress(c.ErrOrStderr())
 		config.Progress = showTransfer(p)
 		config.Note = p.PrintLine
 
@@ -68,12 +85,51 @@ line of the output is the public key that replicas need.`,
 			return err
 		}
 
-		text := fmt.Sprintf("published serial %d: %s, %s, compressed to %s\nThe public key is:\n%s\n",
+		text := describeChanges(report.Changes, "dropped")
+		text += fmt.Sprintf("published serial %d: %s, %s, compressed to %s\nThe public key is:\n%s\n",
 			report.Serial, words.Count(report.Files, "file"), display.Bytes(report.Bytes),
 			display.Bytes(report.CompressedBytes), report.PublicKey)
 		return display.Result(c.OutOrStdout(), flags.output, report, text)
 	}
 	return c
+}
+
+// describeChanges lists what a publication changes. drops is the verb for a release that leaves the history.
+func describeChanges(changes replica.Changes, drops string) string {
+	var text strings.Builder
+	if len(changes.Species) == 0 {
+		text.WriteString("no species changes\n")
+	}
+
+	for _, change := range changes.Species {
+		fmt.Fprintf(&text, "%s (%s)\n", change.Species, strings.Join(change.Kinds, ", "))
+		fmt.Fprintf(&text, "  before: %s\n", describeState(change.Before, "not published"))
+		fmt.Fprintf(&text, "  after:  %s\n", describeState(change.After, "removed"))
+	}
+
+	for _, r := range changes.Dropped {
+		fmt.Fprintf(&text, "%s serial %d of %s UTC from the history\n", drops, r.Serial, formatDate(r.Date))
+	}
+	return text.String()
+}
+
+// describeState returns absent for a species that a publication lacks.
+func describeState(s *replica.SpeciesState, absent string) string {
+	if s == nil {
+		return absent
+	}
+
+	parts := []string{"release " + s.Release}
+	if s.Genes != nil {
+		parts = append(parts, words.Count(*s.Genes, "gene"))
+	}
+
+	if len(s.VariantFiles) == 0 {
+		parts = append(parts, "no variant files")
+	} else {
+		parts = append(parts, "variants from "+strings.Join(s.VariantFiles, ", "))
+	}
+	return strings.Join(parts, ", ")
 }
 
 func PullCommand() *cobra.Command {

@@ -87,6 +87,7 @@ func (s *Source) openReplica(ctx context.Context, cfg Flags) error {
 
 	s.puller = follower
 	s.tasks = append(s.tasks, follower.Run)
+	s.Config.IsOwnPull = follower.HasSent
 	s.Config.Pull = func() (apispec.Pull, bool) {
 		now := follower.Status()
 		failing := now.Failing || s.switches.failing()

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/origin/display"
 	"mirrornet/pkg/origin/memlimit"
 	"mirrornet/pkg/util/cli"
@@ -42,7 +43,7 @@ func (g *genomeFlags) hasLargeAdditions() bool {
 
 // additionFlags are the flags of origin load that apply when it adds to a loaded species.
 var additionFlags = strings.Fields("variants xrefs descriptions chain homologies species db output dry-run " +
-	"skip-disk-check")
+	"skip-disk-check replace-older keep-older")
 
 // addedFiles returns the configuration for the files that the command adds to db, without their species.
 func (g *genomeFlags) addedFiles(db string) (config load.AddConfig, err error) {
@@ -50,6 +51,13 @@ func (g *genomeFlags) addedFiles(db string) (config load.AddConfig, err error) {
 		Homologies: homologyFiles(g.homologies)}
 	if g.config.Variants != "" {
 		config.Variants = append([]string{g.config.Variants}, g.config.MoreVariants...)
+	}
+
+	switch {
+	case g.replacesOlder:
+		config.Older = vcfscan.ReplaceOlder
+	case g.keepsOlder:
+		config.Older = vcfscan.KeepOlder
 	}
 
 	config.Chains, err = parseChains(g.chains)

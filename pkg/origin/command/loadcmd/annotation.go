@@ -19,12 +19,13 @@ import (
 
 // genomeFlags are the flags of origin load that describe an annotated genome.
 type genomeFlags struct {
-	config       load.GenomeConfig
-	geneticCodes []string
-	chains       []string
-	homologies   []string
-	site         siteFlags
-	genomeOnly   *pflag.FlagSet
+	config                    load.GenomeConfig
+	geneticCodes              []string
+	chains                    []string
+	homologies                []string
+	site                      siteFlags
+	replacesOlder, keepsOlder bool
+	genomeOnly                *pflag.FlagSet
 }
 
 func (g *genomeFlags) add(all *pflag.FlagSet) {
@@ -42,6 +43,9 @@ func (g *genomeFlags) add(all *pflag.FlagSet) {
 	flags.StringArrayVar(&c.MoreXrefs, "xrefs", nil,
 		"table of cross-references, like Ensembl's xref.tsv.gz or MANE's summary.txt.gz; can be repeated")
 	flagvalue.SplitFiles(flags, &c.Variants, &c.MoreVariants, "variants", "VCF file of known variants")
+	flags.BoolVar(&g.replacesOlder, "replace-older", false,
+		"remove each loaded VCF file whose path differs from that of --variants only by a date or a version")
+	flags.BoolVar(&g.keepsOlder, "keep-older", false, "serve such a file beside the new one")
 	flags.StringSliceVar(&g.geneticCodes, "genetic-code", nil,
 		"NCBI's genetic code where the files imply none, such as 6; SEQUENCE=N sets that of one sequence")
 	flags.BoolVar(&c.AllowMissingSequences, "allow-missing-sequences", false,
@@ -85,7 +89,24 @@ func (g *genomeFlags) checkNotMixed(all *pflag.FlagSet) error {
 		return cli.Usagef("--%s is for an annotated genome and --%s for dumps: load one after the other", forGenome,
 			forDumps)
 	}
+	if err := g.checkOlder(all); err != nil {
+		return err
+	}
 	return g.site.check(all)
+}
+
+// checkOlder refuses --replace-older and --keep-older where they would not do what they say.
+func (g *genomeFlags) checkOlder(all *pflag.FlagSet) error {
+	switch {
+	case g.replacesOlder && g.keepsOlder:
+		return cli.Usagef("--replace-older and --keep-older exclude each other: give one")
+	case (g.replacesOlder || g.keepsOlder) && g.config.Variants == "":
+		return cli.Usagef("--replace-older and --keep-older need --variants FILE")
+	case g.keepsOlder && (g.given() || all.Changed("from")):
+		return cli.Usagef("--keep-older does not apply, because a load of genes with --variants replaces all earlier VCF " +
+			"files: load the genes first, and then the variants")
+	}
+	return nil
 }
 
 // complete returns the configuration, with the flags that loads of dumps share.

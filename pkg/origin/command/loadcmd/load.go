@@ -24,7 +24,8 @@ var flagGroups = []flaggroup.Group{
 			"allow-faulty-transcripts"},
 	downloadGroup,
 	dumpsGroup,
-	{Title: "Add to a genome, in its load or later", Flags: "variants xrefs descriptions chain homologies"},
+	{Title: "Add to a genome, in its load or later", Flags: "variants replace-older keep-older xrefs descriptions " +
+		"chain homologies"},
 }
 
 func Command() *cobra.Command {
@@ -51,6 +52,9 @@ On their own, they add to a loaded species and change nothing else. So does
 chain file, for liftover. --homologies takes Ensembl's TSV files, for BioMart; a
 pair of species needs the files of both.
 
+If an added VCF file's path differs from a loaded one's only by a date or a
+version, the load needs --replace-older or --keep-older.
+
 Loading a genome again replaces it. Its chains, homologies and VCF files stay,
 and the report names all that is dropped or changed.
 
@@ -64,6 +68,7 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 		Example: `  origin load --annotation genes.gff3.gz --fasta genome.fa.gz --species my_species --assembly v1 --db data/
   origin load --genome GCA_000146045.2 --db data/
   origin load --variants clinvar.vcf.gz --species human --db data/
+  origin load --variants clinvar_20270101.vcf.gz --replace-older --species human --db data/
   origin load --chain hg19=hg19ToHg38.over.chain.gz --species human --db data/
 `,
 	}

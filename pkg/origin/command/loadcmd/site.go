@@ -147,6 +147,10 @@ func (g *siteGenome) estimate(ctx context.Context, config load.GenomeConfig) (lo
 
 // download fetches the genome, and adds its files and names to config.
 func (g *siteGenome) download(ctx context.Context, config *load.GenomeConfig) error {
+	if err := load.CheckLinks(config.DB); err != nil {
+		return err
+	}
+
 	g.progress.Start = time.Now() // the index does not count towards the rate
 	defer g.progress.End()
 

@@ -1,0 +1,155 @@
+package load_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/genome/load/vcfscan"
+	"mirrornet/pkg/test/kit/tabixtest"
+)
+
+// A lab has a genome, and a folder of VCF files.
+type lab struct {
+	*testing.T
+	db, dir   string
+	isInPlace bool
+	written   int
+}
+
+// inEachLab runs a test on a folder and on a single file, each with files that are copied and read in place.
+func inEachLab(t *testing.T, test func(*lab)) {
+	skipWithDetector(t)
+
+	for _, db := range []string{"/data/", "/genome.sqlite"} {
+		for _, isInPlace := range []bool{false, true} {
+			t.Run(fmt.Sprint(db, " in place ", isInPlace), func(t *testing.T) {
+				l := &lab{T: t, db: t.TempDir() + db, dir: t.TempDir(), isInPlace: isInPlace}
+				mustLoadGenome(t, genomeOf(t, ">2\n"+strings.Repeat("C", 200)+"\n", load.GenomeConfig{DB: l.db}))
+				test(l)
+			})
+		}
+	}
+}
+
+// add writes files with one new record each, and loads them.
+func (l *lab) add(older vcfscan.Older, names ...string) (load.AddReport, error) {
+	config := load.AddConfig{DB: l.db, Older: older}
+
+	for _, name := range names {
+		l.written++
+		text := strings.ReplaceAll(fmt.Sprintf("%s2|%d|rs%[2]d|C|T|.|.|.\n", vcfHeader, l.written), "|", "\t")
+
+		path := filepath.Join(l.dir, name)
+		must(l.T, os.MkdirAll(filepath.Dir(path), 0o755))
+		if l.isInPlace {
+			tabixtest.Write(l.T, path, text, 1, 2, 2)
+		} else {
+			must(l.T, os.WriteFile(path, []byte(text), 0o644))
+		}
+		config.Variants = append(config.Variants, path)
+	}
+	return load.Add(l.Context(), config)
+}
+
+func (l *lab) mustAdd(older vcfscan.Older, names ...string) load.AddReport {
+	l.Helper()
+
+	report, err := l.add(older, names...)
+	must(l.T, err)
+	return report
+}
+
+func (l *lab) remove(files ...string) error {
+	_, err := load.RemoveVariants(l.Context(), load.RemoveVariantsConfig{DB: l.db, Files: files})
+	return err
+}
+
+// wantRecords compares the positions of the served records, and the number of their names.
+func (l *lab) wantRecords(positions ...int) {
+	l.Helper()
+
+	var want [][]int
+	for _, position := range positions {
+		want = append(want, []int{position})
+	}
+
+	got := queried(l.T, l.db, "variation", "SELECT first_base FROM {vcf_chunk} ORDER BY 1")
+	names := queried(l.T, l.db, "variation", "SELECT COUNT(*) FROM {vcf_name}")
+	if got != fmt.Sprint(want) || names != fmt.Sprintf("[[%d]]", len(want)) {
+		l.Errorf("the records are at %s with %s names, want %v", got, names, want)
+	}
+}
+
+func TestAnotherVersionOfAVCFFileNeedsADecision(t *testing.T) {
+	inEachLab(t, func(l *lab) {
+		l.mustAdd(vcfscan.RefuseOlder, "cohort_2025.vcf", "2026-12/clinvar.vcf", "cohort_2026.vcf")
+
+		for _, name := range []string{"cohort_2027.vcf", "2027-01/clinvar.vcf"} {
+			_, err := l.add(vcfscan.RefuseOlder, name)
+			if err == nil || !strings.Contains(err.Error(), "--replace-older") {
+				l.Errorf("%s: got %v, want a refusal", name, err)
+			}
+		}
+		l.wantRecords(1, 2, 3)
+
+		// A single file cannot be opened once a file that it reads in place has changed.
+		if l.isInPlace && !folder.Is(l.db) {
+			l.mustAdd(vcfscan.ReplaceOlder, "cohort_2027.vcf")
+			l.wantRecords(2, 6)
+			return
+		}
+
+		// A loaded path, and another name, need no decision.
+		l.mustAdd(vcfscan.RefuseOlder, "cohort_2026.vcf", "cohort2.vcf")
+		l.wantRecords(1, 2, 6, 7)
+
+		l.mustAdd(vcfscan.KeepOlder, "2027-01/clinvar.vcf")
+		l.wantRecords(1, 2, 6, 7, 8)
+
+		// The files of one command do not replace each other.
+		l.mustAdd(vcfscan.ReplaceOlder, "cohort_2027.vcf", "cohort_2028.vcf")
+		l.wantRecords(2, 7, 8, 9, 10)
+
+		must(l.T, os.RemoveAll(l.dir+"/2026-12"))
+		l.mustAdd(vcfscan.ReplaceOlder, "2027-01/clinvar.vcf")
+		l.wantRecords(7, 9, 10, 11)
+
+		report := l.mustAdd(vcfscan.ReplaceOlder, "south/cohort_2029.vcf")
+		l.wantRecords(7, 9, 10, 11, 12)
+		wantNotes(l.T, report.Notes, "warning: "+l.dir+"/south/cohort_2029.vcf")
+	})
+}
+
+func TestRemovalOfOneVCFFile(t *testing.T) {
+	inEachLab(t, func(l *lab) {
+		l.mustAdd(vcfscan.RefuseOlder, "north/cohort.vcf", "cases.vcf", "south/cohort.vcf")
+
+		for _, names := range [][]string{{"cohort.vcf"}, {"cases.vcf", "controls.vcf"}} {
+			if err := l.remove(names...); err == nil {
+				l.Errorf("%q: got no error", names)
+			}
+		}
+		l.wantRecords(1, 2, 3)
+
+		must(l.T, l.remove(l.dir+"/north/cohort.vcf"))
+		l.wantRecords(2, 3)
+
+		must(l.T, l.remove("cohort.vcf"))
+		l.wantRecords(2)
+
+		must(l.T, l.remove("cases.vcf"))
+		registry, err := genomedb.Open(l.Context(), genomedb.Config{SQLite: l.db})
+		must(l.T, err)
+		defer registry.Close()
+
+		if got := len(registry.Databases()); got != 1 {
+			l.Errorf("%d databases are left, want the core database", got)
+		}
+	})
+}
