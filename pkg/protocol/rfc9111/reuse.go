@@ -48,6 +48,9 @@ type Reuse struct {
 	Detail string
 }
 
+// IsOnlyIfCached reports whether a request with the header h asks only for a stored response (§5.2.1.7).
+func IsOnlyIfCached(h http.Header) bool { return parseRequest(h).onlyIfCached }
+
 // Evaluate decides whether the stored response resp may satisfy req at now (§4, §5.2.1, RFC 5861). The caller has
 // already selected resp by key and Vary.
 func Evaluate(req Request, resp Response, p Policy, now time.Time) Reuse {

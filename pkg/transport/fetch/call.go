@@ -120,6 +120,10 @@ func (c *call) send() (outcome, error) {
 	failures := c.takeFailures(resp)
 	c.try.listed.Blame(failures)
 
+	if c.findsNoCopy(resp) {
+		c.try.listed.FindNoCopy()
+	}
+
 	resp.Body = c.wrapBody(resp.Body, bodyTimer)
 	return outcome{resp: resp, alive: true, sent: true, failures: failures}, nil
 }

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"io"
 	"net"
+	"net/http"
 	"syscall"
 
 	"mirrornet/pkg/protocol/provenance"
+	"mirrornet/pkg/protocol/rfc9111"
 	"mirrornet/pkg/transport/link"
 )
 
@@ -16,6 +18,15 @@ import (
 
 // NoteRefusal tells the request's trail in a few words why the response is of no use. The words are published.
 func (a *Answer) NoteRefusal(words string) { a.listed.Note(words) }
+
+// findsNoCopy reports whether a node that was asked only for what is stored has nothing (RFC 9111 §5.2.1.7).
+func (c *call) findsNoCopy(resp *http.Response) bool {
+	source := c.try.source
+	if resp.StatusCode != http.StatusGatewayTimeout || !source.Kind.Edge() {
+		return false
+	}
+	return source.StoreOnly || rfc9111.IsOnlyIfCached(c.req.Header)
+}
 
 // publicError returns the type of RFC 9209 §2.3 for a try that has got no response. It is empty if the source is not
 // at fault.

@@ -3,8 +3,8 @@
 //
 // # Decisions
 //
-// The list is public. So a result is a status or an error type of RFC 9209, and never an error's text, which may hold
-// an address or a URL.
+// The list is public. So a result is a status, "no copy" or an error type of RFC 9209, and never an error's text, which
+// may hold an address or a URL.
 //
 // A try is added when it starts. One that hangs, or loses to a hedge, is then listed too.
 //
@@ -173,6 +173,10 @@ func (t *Try) Respond(status int, serverTiming []string) {
 
 // Blame records the origins whose 5xx are behind the response, by their random names. No list shows them.
 func (t *Try) Blame(origins []string) { t.change(func() { t.blamed = origins }) }
+
+// FindNoCopy replaces the status of a node that was asked only for what is stored, and has nothing. That status is 504,
+// which a reader would take for a timeout.
+func (t *Try) FindNoCopy() { t.change(func() { t.result = "no copy" }) }
 
 // Read adds the time of one read of the body. The time in which a response waits unread is not the source's.
 func (t *Try) Read(took time.Duration) { t.change(func() { t.took += took }) }
