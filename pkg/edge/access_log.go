@@ -21,7 +21,6 @@ func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
 	o.Protocol = r.Proto
 	o.Referer = cutForLog(r.Referer())
 	o.UserAgent = cutForLog(r.UserAgent())
-	o.Forwarded = ex.hops > 0
 
 	if !o.Client.IsValid() {
 		peer, _ := netip.ParseAddrPort(r.RemoteAddr)

@@ -181,6 +181,7 @@ func (dp *dispatcher) end(r *http.Request, ex *exchange) {
 	o.Duration = dp.now().Sub(ex.start)
 	o.Status = ex.meter.status
 	o.Bytes = ex.meter.bytes
+	o.Forwarded = ex.hops > 0
 
 	if ex.cost != nil {
 		dp.admission.costs.End(ex.start.Add(o.Duration), ex.cost)

@@ -106,7 +106,7 @@ type Figures struct {
 	Unlocated float64 `json:"unlocated,omitempty"`
 }
 
-// Failures counts the responses with status 5xx or 429 among a node's responses to API requests.
+// Failures counts the responses with status 5xx or 429 among a node's responses to its own clients' API requests.
 type Failures struct {
 	Failed uint64 `json:"failed"`
 	Of     uint64 `json:"of"`

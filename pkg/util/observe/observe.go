@@ -50,11 +50,12 @@ type Outcome struct {
 	Tier     string // fast path, memory, memcached, disk; "" unless stored
 	Source   string // upstream of a forwarded request
 	IsFile   bool   // the dataset is a mirrored download site
+	// Forwarded is set if another edge sent the request.
+	Forwarded bool
 
 	// The fields below appear only in the access log.
 	Protocol, Referer, UserAgent string
 	Peer                         netip.Addr // the connection's address; the combined format uses it if Client is unknown
-	Forwarded                    bool       // another edge sent the request
 }
 
 // Metrics counts outcomes. It is safe for concurrent use.
@@ -129,6 +130,7 @@ type labels struct {
 	class                              int // status / 100
 	dataset                            string
 	failed                             bool // status 5xx or 429; like why, it is not exported
+	forwarded                          bool // not exported either
 	isFile                             bool
 }
 
@@ -145,7 +147,7 @@ type Series struct {
 // Series returns the counters for the labels of o.
 func (m *Metrics) Series(o Outcome) *Series {
 	failed := o.Status >= 500 || o.Status == http.StatusTooManyRequests
-	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100, o.Dataset, failed, o.IsFile}
+	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100, o.Dataset, failed, o.Forwarded, o.IsFile}
 	if s, ok := m.series.Load(l); ok {
 		return s.(*Series)
 	}

@@ -22,8 +22,8 @@ type Window struct {
 	Reasons  map[string]uint64 // Requests by [Outcome].Why
 	P50, P99 time.Duration     // time to the end of the response; 0 without requests
 
-	// Answered and Failed divide the Requests that were not pages, redirects or blocked. Status 5xx and 429
-	// count as failed.
+	// Answered and Failed divide the clients' own Requests that were not pages, redirects or blocked. Status 5xx and
+	// 429 count as failed.
 	Answered, Failed uint64
 	// Failing is set if most of these failed between the latest two samples that have any between them.
 	Failing bool
@@ -39,7 +39,7 @@ type windows struct {
 type sample struct {
 	Window
 	durations buckets
-	errors    uint64 // Requests with status 5xx
+	errors    uint64 // clients' own Requests with status 5xx
 }
 
 // buckets is a cumulative histogram.
@@ -83,12 +83,14 @@ func (m *Metrics) sample(now time.Time) sample {
 
 		n := c.count.Load()
 		s.Requests += n
-		if c.of.class == 5 {
+
+		// A node that gets an error from this one asks its next source. If its client gets an error, it counts that.
+		if c.of.class == 5 && !c.of.forwarded {
 			s.errors += n
 		}
 
 		switch {
-		case c.of.action == "page", c.of.action == "redirect", c.of.action == "block":
+		case c.of.forwarded, c.of.action == "page", c.of.action == "redirect", c.of.action == "block":
 		case c.of.failed:
 			s.Failed += n
 		default:

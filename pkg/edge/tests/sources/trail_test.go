@@ -165,3 +165,42 @@ func TestLogOfFailuresIsLimited(t *testing.T) {
 		}
 	})
 }
+
+func TestSiblingWithoutACopyIsNoTimeout(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("origin", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusInternalServerError) })
+		n.Edges("asia-1", "asia-2")
+
+		for _, e := range n.Nodes() {
+			tries := triesOf(e.Get("/thing/x"))
+			if !strings.Contains(tries, ": no copy") || !strings.Contains(tries, ": 500") || strings.Contains(tries, "504") {
+				t.Errorf("got %q, want the origin's 500 and a sibling with no copy", tries)
+			}
+			if got := e.Get("/thing/x", "Cache-Control", "only-if-cached"); got.Status != http.StatusGatewayTimeout {
+				t.Errorf("only-if-cached gets %d, want 504", got.Status)
+			}
+		}
+	})
+}
+
+func TestErrorsBetweenNodesAreNoFailuresOfClients(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.ChangeRegion("asia", func(r *region.Region) { r.Parent = "europe" })
+		n.Origin("origin", rig.Echo)
+		n.Origin("broken", rig.Abort)
+		europe, asia := n.Edge("europe-1", rig.Origins("broken")), n.Edge("asia-1", rig.Origins("origin"))
+		europe.Metrics.Sample(time.Now())
+		asia.Metrics.Sample(time.Now())
+
+		if got := asia.Get("/thing/x"); got.Status != http.StatusOK || !strings.Contains(triesOf(got), "europe-1: 50") {
+			t.Fatalf("got %d by %q, want 200 after an error of europe-1", got.Status, triesOf(got))
+		}
+
+		if w := europe.Metrics.Sample(time.Now()); w.Failed != 0 || w.Answered != 0 {
+			t.Errorf("europe-1 counts %d failed and %d answered requests, but had no client", w.Failed, w.Answered)
+		}
+		if w := asia.Metrics.Sample(time.Now()); w.Failed != 0 || w.Answered != 1 {
+			t.Errorf("asia-1 counts %d failed and %d answered requests, want 0 and 1", w.Failed, w.Answered)
+		}
+	})
+}
