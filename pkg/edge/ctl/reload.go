@@ -2,7 +2,6 @@ package ctl
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -24,7 +23,7 @@ If edge.yaml is invalid, the node keeps all its settings and the command fails.`
 	cl := newClient(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var r adminapi.Reload
-		if err := cl.change(c, http.MethodPost, "/reload", nil, &r); err != nil {
+		if err := cl.applySettings(c, "/reload", &r); err != nil {
 			return err
 		}
 		return cl.print(c.OutOrStdout(), r, func(t *tabwriter.Writer) {

@@ -2,6 +2,7 @@ package ctl
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"text/tabwriter"
@@ -30,7 +31,7 @@ command fails. A container's main process cannot restart in this way.`,
 		defer cancel()
 		c.SetContext(ctx)
 		var result map[string]any
-		if err := cl.change(c, http.MethodPost, "/restart", nil, &result); err != nil {
+		if err := cl.applySettings(c, "/restart", &result); err != nil {
 			return err
 		}
 		return cl.print(c.OutOrStdout(), result, func(t *tabwriter.Writer) {
@@ -38,4 +39,15 @@ command fails. A container's main process cannot restart in this way.`,
 		})
 	}
 	return c
+}
+
+// applySettings makes a node read its settings again. The command has read the same edited file, so it may have asked
+// at an address where the node does not listen yet.
+func (cl *client) applySettings(c *cobra.Command, path string, result any) error {
+	err := cl.change(c, http.MethodPost, path, nil, result)
+	if errors.Is(err, errNotRunning) && cl.admin == "" {
+		return fmt.Errorf("%w\nIf you have changed admin.listen, the node still listens at the old address: run %s "+
+			"--admin OLD_ADDRESS", err, c.CommandPath())
+	}
+	return err
 }
