@@ -77,7 +77,7 @@ func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 	}
 
 	s := h.documented()
-	h.markPull(w.Header())
+	h.markPull(w.Header(), r)
 	h.markUnpublished(w.Header(), r)
 	serveDocument(w, r, s, apispec.JSON, `"`+s.hash+`"`, s.json)
 }

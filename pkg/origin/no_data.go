@@ -36,7 +36,10 @@ func ListenWithoutSource(cfg ServeConfig) (*NoData, error) {
 // ListenDuringFirstPull is for a replica that has no data yet. Its responses have its progress in [header.Pull].
 func ListenDuringFirstPull(cfg ServeConfig, progress func() apispec.Pull) (*NoData, error) {
 	return listenWithoutData(cfg, func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set(header.Pull, progress().Field())
+		pull := progress()
+		w.Header().Set(header.Pull, pull.Field())
+		markPullError(w.Header(), r, pull, false)
+
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("Retry-After", "5")
 
@@ -47,7 +50,7 @@ func ListenDuringFirstPull(cfg ServeConfig, progress func() apispec.Pull) (*NoDa
 
 		w.Header().Set("Content-Type", render.ContentType(apispec.HTML))
 		w.Header().Set("Content-Security-Policy", pageframe.Policy)
-		write(w, r, errFirstPull.Status, describe.FirstPullPage(progress()))
+		write(w, r, errFirstPull.Status, describe.FirstPullPage(pull))
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"net/http"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -119,12 +120,38 @@ func checkDeclaredReads(e *ensembl.Endpoint, call ensembl.Call) (sure bool, err 
 	return true, nil
 }
 
-// markPull sets the header that tells edges the progress of a pull.
-func (h *Handler) markPull(head http.Header) {
+// markPull sets the headers that tell edges the progress of a pull.
+func (h *Handler) markPull(head http.Header, r *http.Request) {
 	pull := h.pull()
-	if pull != nil {
-		head.Set(header.Pull, pull.Field())
+	if pull == nil {
+		return
 	}
+	head.Set(header.Pull, pull.Field())
+
+	if pull.Failing {
+		_, isKnownEdge := h.limiter.client(r)
+		markPullError(head, r, *pull, isKnownEdge)
+	}
+}
+
+// markPullError tells an edge why a pull fails. The error names sources and paths, which the public must not learn.
+func markPullError(head http.Header, r *http.Request, pull apispec.Pull, isKnownEdge bool) {
+	isPoll := r.URL.Path == apispec.WellKnown && r.UserAgent() == edgeAgent
+	if pull.Failing && isPoll && (isKnownEdge || isFromOwnNetwork(r)) {
+		head.Set(header.PullError, pull.ErrorField())
+	}
+}
+
+// isFromOwnNetwork reports whether a request comes from a private address, and not through a proxy there.
+func isFromOwnNetwork(r *http.Request) bool {
+	for _, name := range []string{"Forwarded", "Via", "X-Forwarded-For", "X-Real-Ip"} {
+		if r.Header[name] != nil {
+			return false
+		}
+	}
+
+	peer, _ := netip.ParseAddrPort(r.RemoteAddr) // an invalid address is not private
+	return peer.Addr().IsLoopback() || peer.Addr().IsPrivate()
 }
 
 // pull returns the progress of a pull, or nil.

@@ -108,6 +108,7 @@ type Version struct {
 	since time.Time // when it was installed
 
 	data     data
+	species  map[string]status.Edition // by production name
 	canaries []apispec.Canary
 }
 
@@ -127,7 +128,7 @@ func parse(text []byte) (*Version, error) {
 		return nil, err
 	}
 	return &Version{Index: ix, Keys: cachekey.New(ix), Text: text, Hash: spec.Hash(), data: dataOf(spec),
-		canaries: spec.Canaries()}, nil
+		species: speciesOf(spec), canaries: spec.Canaries()}, nil
 }
 
 // Summary describes the catalogue for a status report. It returns nil if v is nil.
@@ -157,6 +158,7 @@ func (k *Keeper) publish(e event, from string) {
 	}
 
 	view := newView(current, k.state, e, k.origins)
+	view.timeLags(old)
 	k.view.Store(view)
 	close(old.outdated)
 

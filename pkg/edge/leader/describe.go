@@ -2,9 +2,25 @@ package leader
 
 import (
 	"cmp"
+	"time"
 
 	"mirrornet/pkg/protocol/status"
 )
+
+// catchUpTime is how long an origin may be behind or fail to pull before that is a problem. A replica looks for a
+// publication every 5 seconds, and waits 5 and then 10 after a failure, as during its publisher's restart.
+const catchUpTime = 30 * time.Second
+
+// timeLags notes since when each origin has lagged. v is not published yet, and old is the view before it.
+func (v *View) timeLags(old *View) {
+	described := make([]status.Origin, len(v.origins))
+	v.Describe(described)
+
+	for i := range v.origins {
+		o := &v.origins[i]
+		o.lagsSince = since(old.originStatus(o.name).lagsSince, described[i].Lags(described), v.event.now)
+	}
+}
 
 // Describe adds what the polls have shown to the origins of a status report, which are in the configured order.
 func (v *View) Describe(origins []status.Origin) {
@@ -16,6 +32,7 @@ func (v *View) Describe(origins []status.Origin) {
 	for i := range v.origins {
 		o, out := &v.origins[i], &origins[i]
 		describeProgress(o, out)
+		out.CatchingUp = !o.lagsSince.IsZero() && v.event.now.Sub(o.lagsSince) < catchUpTime
 
 		if o.role == "" {
 			continue
@@ -29,6 +46,11 @@ func (v *View) Describe(origins []status.Origin) {
 		v.describeData(o, out)
 		if v.isMeantAsReplica(i, out) {
 			out.Unused = cmp.Or(v.disuse(o), out.Unused)
+		}
+
+		// The usual way of a miss ends at the leading origin, so that cannot be nearer than itself.
+		if o.role == status.Leading && out.Unused == status.ReplicaNotNearer {
+			out.Unused = ""
 		}
 	}
 }
@@ -65,6 +87,7 @@ func (v *View) describeData(o *originStatus, out *status.Origin) {
 		out.BarredSample = v.state.hasBarredSample(o.observation)
 		out.OtherAssembly = o.role.Differs() && v.Current != nil && o.version.hasOtherAssembly(v.Current)
 		out.OtherKey = v.hasOtherKey(o)
+		out.Withdrawn = o.role.Differs() && v.holdsWithdrawn(o)
 	}
 
 	if o.role.Differs() {
@@ -73,6 +96,25 @@ func (v *View) describeData(o *originStatus, out *status.Origin) {
 	if o.role == status.Excluded {
 		out.State = "unused"
 	}
+}
+
+// holdsWithdrawn reports whether a standby with other data has a release that the operator has taken back.
+func (v *View) holdsWithdrawn(o *originStatus) bool {
+	theirs, inUse := o.version.data, v.state.Data
+	if !bothPublished(theirs, inUse) {
+		return v.state.isWithdrawn(theirs)
+	}
+
+	// A rollback is a new publication. So it shows by a later release in an earlier publication under the same key.
+	if theirs.Serial >= inUse.Serial || v.Current == nil || v.state.isForeign(o.observation) {
+		return false
+	}
+	for name, species := range v.Current.species {
+		if species.Release != "" && newer(o.version.species[name].Release, species.Release) {
+			return true
+		}
+	}
+	return newer(theirs.Release, inUse.Release)
 }
 
 // hasOtherKey reports whether the operator should learn that a standby cannot lead because of its key.

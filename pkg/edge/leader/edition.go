@@ -1,9 +1,11 @@
 package leader
 
 import (
+	"cmp"
 	"strconv"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/status"
 )
 
 // edition identifies the content that a catalogue describes.
@@ -30,6 +32,16 @@ func dataOf(c *apispec.Catalogue) data {
 		d.Serial = max(c.Published.Serial, 0)
 	}
 	return d
+}
+
+// speciesOf returns the edition of each species that a catalogue names.
+func speciesOf(c *apispec.Catalogue) map[string]status.Edition {
+	editions := map[string]status.Edition{}
+	for _, s := range c.KnownSpecies() {
+		editions[s.Name] = status.Edition{Release: cmp.Or(c.SpeciesReleases[s.Name], c.Release),
+			Fingerprint: c.Fingerprints[s.Name]}
+	}
+	return editions
 }
 
 func bothPublished(a, b data) bool { return a.Serial > 0 && b.Serial > 0 }

@@ -164,6 +164,7 @@ func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
 	// A replica and a mirror describe their progress even while they have no catalogue.
 	o.pull, o.mirror = nil, nil
 	if pull, ok := apispec.ParsePull(got.header.Get(header.Pull)); ok {
+		pull.Error = apispec.ParsePullError(got.header.Get(header.PullError))
 		o.pull = &pull
 	}
 	if mirror, ok := apispec.ParseUpstreamStatus(got.header.Get(header.Upstream)); ok {

@@ -2,6 +2,7 @@ package leader
 
 import (
 	"slices"
+	"time"
 
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/transport/fetch"
@@ -28,6 +29,7 @@ type originStatus struct {
 	differing int         // for how many of them it has other data
 	covers    bool        // its data differs only by further species
 	limits    map[string]int64
+	lagsSince time.Time // zero unless it [status.Origin.Lags]
 }
 
 func newView(current *Version, s state, e event, origins []*origin) *View {

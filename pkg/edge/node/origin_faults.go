@@ -45,14 +45,7 @@ func unpublishedProblems(report status.Report) (list []problem.Problem) {
 
 func registerOriginMetrics(m *observe.Metrics, report func() status.Report) {
 	gauge := func(name, help string, code problem.Code) {
-		m.Gauge(name, help, nil, func() (count float64) {
-			for _, fault := range originfault.InReport(report()) {
-				if fault.Code == code {
-					count++
-				}
-			}
-			return count
-		})
+		m.Gauge(name, help, nil, func() float64 { return float64(originfault.Count(report(), code)) })
 	}
 
 	gauge("mirrornet_replicas_behind", "Responding origins with a lower serial than another of their dataset.",

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
@@ -31,14 +32,27 @@ type Fault struct {
 	Detail, Advice string
 	// FollowsFromState is set for a replica that is unused only because it is down or slow.
 	FollowsFromState bool
+	// isSilent is set if only the metrics count the fault: it is about to pass, or another fault is its cause.
+	isSilent bool
 }
 
-// InReport returns the faults of the origins of all datasets.
-func InReport(report status.Report) []Fault {
-	faults := Find("", report.Origins)
+// InReport returns the faults of the origins of all datasets that an operator should be told of.
+func InReport(report status.Report) []Fault { return withoutSilent(allInReport(report)) }
+
+// Count returns the number of origins with a fault, whatever its cause and age. The alerts have their own delays.
+func Count(report status.Report, code problem.Code) int {
+	return len(slices.DeleteFunc(allInReport(report), func(f Fault) bool { return f.Code != code }))
+}
+
+func withoutSilent(faults []Fault) []Fault {
+	return slices.DeleteFunc(faults, func(f Fault) bool { return f.isSilent })
+}
+
+func allInReport(report status.Report) []Fault {
+	faults := findAll("", report.Origins)
 	for _, d := range report.Datasets {
 		if d.Name != region.DefaultDataset {
-			faults = append(faults, Find(d.Name, d.Origins)...)
+			faults = append(faults, findAll(d.Name, d.Origins)...)
 		}
 	}
 
@@ -62,13 +76,32 @@ func OfDenial(d status.Denial) Fault {
 	return f
 }
 
-// Find returns the faults of one dataset's origins.
-func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) {
-	highest := status.HighestSerial(origins)
+// Find returns the faults of one dataset's origins that an operator should be told of.
+func Find(dataset region.DatasetName, origins []status.Origin) []Fault {
+	return withoutSilent(findAll(dataset, origins))
+}
 
+// DiffersByLag reports whether an origin has other data only because it, or the leading origin, has yet to pull a
+// publication. If that lasts, it is a fault of the one that lags.
+func DiffersByLag(o status.Origin, origins []status.Origin) bool {
+	if o.Published == nil || o.OtherKey || o.OtherAssembly {
+		return false
+	}
+
+	// An origin that is down is not listed as behind.
+	isLaggingLeader := func(l status.Origin) bool { return l.Role == status.Leading && responds(l) && l.IsBehind(origins) }
+	return o.Lags(origins) || slices.ContainsFunc(origins, isLaggingLeader)
+}
+
+func responds(o status.Origin) bool {
+	return o.State == string(health.Serving) || o.Role == status.Excluded || o.FirstPull
+}
+
+func findAll(dataset region.DatasetName, origins []status.Origin) (faults []Fault) {
 	for _, o := range origins {
-		add := func(code problem.Code, detail, advice string) {
+		add := func(code problem.Code, detail, advice string) *Fault {
 			faults = append(faults, Fault{Code: code, Dataset: dataset, Order: o.Order, Detail: detail, Advice: advice})
+			return &faults[len(faults)-1]
 		}
 
 		if o.Unused != "" {
@@ -76,8 +109,10 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 			if o.Unused == status.ReplicaOtherData {
 				advice = cmp.Or(LeaderAdvice(o, origins), advice)
 			}
-			add(problem.ReplicaUnused, "the replica is unused, because "+why, advice)
-			faults[len(faults)-1].FollowsFromState = o.Unused == status.ReplicaUnreachable || o.Unused == status.ReplicaSlow
+
+			unused := add(problem.ReplicaUnused, "the replica is unused, because "+why, advice)
+			unused.FollowsFromState = o.Unused == status.ReplicaUnreachable || o.Unused == status.ReplicaSlow
+			unused.isSilent = o.Unused == status.ReplicaOtherData && DiffersByLag(o, origins)
 		}
 
 		if o.Instead != nil {
@@ -90,8 +125,7 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 					"Its log names the cause.")
 		}
 
-		responds := o.State == string(health.Serving) || o.Role == status.Excluded || o.FirstPull
-		if !responds {
+		if !responds(o) {
 			continue
 		}
 
@@ -106,13 +140,14 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 				"it cannot take the lead, because it was published with another key than the leading origin",
 				"Let it pull the publication that the leading origin serves.")
 		}
-		if o.Pull != nil && o.Pull.Failing {
+		if o.FailsToPull() {
 			add(problem.PullFails, "the replica fails to pull or to open the latest publication",
-				"Remove the cause that its log names. It keeps trying, and meanwhile serves any data that it has.")
+				pullAdvice(*o.Pull)).isSilent = o.CatchingUp
 		}
-		if o.Published != nil && o.Published.Serial < highest {
-			add(problem.OriginBehind,
-				fmt.Sprintf("it is behind, with serial %d instead of %d", o.Published.Serial, highest), catchUp(o))
+		if o.IsBehind(origins) {
+			detail := fmt.Sprintf("it is behind, with serial %d instead of %d", o.Published.Serial,
+				status.HighestSerial(origins))
+			add(problem.OriginBehind, detail, catchUp(o)).isSilent = o.CatchingUp || o.FailsToPull()
 		}
 		if len(o.OtherLimits) > 0 {
 			add(problem.OriginOtherLimits,
@@ -160,6 +195,17 @@ func Promotion(dataset region.DatasetName, o status.Origin) string {
 	return command
 }
 
+// PromotionCaveat returns a sentence, after a space, if a promotion of the origin may bring back withdrawn data.
+func PromotionCaveat(o status.Origin, origins []status.Origin) string {
+	switch {
+	case o.Withdrawn:
+		return " Beware: that origin holds a withdrawn release, which clients would get again."
+	case o.IsBehind(origins): // a correction that was rolled back has the same release, and looks like any earlier data
+		return " Beware: that origin has missed the latest publication, which may have withdrawn its data."
+	}
+	return ""
+}
+
 // explainDisuse says why a replica is unused, and what to do.
 func explainDisuse(reason status.Disuse) (why, advice string) {
 	switch reason {
@@ -183,6 +229,16 @@ func explainDisuse(reason status.Disuse) (why, advice string) {
 			"Move it into the region. To keep it as a standby, list it in origins instead of replicas."
 	}
 	return fmt.Sprintf("it is %q", reason), "Run this check with the node's own version of edge."
+}
+
+// pullAdvice quotes the error of a pull. Only the node that polls the replica has it, and only for its operators.
+func pullAdvice(pull apispec.Pull) string {
+	const meanwhile = "It keeps trying, and meanwhile serves any data that it has."
+
+	if pull.Error == "" {
+		return "Remove the cause that its log names. " + meanwhile
+	}
+	return "It says: " + strings.TrimSuffix(pull.Error, ".") + ". Remove that cause. " + meanwhile
 }
 
 // catchUp returns the advice for an origin that is behind.

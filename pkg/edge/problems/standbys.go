@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -16,11 +17,8 @@ func (l *List) checkData(r *status.Report) {
 		return (o.Role == status.Leading || o.Role == status.SameData) && o.State != "unreachable"
 	}
 
-	// Another assembly has its own entry, because no wait mends it.
-	differsInSameAssembly := func(o status.Origin) bool { return hasOtherData(o) && !o.OtherAssembly }
-
 	var differing []string
-	stranded := map[int][]string{} // by the standby to promote
+	stranded := map[standby][]string{}
 	for _, n := range r.Nodes {
 		origins := originsAt(r, n)
 		takesClients := n.Self || n.Standing() == "serving"
@@ -28,17 +26,23 @@ func (l *List) checkData(r *status.Report) {
 			continue
 		}
 
+		// Another assembly has its own entry, because no wait mends it. So has an origin that lags for long.
+		differsUnexplained := func(o status.Origin) bool {
+			return hasOtherData(o) && !o.OtherAssembly && !originfault.DiffersByLag(o, origins)
+		}
+
 		switch {
 		case !slices.ContainsFunc(origins, hasData):
-			standby := standbyToPromote(origins)
-			stranded[standby] = append(stranded[standby], n.Name)
-		case slices.ContainsFunc(origins, differsInSameAssembly):
+			s := standbyToPromote(origins)
+			stranded[s] = append(stranded[s], n.Name)
+		case slices.ContainsFunc(origins, differsUnexplained):
 			differing = append(differing, n.Name)
 		}
 	}
 
-	for _, standby := range slices.Sorted(maps.Keys(stranded)) {
-		l.addStranded(r, stranded[standby], standby)
+	byFirstNode := func(a, b standby) int { return cmp.Compare(stranded[a][0], stranded[b][0]) }
+	for _, s := range slices.SortedFunc(maps.Keys(stranded), byFirstNode) {
+		l.addStranded(r, stranded[s], s)
 	}
 	if len(differing) > 0 {
 		l.add(OfOrigins, problem.OriginsDiffer, differing, "The origins of %s have different data.",
@@ -50,31 +54,43 @@ func (l *List) checkData(r *status.Report) {
 
 func hasOtherData(o status.Origin) bool { return o.Role.Differs() && !o.BarredSample }
 
-// standbyToPromote returns the number of the first origin that could lead with its other data, or 0. Another assembly
-// would make clients' positions wrong, and a replica would give its data to one region alone.
-func standbyToPromote(origins []status.Origin) int {
-	for _, o := range origins {
-		if hasOtherData(o) && o.State != "unreachable" && !o.OtherAssembly && !o.Replica {
-			return o.Order
-		}
-	}
-	return 0
+// A standby is an origin that the list advises to promote. The zero value stands for none.
+type standby struct {
+	order  int
+	caveat string
 }
 
-// addStranded adds the nodes that reach only origins with other data. standby is a result of [standbyToPromote].
-func (l *List) addStranded(r *status.Report, nodes []string, standby int) {
+// standbyToPromote returns the first origin that could lead with its other data. Another assembly would make clients'
+// positions wrong, and a replica would give its data to one region alone. A withdrawn release is the last choice.
+func standbyToPromote(origins []status.Origin) (withdrawn standby) {
+	for _, o := range origins {
+		if !hasOtherData(o) || o.State == "unreachable" || o.OtherAssembly || o.Replica {
+			continue
+		}
+
+		s := standby{o.Order, originfault.PromotionCaveat(o, origins)}
+		if !o.Withdrawn {
+			return s
+		}
+		withdrawn = cmp.Or(withdrawn, s)
+	}
+	return withdrawn
+}
+
+// addStranded adds the nodes that reach only origins with other data.
+func (l *List) addStranded(r *status.Report, nodes []string, s standby) {
 	const text = "The leading origin of %s is away, and the standby has other data. Some cache misses fail."
 	stranded := l.add(OfOrigins, problem.LeaderAway, nodes, text, display.Listed(nodes))
 
-	if standby == 0 {
+	if s.order == 0 {
 		stranded.advise("Bring it back, or give a standby the same data.")
 		return
 	}
 
 	// The number counts in the list of those nodes.
-	command := originfault.Promotion(r.Dataset, status.Origin{Order: standby})
+	command := originfault.Promotion(r.Dataset, status.Origin{Order: s.order})
 	if !slices.Contains(nodes, r.Node) {
 		command += " there"
 	}
-	stranded.advise("Bring it back. To serve the standby's data instead, run " + command + ".")
+	stranded.advise("Bring it back. To serve the standby's data instead, run " + command + "." + s.caveat)
 }

@@ -48,7 +48,8 @@ type Follower struct {
 type Status struct {
 	Progress
 	Pulling bool
-	Failing bool // the last attempt failed
+	Failing bool   // the last attempt failed
+	Error   string // of that attempt
 }
 
 // NewFollower returns a Follower that asks the sources at an interval. It sets c.Progress and c.Note.
@@ -186,6 +187,7 @@ func (f *Follower) fail(err error) {
 
 	f.mu.Lock()
 	f.status.Pulling, f.status.Failing = false, true
+	f.status.Error = err.Error()
 	f.mu.Unlock()
 
 	f.logOnce(slog.LevelError, "the pull failed and will be repeated; the replica keeps its data", err.Error())

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 )
 
 // Published describes the signed data folder that an origin serves. The origin is its publisher or a replica.
@@ -45,6 +46,8 @@ type Pull struct {
 	Done    int64 `json:"bytes_done"`
 	Total   int64 `json:"bytes_total"`
 	Failing bool  `json:"failing,omitempty"` // the last try failed
+	// Error tells why. It may hold addresses and paths, so it is no part of the JSON or of [Pull.Field].
+	Error string `json:"-"`
 }
 
 // pullFormat is a dictionary of RFC 9651. New members go at its end.
@@ -71,6 +74,29 @@ func ParsePull(field string) (Pull, bool) {
 
 	p.Failing = failing == 1
 	return p, true
+}
+
+// maxPullError is the number of characters of a pull's error that an edge gets. A proxy limits the size of a header.
+const maxPullError = 300
+
+// ErrorField returns the value of [header.PullError]: the start of the error, quoted in ASCII as in Go.
+func (p Pull) ErrorField() string { return strconv.QuoteToASCII(oneShortLine(p.Error)) }
+
+// ParsePullError reads a result of [Pull.ErrorField]. It returns "" for an empty or invalid value.
+func ParsePullError(field string) string {
+	text, _ := strconv.Unquote(field)
+	return oneShortLine(text)
+}
+
+// oneShortLine makes another machine's text fit for a terminal.
+func oneShortLine(text string) string {
+	words := strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
+
+	line := []rune(strings.Join(words, " "))
+	if len(line) > maxPullError {
+		line = append(line[:maxPullError-1], '…')
+	}
+	return string(line)
 }
 
 // DateField returns a time as a date of RFC 9651, such as @1799300000.

@@ -1,6 +1,9 @@
 package apispec
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestParsePull(t *testing.T) {
 	for field, want := range map[string]Pull{
@@ -26,6 +29,29 @@ func FuzzParsePull(f *testing.F) {
 		again, ok := ParsePull(p.Field())
 		if !ok || again != p {
 			t.Errorf("%q is %+v, and then %+v", field, p, again)
+		}
+	})
+}
+
+func TestPullError(t *testing.T) {
+	for text, want := range map[string]string{
+		`open "/données": denied`: `open "/données": denied`,
+		"a: refused\nb: \x1b[2J":  "a: refused b: [2J",
+		strings.Repeat("x", 1000): strings.Repeat("x", 299) + "…",
+	} {
+		if got := ParsePullError(Pull{Error: text}.ErrorField()); got != want {
+			t.Errorf("%q arrives as %q, want %q", text, got, want)
+		}
+	}
+}
+
+func FuzzParsePullError(f *testing.F) {
+	f.Add(`"a\nb"`)
+	f.Add(`unquoted`)
+	f.Fuzz(func(t *testing.T, field string) {
+		text := ParsePullError(field)
+		if again := ParsePullError(Pull{Error: text}.ErrorField()); again != text || strings.ContainsAny(text, "\n\x1b") {
+			t.Errorf("%q gives %q, and then %q", field, text, again)
 		}
 	})
 }

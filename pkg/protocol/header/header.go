@@ -81,6 +81,8 @@ const (
 	Catalogue = "Mirror-Catalogue"
 	// Pull holds a replica's apispec.Pull.
 	Pull = "Mirror-Pull"
+	// PullError tells an edge why that pull fails; see apispec.Pull.ErrorField.
+	PullError = "Mirror-Pull-Error"
 	// Unpublished tells an edge since when an origin's folder has had unpublished changes, as an apispec.DateField.
 	Unpublished = "Mirror-Unpublished"
 	// Upstream holds a mirror's apispec.UpstreamStatus as JSON. It also comes with a 503.

@@ -37,6 +37,17 @@ func HighestSerial(origins []Origin) (highest int64) {
 	return highest
 }
 
+// IsBehind reports whether another of a dataset's origins has a newer publication.
+func (o Origin) IsBehind(all []Origin) bool {
+	return o.Published != nil && o.Published.Serial < HighestSerial(all)
+}
+
+// FailsToPull reports whether a replica cannot fetch or serve the latest publication.
+func (o Origin) FailsToPull() bool { return o.Pull != nil && o.Pull.Failing }
+
+// Lags reports whether the origin is behind or fails to pull.
+func (o Origin) Lags(all []Origin) bool { return o.IsBehind(all) || o.FailsToPull() }
+
 // Disuse is a reason why a node does not ask a replica of its region first.
 type Disuse string
 

@@ -238,6 +238,10 @@ type Origin struct {
 	Unused Disuse `json:"unused,omitempty"`
 	// FirstPull is set while a replica has no data yet. It takes no requests, and Pull has its progress.
 	FirstPull bool `json:"first_pull,omitempty"`
+	// CatchingUp is set while the origin [Origin.Lags], but has not for long. Each publication causes that.
+	CatchingUp bool `json:"catching_up,omitempty"`
+	// Withdrawn is set if the origin has a release from which the leading origin has gone back.
+	Withdrawn bool `json:"withdrawn,omitempty"`
 	// BarredSample is set if the origin is Excluded because its made-up sample must not stand in for real data.
 	BarredSample bool `json:"barred_sample,omitempty"`
 	// OtherAssembly is set if the origin has the release in use, but another assembly of a species.

@@ -279,7 +279,7 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 					judged.State = Failed
 				}
 			default:
-				found = append(found, warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject))
+				found = append(found, warning("%s", fault.Detail).advise("%s", c.adviceFor(fault)).of("origin", subject))
 			}
 		}
 		if judged.State != OK || len(found) == 0 {
@@ -304,6 +304,10 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 	case o.OtherAssembly:
 		return warning("it has another assembly than the node serves").advise(originfault.OtherAssemblyAdvice)
 
+	// If that lasts, the origin that lags gets a line for its fault.
+	case o.Role.Differs() && originfault.DiffersByLag(o, group.states) && group.serves():
+		return ok("it has another publication than the node serves, until a pull has ended")
+
 	case o.Role.Differs() && (o.Replica || o.Near) && leaderAdvice != "":
 		return warning("it has other data than the node serves").advise("%s", leaderAdvice)
 
@@ -317,7 +321,8 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 
 	case o.Role.Differs():
 		return warning("it has other data than the node serves").
-			advise("Load the same data on all origins, or run %s.", originfault.Promotion(group.dataset, o))
+			advise("Load the same data on all origins, or run %s.%s", originfault.Promotion(group.dataset, o),
+				originfault.PromotionCaveat(o, group.states))
 
 	case o.State == string(health.Unknown):
 		return skipped("the node has not probed it; %s",

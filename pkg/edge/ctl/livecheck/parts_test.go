@@ -53,6 +53,8 @@ func TestReplicaThatTakesNoMisses(t *testing.T) {
 	failing := status.Origin{State: "unreachable", FirstPull: true, Pull: &apispec.Pull{Failing: true}}
 	differing := status.Origin{State: "serving", Role: status.OtherData, Near: true, Unused: status.ReplicaOtherData,
 		Published: &status.Published{Serial: 2}}
+	catchingUp := differing
+	catchingUp.CatchingUp = true
 
 	for _, c := range []struct {
 		leading *status.Published
@@ -63,8 +65,10 @@ func TestReplicaThatTakesNoMisses(t *testing.T) {
 		{nil, pulling, OK, "serial 7, 25% of 2.0 GB"},
 		{nil, failing, Warning, "fails to pull"},
 		{nil, differing, Warning, "run origin publish"},
-		{&status.Published{Serial: 1}, differing, Warning, "wait for the leading origin's pull"},
-		{&status.Published{Serial: 3}, differing, Warning, "Let the replica pull"},
+		{&status.Published{Serial: 1}, differing, OK, "until a pull has ended"}, // the leading origin's line has the fault
+		{&status.Published{Serial: 2}, differing, Warning, "Let the replica pull"},
+		{&status.Published{Serial: 3}, differing, Warning, "it is behind"},
+		{&status.Published{Serial: 3}, catchingUp, OK, "until a pull has ended"},
 	} {
 		c.replica.Order = 2
 		states := []status.Origin{{Order: 1, State: "serving", Role: status.Leading, Published: c.leading}, c.replica}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"
 )
@@ -47,6 +48,14 @@ func (c *checker) checkProblems(context.Context) (results []Result) {
 func (c *checker) ownProblems(codes []problem.Code) []problem.Problem {
 	hasOtherCode := func(p problem.Problem) bool { return !slices.Contains(codes, p.Code) }
 	return slices.DeleteFunc(slices.Clone(c.Node.NodeProblems), hasOtherCode)
+}
+
+// adviceFor returns the node's own advice for the fault of an origin, which may quote an error that the report lacks.
+func (c *checker) adviceFor(fault originfault.Fault) string {
+	if i := slices.IndexFunc(c.Node.NodeProblems, fault.Problem(c.Node.Node).Is); i >= 0 {
+		return c.Node.NodeProblems[i].Advice
+	}
+	return fault.Advice
 }
 
 // readTheLog is the advice for a problem that has none.

@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -24,11 +25,13 @@ type speciesOrigin struct {
 	fish      string // the fingerprint of fish
 	human     string // is added to the fingerprint of human
 	published bool
-	partial   bool     // it holds only human
-	reformed  bool     // all its endpoints have another description
-	namesIDs  bool     // each element of a batch has its ID
-	lacks     []string // kinds of human databases
-	status    int      // if not zero, replaces each response except those to probes; 102 hangs
+	serial    int64         // of the publication; 0 means 1
+	pull      *apispec.Pull // is sent with the catalogue
+	partial   bool          // it holds only human
+	reformed  bool          // all its endpoints have another description
+	namesIDs  bool          // each element of a batch has its ID
+	lacks     []string      // kinds of human databases
+	status    int           // if not zero, replaces each response except those to probes; 102 hangs
 }
 
 var (
@@ -46,7 +49,7 @@ func (o speciesOrigin) catalogue() *apispec.Catalogue {
 	c := &apispec.Catalogue{Title: "test", Version: "1", Release: o.release,
 		Fingerprints: apispec.Fingerprints{apispec.AllData: "h" + o.human + o.fish, "human": "h" + o.human, "fish": o.fish}}
 	if o.published {
-		c.Published = &apispec.Published{Serial: 1, Databases: 4}
+		c.Published = &apispec.Published{Serial: max(o.serial, 1), Databases: 4}
 	}
 
 	held := "fish"
@@ -168,6 +171,10 @@ func (s *replicaScene) setOrigin(host string, o speciesOrigin) {
 	s.Server(host).Handle(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case r.URL.Path == apispec.WellKnown:
+			if o.pull != nil {
+				w.Header().Set(header.Pull, o.pull.Field())
+				w.Header().Set(header.PullError, o.pull.ErrorField())
+			}
 			w.Write(text)
 		case strings.HasSuffix(r.URL.Path, "canary"):
 			o.serve(w, r)

@@ -70,7 +70,7 @@ func (s *Source) openReplica(ctx context.Context, cfg Flags) error {
 		err := s.onFirstPull(func() apispec.Pull {
 			now := follower.Status()
 			failing := now.Failing && !now.Pulling // a source that started a moment later must not mark the whole pull
-			return apispec.Pull{Serial: now.Serial, Done: now.Done, Total: now.Total, Failing: failing}
+			return apispec.Pull{Serial: now.Serial, Done: now.Done, Total: now.Total, Failing: failing, Error: now.Error}
 		})
 		if err != nil {
 			return err
@@ -90,9 +90,13 @@ func (s *Source) openReplica(ctx context.Context, cfg Flags) error {
 	s.Config.IsOwnPull = follower.HasSent
 	s.Config.Pull = func() (apispec.Pull, bool) {
 		now := follower.Status()
-		failing := now.Failing || s.switches.failing()
-		pull := apispec.Pull{Serial: now.Serial, Done: now.Done, Total: now.Total, Failing: failing}
-		return pull, now.Pulling || failing
+		pull := apispec.Pull{Serial: now.Serial, Done: now.Done, Total: now.Total, Failing: now.Failing, Error: now.Error}
+
+		// The replica has pulled a publication that it cannot serve.
+		if err := s.switches.latest().err; err != nil && !pull.Failing {
+			pull.Failing, pull.Error = true, err.Error()
+		}
+		return pull, now.Pulling || pull.Failing
 	}
 	return nil
 }
