@@ -23,6 +23,13 @@ func (e *Edge) Status() status.Report {
 	s := e.reportOn(e.datasets.standard)
 
 	all := e.datasets.all()
+	s.Served = map[region.DatasetName]status.Served{}
+	for _, ds := range all {
+		if view := ds.keeper.View(); view.Current != nil && !ds.holdsFiles {
+			s.Served[ds.name] = view.Served()
+		}
+	}
+
 	if len(all) == 1 && !all[0].holdsFiles {
 		return s
 	}

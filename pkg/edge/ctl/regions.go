@@ -138,7 +138,7 @@ func dataTable(t *tabwriter.Writer, r adminapi.Status) {
 		}
 
 		dataset := textIf(hasDatasets, cmp.Or(string(d.Dataset), "-")+"\t")
-		fmt.Fprintf(t, "%s\t%s%s\t%s\t%s\n", d.Region, dataset, cmp.Or(d.Release, "-"), d.SerialText(r.Time),
+		fmt.Fprintf(t, "%s\t%s%s\t%s\t%s\n", d.Region, dataset, d.ReleaseText(), d.SerialText(r.Time),
 			d.ReplicasText(r.Time))
 	}
 }

@@ -56,7 +56,7 @@ func bounded(f *status.Figures) *status.Figures {
 		Decisions: []status.Count{}, Memory: size(f.Memory), Memcached: size(f.Memcached), Release: printable(f.Release),
 		Origins: boundedOrigins(f.Origins), Datasets: boundedDatasets(f.Datasets), Denials: boundedDenials(f.Denials),
 		Refused: nonNegative(f.Refused), Disk: size(f.Disk), Unlocated: min(nonNegative(f.Unlocated), 1),
-		Fingerprint: printable(f.Fingerprint)}
+		Fingerprint: printable(f.Fingerprint), Species: boundedSpecies(f.Species)}
 	for tier, share := range f.Hits {
 		if len(out.Hits) < maxHits {
 			out.Hits[printable(tier)] = min(nonNegative(share), 1)

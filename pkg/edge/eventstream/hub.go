@@ -166,6 +166,8 @@ func (h *Hub) complete(r status.Report, detail bool) status.Report {
 		}
 	}
 
+	keepDifferingSpecies(&r)
+
 	r.Events = h.plain
 	if detail {
 		r.Events = h.events

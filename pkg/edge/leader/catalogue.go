@@ -108,7 +108,7 @@ type Version struct {
 	since time.Time // when it was installed
 
 	data     data
-	species  map[string]status.Edition // by production name
+	species  status.Species
 	canaries []apispec.Canary
 }
 

@@ -55,6 +55,12 @@ func (v *View) Describe(origins []status.Origin) {
 	}
 }
 
+// Served describes the data in use. The view must have a catalogue, and the caller must not modify the species.
+func (v *View) Served() status.Served {
+	return status.Served{Edition: status.Edition(v.Current.data.edition), Serial: v.state.Data.Serial,
+		Species: v.Current.species}
+}
+
 // describeProgress adds what an origin can tell even without a catalogue.
 func describeProgress(o *originStatus, out *status.Origin) {
 	// What an unreachable mirror last said about its upstream server is out of date.

@@ -35,8 +35,8 @@ func dataOf(c *apispec.Catalogue) data {
 }
 
 // speciesOf returns the edition of each species that a catalogue names.
-func speciesOf(c *apispec.Catalogue) map[string]status.Edition {
-	editions := map[string]status.Edition{}
+func speciesOf(c *apispec.Catalogue) status.Species {
+	editions := status.Species{}
 	for _, s := range c.KnownSpecies() {
 		editions[s.Name] = status.Edition{Release: cmp.Or(c.SpeciesReleases[s.Name], c.Release),
 			Fingerprint: c.Fingerprints[s.Name]}

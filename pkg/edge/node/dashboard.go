@@ -138,7 +138,9 @@ func (r *reporter) figuresOf(transport http.RoundTripper) func(context.Context, 
 		if at == "" {
 			return nil, fmt.Errorf("%s advertises no URL", name)
 		}
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, at+"/-/status.json?own", nil)
+
+		target := at + "/-/status.json?" + eventstream.FiguresQuery(r.node.edge.Status())
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil)
 		if err != nil {
 			return nil, err
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
@@ -19,7 +20,8 @@ const differentDataAdvice = "That is normal while new data spreads. If it lasts,
 type servedData struct {
 	region      region.Name
 	release     string
-	fingerprint string // empty for a mirror
+	fingerprint string         // empty for a mirror
+	species     status.Species // see [status.Figures.Species]
 }
 
 // checkRegionsData adds each dataset of which the nodes serve different data. It leaves out a node that has no
@@ -31,17 +33,8 @@ func (l *List) checkRegionsData(r *status.Report) {
 			continue
 		}
 
-		// Only a network with further datasets lists them, and then the default one too.
-		datasets := n.Figures.Datasets
-		if len(datasets) == 0 {
-			datasets = []status.Dataset{{Name: region.DefaultDataset, Release: n.Figures.Release,
-				Fingerprint: n.Figures.Fingerprint}}
-		}
-
-		for _, d := range datasets {
-			if d.Release != "" {
-				byDataset[d.Name] = append(byDataset[d.Name], servedData{n.Region, d.Release, d.Fingerprint})
-			}
+		for name, e := range n.Figures.Editions() {
+			byDataset[name] = append(byDataset[name], servedData{n.Region, e.Release, e.Fingerprint, n.Figures.Species[name]})
 		}
 	}
 
@@ -55,9 +48,55 @@ func (l *List) checkRegionsData(r *status.Report) {
 		if name != region.DefaultDataset {
 			text += " of dataset " + string(name)
 		}
-		l.add(OfOrigins, problem.RegionsDiffer, one(string(name)), "%s: %s.", text, strings.Join(versions, "; ")).
-			advise(differentDataAdvice)
+
+		details := cmp.Or(describeSpecies(byDataset[name]), ": "+strings.Join(versions, "; ")+".")
+		l.add(OfOrigins, problem.RegionsDiffer, one(string(name)), "%s%s", text, details).advise(differentDataAdvice)
 	}
+}
+
+// describeSpecies ends a sentence, and adds one like "For homo_sapiens: release 111 in europe; release 112 in asia."
+// It returns "" if a node has not told its species, or if they are all the same.
+func describeSpecies(all []servedData) string {
+	const mostSentences = 3
+
+	if slices.ContainsFunc(all, func(d servedData) bool { return len(d.species) == 0 }) {
+		return ""
+	}
+
+	// Species that differ in the same way share a sentence.
+	var differences []string
+	namesOf := map[string][]string{}
+	for _, name := range slices.SortedFunc(maps.Keys(all[0].species), status.HumanFirst) {
+		var ofSpecies []servedData
+		for _, d := range all {
+			ofSpecies = append(ofSpecies, servedData{d.region, d.species[name].Release, d.species[name].Fingerprint, nil})
+		}
+
+		// A node that has stopped answering may have been the only one to differ in this species.
+		versions := describeVersions(ofSpecies)
+		if len(versions) == 1 {
+			continue
+		}
+
+		difference := strings.Join(versions, "; ")
+		if namesOf[difference] == nil {
+			differences = append(differences, difference)
+		}
+		namesOf[difference] = append(namesOf[difference], name)
+	}
+	if len(differences) == 0 {
+		return ""
+	}
+
+	text := "."
+	for _, difference := range differences[:min(len(differences), mostSentences)] {
+		text += fmt.Sprintf(" For %s: %s.", display.Listed(namesOf[difference]), difference)
+	}
+
+	if len(differences) > mostSentences || len(all[0].species) == status.MaxDifferingSpecies {
+		text += " Further species may differ."
+	}
+	return text
 }
 
 // describeVersions returns a text like "release 115 in asia, europe" for each version of the data.
@@ -75,7 +114,9 @@ func describeVersions(all []servedData) (texts []string) {
 	regions := map[string][]string{}
 	for _, d := range all {
 		version := "release " + d.release
-		if hasVersions[d.release] {
+		if d.release == "" {
+			version = "none"
+		} else if hasVersions[d.release] {
 			version += fmt.Sprintf(" (fingerprint %.8s)", cmp.Or(d.fingerprint, "unknown"))
 		}
 		regions[version] = append(regions[version], string(d.region))

@@ -16,6 +16,12 @@ func TestRegionsWithDifferentData(t *testing.T) {
 		return status.Node{Region: in, Figures: &status.Figures{Release: "115", Datasets: []status.Dataset{
 			{Name: region.DefaultDataset, Release: "115"}, {Name: "pinned", Release: release}}}}
 	}
+	withSpecies := func(in region.Name, species status.Species) status.Node {
+		n := node(in, "115", string(in))
+		n.Figures.Species = map[region.DatasetName]status.Species{region.DefaultDataset: species}
+		return n
+	}
+	r111, r112 := status.Edition{Release: "111"}, status.Edition{Release: "112"}
 	europe := node("europe", "115", "a")
 
 	for name, c := range map[string]struct {
@@ -30,6 +36,13 @@ func TestRegionsWithDifferentData(t *testing.T) {
 			"data: release 114 in asia; release 115 in africa, europe"},
 		"a correction": {[]status.Node{europe, node("asia", "115", "b")},
 			"data: release 115 (fingerprint a) in europe; release 115 (fingerprint b) in asia"},
+		"species": {[]status.Node{
+			withSpecies("europe", status.Species{"homo_sapiens": r111, "danio_rerio": r111, "felis_catus": r111}),
+			withSpecies("asia", status.Species{"homo_sapiens": r112, "danio_rerio": r112, "felis_catus": {}}),
+		}, "data. For homo_sapiens and danio_rerio: release 111 in europe; release 112 in asia. " +
+			"For felis_catus: none in asia; release 111 in europe"},
+		"a node has not told its species": {[]status.Node{europe, withSpecies("asia", status.Species{"homo_sapiens": r112})},
+			"data: release 115 (fingerprint a) in europe; release 115 (fingerprint asia) in asia"},
 		"a further dataset": {[]status.Node{withPinned("europe", "75"), withPinned("asia", "76")},
 			"of dataset pinned: release 75 in europe; release 76 in asia"},
 	} {

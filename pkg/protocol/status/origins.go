@@ -60,10 +60,16 @@ const (
 	ReplicaNotNearer      Disuse = "not nearer"      // than the usual way of a miss
 )
 
-// Edition identifies an origin's data.
+// Edition identifies an origin's data, or that of one species.
 type Edition struct {
 	Release     string `json:"release"`
-	Fingerprint string `json:"fingerprint"` // of all data; empty if the origin has no fingerprints
+	Fingerprint string `json:"fingerprint"` // empty if the origin has no fingerprints
+}
+
+// DiffersFrom reports whether both are known to be different data. A mirror has no fingerprints.
+func (e Edition) DiffersFrom(other Edition) bool {
+	bothHaveFingerprints := e.Fingerprint != "" && other.Fingerprint != ""
+	return e.Release != other.Release || (bothHaveFingerprints && e.Fingerprint != other.Fingerprint)
 }
 
 // Promotion is an operator's order to follow a standby's data. It applies once to each node that serves From and has an

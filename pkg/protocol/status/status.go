@@ -44,6 +44,8 @@ type Report struct {
 	Sites []Site `json:"sites,omitempty"`
 	// Denials lists the origins of Sites that deliver none of their files to this node.
 	Denials []Denial `json:"denials,omitempty"`
+	// Served holds this node's data of each dataset. It is too long for the JSON, where [Figures.Species] has a part.
+	Served map[region.DatasetName]Served `json:"-"`
 }
 
 // Event is one change in the network, as this node saw it.
@@ -98,6 +100,9 @@ type Figures struct {
 	Fingerprint string `json:"fingerprint,omitempty"`
 	// Datasets holds the name, release, fingerprint and origins of each dataset, as seen by that node.
 	Datasets []Dataset `json:"datasets,omitempty"`
+	// Species holds that node's data of the species in which the nodes differ, for each dataset. A dataset is missing
+	// if they do not differ, or if that node has not told its species.
+	Species map[region.DatasetName]Species `json:"species,omitempty"`
 	// Denials is that node's Report.Denials.
 	Denials []Denial `json:"denials,omitempty"`
 	// Failures is nil if no request has failed.

@@ -147,20 +147,27 @@ func datasetsOf(r *status.Report, nodes []*status.Node) (datasets []status.Datas
 		return orDefault(r.Datasets, catalogue.Release, r.Origins), true
 	}
 
-	// A node that takes no clients speaks for its region only if no other does.
-	var speaker *status.Figures
-	for _, n := range nodes {
-		if n.Figures != nil && n.Standing() == "serving" {
-			speaker = n.Figures
-			break
-		}
-		speaker = cmp.Or(speaker, n.Figures)
-	}
-
+	speaker := speakerOf(nodes)
 	if speaker == nil {
 		return nil, false
 	}
 	return orDefault(speaker.Datasets, speaker.Release, speaker.Origins), true
+}
+
+// speakerOf returns the figures that stand for a region's nodes, or nil. This node speaks for its own region. A node
+// that takes no clients speaks only if no other does.
+func speakerOf(nodes []*status.Node) (speaker *status.Figures) {
+	if i := slices.IndexFunc(nodes, func(n *status.Node) bool { return n.Self }); i >= 0 {
+		return nodes[i].Figures
+	}
+
+	for _, n := range nodes {
+		if n.Figures != nil && n.Standing() == "serving" {
+			return n.Figures
+		}
+		speaker = cmp.Or(speaker, n.Figures)
+	}
+	return speaker
 }
 
 // Holds describes the databases of the row's origin.

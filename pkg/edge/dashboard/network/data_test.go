@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )
 
@@ -57,5 +58,20 @@ func TestRegionsThatShareAnOrigin(t *testing.T) {
 		if got := describe(change); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestReleaseOfARegionNamesItsSpecies(t *testing.T) {
+	r := healthy()
+	r.Nodes[0].Figures.Release = "115"
+	r.Nodes[0].Figures.Species = map[region.DatasetName]status.Species{region.DefaultDataset: {
+		"homo_sapiens": {Release: "112"}, "danio_rerio": {}, "felis_catus": {Release: "115"}}}
+
+	rows := DataOfRegions(*r)
+	if got, want := rows[0].ReleaseText(), "115 (homo_sapiens 112 and no danio_rerio)"; got != want {
+		t.Errorf("asia has %q, want %q", got, want)
+	}
+	if got := rows[1].ReleaseText(); got != "115" {
+		t.Errorf("europe has %q, want 115", got)
 	}
 }

@@ -3,6 +3,7 @@ package network
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +20,8 @@ type RegionData struct {
 	Dataset region.DatasetName `json:"dataset,omitempty"` // empty if the network has only one
 	Release string             `json:"release,omitempty"` // empty if it is unknown
 	Serial  int64              `json:"serial,omitempty"`  // of the publication; 0 if the data is none
+	// Species holds the region's data of the species in which the regions differ.
+	Species status.Species `json:"species,omitempty"`
 	// NewestSerial is the highest one that any origin has of the dataset.
 	NewestSerial int64     `json:"newest_serial,omitempty"`
 	Replicas     []Replica `json:"replicas,omitempty"`
@@ -48,7 +51,12 @@ func DataOfRegions(report status.Report) (rows []RegionData) {
 			rows = append(rows, RegionData{Region: g.Name})
 		}
 		for _, d := range datasets {
-			rows = append(rows, dataOf(g.Name, d))
+			row := dataOf(g.Name, d)
+			if f := speakerOf(nodes[g.Name]); f != nil {
+				row.Species = f.Species[cmp.Or(d.Name, region.DefaultDataset)]
+			}
+
+			rows = append(rows, row)
 			newest[d.Name] = max(newest[d.Name], status.HighestSerial(d.Origins))
 		}
 	}
@@ -88,6 +96,26 @@ func dataOf(name region.Name, d status.Dataset) RegionData {
 		}
 	}
 	return row
+}
+
+// ReleaseText returns the main release. Of the species in which the regions differ, it adds those that have another or
+// are lacking, as in "115 (homo_sapiens 112)".
+func (d RegionData) ReleaseText() string {
+	var exceptions []string
+	for _, name := range slices.SortedFunc(maps.Keys(d.Species), status.HumanFirst) {
+		switch release := d.Species[name].Release; release {
+		case cmp.Or(d.Release, apispec.NoRelease):
+		case "":
+			exceptions = append(exceptions, "no "+name)
+		default:
+			exceptions = append(exceptions, name+" "+release)
+		}
+	}
+
+	if len(exceptions) == 0 {
+		return cmp.Or(d.Release, "-")
+	}
+	return fmt.Sprintf("%s (%s)", cmp.Or(d.Release, "-"), listed(exceptions))
 }
 
 // SerialText returns the region's serial, and how far it is behind.
