@@ -16,6 +16,14 @@ groups:
         annotations:
           summary: "Prometheus can scrape no edge."
 
+      - alert: MirrornetClientsAffected
+        # The sum keeps the time running while one cause follows another.
+        expr: sum by (instance) (mirrornet_problems{severity="failing"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} lists a problem that affects clients."
+
       - alert: MirrornetRegionNotServing
         expr: avg by (of) (mirrornet_region_serving) <= 0.5
         for: 5m

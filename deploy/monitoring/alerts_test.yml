@@ -31,6 +31,25 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: mirrornet_problems{instance="a", code="requests_fail", severity="failing"}
+        values: 1+0x2 0+0x87
+      - series: mirrornet_problems{instance="a", code="no_node_has_origin", severity="failing"}
+        values: 0+0x2 1+0x7 0+0x79
+      - series: mirrornet_problems{instance="b", code="requests_fail", severity="failing"}
+        values: 1+0x2 0+0x87
+      - series: mirrornet_problems{instance="b", code="region_down", severity="degraded"}
+        values: 1+0x90
+    alert_rule_test:
+      - {alertname: MirrornetClientsAffected, eval_time: 4m}
+      - alertname: MirrornetClientsAffected
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "a lists a problem that affects clients."}
+      - {alertname: MirrornetClientsAffected, eval_time: 15m}
+
+  - interval: 1m
+    input_series:
       - series: mirrornet_region_serving{instance="a", of="asia"}
         values: 0+0x90
       - series: mirrornet_region_serving{instance="b", of="asia"}

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/protocol/problem"
+	"mirrornet/pkg/protocol/status"
+	"mirrornet/pkg/util/observe"
 )
 
 // datasetProblems compares this node's settings with the datasets in force. A revision changes them without an edge
@@ -35,4 +37,30 @@ func (r *reporter) datasetCertificateProblems() (list []problem.Problem) {
 		}
 	}
 	return list
+}
+
+// registerDataMetrics tells which data the node serves of each dataset that has a catalogue.
+func registerDataMetrics(m *observe.Metrics, report func() status.Report) {
+	m.Levels("mirrornet_served_serial", "Serial of the publication that this node serves; 0 for unpublished data.",
+		[]string{"dataset"}, func() (levels []observe.Level) {
+			for dataset, served := range report().Served {
+				levels = append(levels, observe.Level{Labels: []string{string(dataset)}, Value: float64(served.Serial)})
+			}
+			return levels
+		})
+
+	m.Levels("mirrornet_served_release", "1 for the release that this node serves of each species. The species is "+
+		"empty if the origin names none.", []string{"dataset", "species", "release"}, func() (levels []observe.Level) {
+		for dataset, served := range report().Served {
+			all := served.Species
+			if len(all) == 0 {
+				all = status.Species{"": served.Edition}
+			}
+
+			for species, e := range all {
+				levels = append(levels, observe.Level{Labels: []string{string(dataset), species, e.Release}, Value: 1})
+			}
+		}
+		return levels
+	})
 }

@@ -72,6 +72,8 @@ func (r *reporter) registerMetrics(m *observe.Metrics) {
 	m.Gauge("mirrornet_settings_warnings", "Changed settings that need a restart, plus 1 after a failed reload.",
 		nil, func() float64 { return float64(len(n.reloader.problems())) })
 
+	registerProblemMetrics(m, r.allProblems)
+	registerDataMetrics(m, n.edge.Status)
 	registerOriginMetrics(m, n.edge.Status)
 	n.geo.registerMetrics(m)
 	r.registerLoadMetrics(m)

@@ -4,8 +4,33 @@ import (
 	"cmp"
 	"slices"
 
+	"mirrornet/pkg/edge/problems"
 	"mirrornet/pkg/protocol/problem"
+	"mirrornet/pkg/util/observe"
 )
+
+// allProblems returns the list that edge regions prints.
+func (r *reporter) allProblems() problems.List {
+	return problems.ForOperators(r.node.hub.Complete(r.status()), r.ownProblems())
+}
+
+// registerProblemMetrics gives each code a series from the start, so that a query can tell no problem from no data.
+func registerProblemMetrics(m *observe.Metrics, list func() problems.List) {
+	const help = "Entries in this node's list of problems, which edge regions prints. The severity is failing if " +
+		"clients are affected, degraded if the network works around the problem, and else note."
+
+	m.Levels("mirrornet_problems", help, []string{"code", "severity"}, func() (levels []observe.Level) {
+		counts := map[problem.Code]float64{}
+		for _, p := range list() {
+			counts[p.Code]++
+		}
+
+		for _, code := range problem.Codes() {
+			levels = append(levels, observe.Level{Labels: []string{string(code), string(code.Severity())}, Value: counts[code]})
+		}
+		return levels
+	})
+}
 
 // ownProblems returns what this node's parts report. Only operators may read it.
 func (r *reporter) ownProblems() []problem.Problem {

@@ -19,3 +19,27 @@ func (g gauges) Collect(to chan<- prometheus.Metric) {
 		to <- prometheus.MustNewConstMetric(g.desc, prometheus.GaugeValue, float64(value), label)
 	}
 }
+
+// Level is one series of [Metrics.Levels].
+type Level struct {
+	Labels []string // one value for each label
+	Value  float64
+}
+
+// Levels is like [Metrics.Counters] for a gauge.
+func (m *Metrics) Levels(name, help string, labels []string, read func() []Level) {
+	m.registry.MustRegister(levels{prometheus.NewDesc(name, help, labels, m.identity), read})
+}
+
+type levels struct {
+	desc *prometheus.Desc
+	read func() []Level
+}
+
+func (l levels) Describe(to chan<- *prometheus.Desc) { to <- l.desc }
+
+func (l levels) Collect(to chan<- prometheus.Metric) {
+	for _, level := range l.read() {
+		to <- prometheus.MustNewConstMetric(l.desc, prometheus.GaugeValue, level.Value, level.Labels...)
+	}
+}
