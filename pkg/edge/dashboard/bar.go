@@ -1,7 +1,7 @@
 package dashboard
 
 import (
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/status"
 )
 

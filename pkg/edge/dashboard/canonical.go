@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"net/url"
 
-	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/dashboard/research"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/status"
 )
 

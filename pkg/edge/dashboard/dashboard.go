@@ -31,10 +31,10 @@ import (
 	"time"
 
 	"mirrornet/pkg/cache/respond"
-	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/dashboard/explorer"
 	"mirrornet/pkg/edge/dashboard/network"
 	"mirrornet/pkg/edge/dashboard/research"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/edge/traffichistory"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/status"

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/net/html"
 
-	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/dashboard/research"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apispec"
 )
 

@@ -3,8 +3,8 @@ package dashboard
 import (
 	"net/http"
 
-	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/dashboard/research"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apidoc"
 	"mirrornet/pkg/protocol/status"
 )

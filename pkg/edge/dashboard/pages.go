@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"net/http"
 
-	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/dashboard/explorer"
 	"mirrornet/pkg/edge/dashboard/network"
 	"mirrornet/pkg/edge/dashboard/research"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )

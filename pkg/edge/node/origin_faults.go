@@ -1,7 +1,7 @@
 package node
 
 import (
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/problem"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/edge/originfault"
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"

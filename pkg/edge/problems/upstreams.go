@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"

@@ -17,7 +17,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apidoc"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/status"

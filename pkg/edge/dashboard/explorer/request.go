@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/snippet"
 )

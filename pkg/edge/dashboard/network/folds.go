@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/edge/problems"
 	"mirrornet/pkg/protocol/status"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/edge/traffichistory"
 	"mirrornet/pkg/protocol/region"
 )

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/dashboard/research"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/region"
 )

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/edge/dashboard/display"
 	"mirrornet/pkg/edge/dashboard/worldmap"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/util/geo"

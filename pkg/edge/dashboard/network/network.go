@@ -20,7 +20,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/edge/problems"
 	"mirrornet/pkg/edge/traffichistory"
 	"mirrornet/pkg/protocol/region"

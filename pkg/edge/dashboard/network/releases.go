@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"

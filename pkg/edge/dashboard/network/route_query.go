@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/util/geo"
 )

@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/status"
 )

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strings"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apidoc"
 )
 

@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/status"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge/dashboard/display"
+	"mirrornet/pkg/edge/display"
 )
 
 var noon = time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)

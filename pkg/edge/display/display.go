@@ -1,4 +1,4 @@
-// Package display formats the values that appear on more than one page.
+// Package display formats the values that appear on more than one page, or also in the list of problems.
 package display
 
 import (
