@@ -100,6 +100,7 @@ func lacksOrigin(f *failure, fwd string) bool {
 // noteFailure prepares the entry of a failed request in the metrics and the logs.
 func (ex *exchange) noteFailure(f *failure, fwd string, err error) {
 	o := &ex.outcome
+	o.OverLimit = ex.rate != nil && !ex.rate.Allowed
 
 	ex.result = usage.Miss
 	if fwd == fwdNone {

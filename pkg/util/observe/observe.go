@@ -50,6 +50,8 @@ type Outcome struct {
 	Tier     string // fast path, memory, memcached, disk; "" unless stored
 	Source   string // upstream of a forwarded request
 	IsFile   bool   // the dataset is a mirrored download site
+	// OverLimit is set if the node's own rate limit has refused the request.
+	OverLimit bool
 	// Forwarded is set if another edge sent the request.
 	Forwarded bool
 
@@ -130,6 +132,7 @@ type labels struct {
 	class                              int // status / 100
 	dataset                            string
 	failed                             bool // status 5xx or 429; like why, it is not exported
+	overLimit                          bool // not exported either
 	forwarded                          bool // not exported either
 	isFile                             bool
 }
@@ -147,7 +150,8 @@ type Series struct {
 // Series returns the counters for the labels of o.
 func (m *Metrics) Series(o Outcome) *Series {
 	failed := o.Status >= 500 || o.Status == http.StatusTooManyRequests
-	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100, o.Dataset, failed, o.Forwarded, o.IsFile}
+	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100, o.Dataset, failed, o.OverLimit,
+		o.Forwarded, o.IsFile}
 	if s, ok := m.series.Load(l); ok {
 		return s.(*Series)
 	}

@@ -25,7 +25,8 @@ type Window struct {
 	// Answered and Failed divide the clients' own Requests that were not pages, redirects or blocked. Status 5xx and
 	// 429 count as failed.
 	Answered, Failed uint64
-	// Failing is set if most of these failed between the latest two samples that have any between them.
+	// Failing is set if most of these failed between the latest two samples that have any between them. The
+	// refusals of the node's own rate limit do not count here: one eager client can cause most, and harms nobody.
 	Failing bool
 }
 
@@ -40,6 +41,7 @@ type sample struct {
 	Window
 	durations buckets
 	errors    uint64 // clients' own Requests with status 5xx
+	unwanted  uint64 // Failed, without the refusals of the rate limit
 }
 
 // buckets is a cumulative histogram.
@@ -63,7 +65,7 @@ func (m *Metrics) Sample(now time.Time) Window {
 
 	window := s.since(w.samples[0])
 	for _, earlier := range slices.Backward(w.samples) {
-		answered, failed := s.Answered-earlier.Answered, s.Failed-earlier.Failed
+		answered, failed := s.Answered-earlier.Answered, s.unwanted-earlier.unwanted
 		if answered+failed > 0 {
 			window.Failing = failed > answered
 			break
@@ -93,6 +95,9 @@ func (m *Metrics) sample(now time.Time) sample {
 		case c.of.forwarded, c.of.action == "page", c.of.action == "redirect", c.of.action == "block":
 		case c.of.failed:
 			s.Failed += n
+			if !c.of.overLimit {
+				s.unwanted += n
+			}
 		default:
 			s.Answered += n
 		}

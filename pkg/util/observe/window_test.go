@@ -110,10 +110,12 @@ func TestWindowNoticesFailuresAfterManySuccesses(t *testing.T) {
 		{"serve", 503, 2, 1000, 2, true},
 		{"page", 200, 50, 1000, 2, true},
 		{"serve", 200, 1, 1001, 2, false},
-		{"refuse", 429, 1, 1001, 3, true},
+		{"serve", 429, 1, 1001, 3, true},
+		{"serve", 200, 1, 1002, 3, false},
+		{"refuse", 429, 50, 1002, 53, false},
 	} {
 		for range step.n {
-			m.Request(Outcome{Action: step.action, Status: step.status})
+			m.Request(Outcome{Action: step.action, Status: step.status, OverLimit: step.action == "refuse"})
 		}
 
 		at = at.Add(SampleEvery)
