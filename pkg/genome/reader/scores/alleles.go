@@ -96,7 +96,7 @@ func (t *table) withAllele(ctx context.Context, sequence string, c *change) (row
 
 	// In a dense one, they would slow down each hit.
 	err = t.EachFrom(ctx, sequence, near, last, add)
-	if err == nil && len(rows) == 0 && far < near {
+	if err == nil && !slices.ContainsFunc(rows, with(exactFit)) && far < near {
 		err = t.EachFrom(ctx, sequence, far, near-1, add)
 	}
 	return rows, err

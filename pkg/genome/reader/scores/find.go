@@ -15,9 +15,9 @@ import (
 type Row struct {
 	table     *table
 	cells     []string
-	alt, alts int  // index of the matching alternative allele, and the number of alleles
-	isSwapped bool // the genome has its ALT, and not its REF
-	bases     int  // number of the variant's bases that the line covers
+	alt, alts int // index of the matching alternative allele, and the number of alleles
+	fit       fit
+	bases     int // number of the variant's bases that the line covers
 	matched   map[*regexp.Regexp][][]string
 
 	annotation *Annotation // a row of --custom has nothing else
@@ -90,25 +90,32 @@ func (s *Source) FindAll(ctx context.Context, q Query) (rows []Row, err error) {
 		}
 		rows = append(rows, found...)
 	}
-	return s.inOrder(rows)
+	return s.best(rows)
 }
 
-// inOrder puts the swapped rows last if the settings accept them, and otherwise removes them.
-func (s *Source) inOrder(rows []Row) ([]Row, error) {
-	isSwapped := func(r Row) bool { return r.isSwapped }
-	if !slices.ContainsFunc(rows, isSwapped) {
+// best removes the rows whose fit is not good enough, and puts the swapped ones last.
+func (s *Source) best(rows []Row) ([]Row, error) {
+	hasSwapped := slices.ContainsFunc(rows, with(swappedFit))
+
+	// A row that spells the change wins over one that stands for several.
+	if slices.ContainsFunc(rows, with(exactFit)) || (hasSwapped && s.takesSwapped) {
+		rows = slices.DeleteFunc(rows, with(looseFit))
+	}
+	if !hasSwapped {
 		return rows, nil
 	}
 
-	asWritten := slices.DeleteFunc(slices.Clone(rows), isSwapped)
+	asWritten := slices.DeleteFunc(slices.Clone(rows), with(swappedFit))
 	if s.takesSwapped {
-		return append(asWritten, slices.DeleteFunc(rows, func(r Row) bool { return !r.isSwapped })...), nil
+		return append(asWritten, slices.DeleteFunc(rows, func(r Row) bool { return r.fit != swappedFit })...), nil
 	}
 	if len(asWritten) == 0 {
 		return nil, ErrSwapped
 	}
 	return asWritten, nil
 }
+
+func with(f fit) func(Row) bool { return func(r Row) bool { return r.fit == f } }
 
 // aligned returns an allele without padding, moved as far as possible along a strand. genome may be nil.
 func aligned(v effect.Variant, strand int, genome effect.Bases) effect.Variant {

@@ -1,6 +1,7 @@
 package scores
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -16,14 +17,23 @@ const (
 	unordered                 // either is, as in effect_allele and other_allele
 )
 
-// fits reports whether the row has the change, and records the index of its allele. For each of its alternative
-// alleles, the first of these rules decides:
+// fit tells how a row matches a change. [Source.best] chooses among the rows by it.
+type fit uint8
+
+const (
+	unrated    fit = iota // the row does not match by its alleles
+	exactFit              // it spells the change
+	swappedFit            // the genome has its ALT, and not its REF
+	looseFit              // it may stand for the change; see [Row.mayMake]
+)
+
+// fits reports whether the row has the change, and records how well, and the index of its allele. The first of these
+// rules decides:
 //
-//  1. The allele makes the change as it is written: the row fits.
-//  2. With ref and alt swapped, it does not make the change either: the row does not fit.
-//  3. The table's alleles have no order: the row fits.
-//  4. The genome has ref: the row does not fit. Beside the deletion GA>G, the insertion G>GA is another variant.
-//  5. The row fits, but is marked as swapped. [Source.FindAll] keeps it only if the settings say so.
+//  1. An allele makes the change as it is written, or in either order if the table has none: the fit is exact.
+//  2. It does so with ref and alt swapped, and the genome lacks ref: the row is swapped. If the genome has ref, the row
+//     is another variant's, as the insertion G>GA is beside the deletion GA>G.
+//  3. An allele may stand for the change: the fit is loose.
 func (r *Row) fits(c *change) (bool, error) {
 	t := r.table
 	ref, alts := at(r.cells, t.cells["ref"].at), t.splitAlts(at(r.cells, t.cells["alt"].at))
@@ -35,29 +45,72 @@ func (r *Row) fits(c *change) (bool, error) {
 	}
 
 	for i, alt := range alts {
-		r.alt = i
 		if r.makes(c, start, ref, alt) {
+			r.alt, r.fit = i, exactFit
 			return true, nil
 		}
 	}
 
 	for i, alt := range alts {
-		r.alt = i
 		if ref == "" || !r.makes(c, start, alt, ref) {
 			continue
 		}
 		if t.order == unordered {
+			r.alt, r.fit = i, exactFit
 			return true, nil
 		}
+		if !c.mayHave(r.place(start, ref), ref, alt) {
+			r.alt, r.fit = i, swappedFit
+			return true, nil
+		}
+	}
 
-		// An N says nothing about the order.
-		if !isAnyBase(ref) && !isAnyBase(alt) && !c.mayHave(r.place(start, ref), ref, alt) {
-			r.isSwapped = true
+	for i, alt := range alts {
+		if r.mayMake(c, start, ref, alt) {
+			r.alt, r.fit = i, looseFit
 			return true, nil
 		}
 	}
 	return false, nil
 }
+
+// indelCode matches the letters by which a GWAS table names the alleles of an indel.
+var indelCode = regexp.MustCompile(`(?i)^(?:[ID]\d*|INS|DEL)$`)
+
+// mayMake reports whether two alleles stand for a change that they do not spell.
+func (r *Row) mayMake(c *change, start int, ref, alt string) bool {
+	wanted, isPair := c.given[0], r.table.order == unordered
+
+	// I and D tell only the place. That is the base before the indel, or the first one that it removes.
+	if len(wanted.ref) != len(wanted.alt) {
+		place := r.place(start, "")
+		isThere := place == c.left.Start-1 || place == min(c.left.Start, c.left.End)
+		return isPair && isThere && (indelCode.MatchString(ref) || indelCode.MatchString(alt))
+	}
+
+	// In VCF, N is a base that the caller could not read.
+	if len(wanted.ref) != 1 || r.table.isVCF() || r.place(start, "") != wanted.start {
+		return false
+	}
+
+	// An N is any base. A table of substitutions may omit ref.
+	is := func(allele, base string) bool {
+		return strings.EqualFold(allele, base) || strings.EqualFold(allele, "N")
+	}
+	are := func(first, second string) bool { return is(ref, first) && is(alt, second) }
+	if !isPair {
+		return is(alt, wanted.alt) && (is(ref, wanted.ref) || r.table.cells["ref"].at == 0)
+	}
+	if are(wanted.ref, wanted.alt) || are(wanted.alt, wanted.ref) {
+		return true
+	}
+
+	// An array reports some pairs on the other strand. The genome has neither allele then, so they are no other SNV's.
+	first, second := otherStrand.Replace(wanted.ref), otherStrand.Replace(wanted.alt)
+	return strings.EqualFold(ref+"/"+alt, first+"/"+second) || strings.EqualFold(ref+"/"+alt, second+"/"+first)
+}
+
+var otherStrand = strings.NewReplacer("A", "T", "C", "G", "G", "C", "T", "A")
 
 // splitAlts returns the alleles of a cell such as A,C or A/C.
 func (t *table) splitAlts(cell string) []string {
@@ -68,22 +121,11 @@ func (t *table) splitAlts(cell string) []string {
 	return strings.Split(cell, ",")
 }
 
-func isAnyBase(allele string) bool { return allele == "N" || allele == "n" }
-
 // makes reports whether two alleles of the row make a change. start is the row's position.
 func (r *Row) makes(c *change, start int, ref, alt string) bool {
-	wanted := c.given[0]
-	if len(wanted.ref) == 1 && len(wanted.alt) == 1 {
-		if isAnyBase(ref) {
-			ref = wanted.ref
-		}
-		if isAnyBase(alt) {
-			alt = wanted.alt
-		}
-	}
-
 	// Tables of substitutions may omit the reference allele.
 	if r.table.cells["ref"].at == 0 {
+		wanted := c.given[0]
 		return wanted.start == r.place(start, alt) && len(wanted.ref) == len(alt) && strings.EqualFold(wanted.alt, alt)
 	}
 	return c.is(r.place(start, ref), ref, alt)
@@ -115,11 +157,17 @@ func (r *Row) place(start int, ref string) int {
 
 	// ANNOVAR and MAF place an insertion at the base before it. VEP names the base after it, and an end before that.
 	isBaseBefore := t.impliesAlleles
-	if t.endAt != 0 {
+	if t.endAt != 0 && (t.endAt == t.Columns().End || r.endsBesideStart(t.endAt)) {
 		isBaseBefore = r.number(t.endAt) >= start
 	}
 	if isBaseBefore {
 		return start + 1
 	}
 	return start
+}
+
+// endsBesideStart reports whether a column has the end that VEP, ANNOVAR or MAF gives an insertion.
+func (r *Row) endsBesideStart(column int) bool {
+	start, end := r.number(r.table.Columns().Start), r.number(column)
+	return end >= start-1 && end <= start+1
 }

@@ -60,6 +60,11 @@ func (t *table) sampleRows(ctx context.Context, shared []spelling) (rows []Sampl
 		return nil, nil
 	}
 
+	// On one strand or the other, a pair such as A/G fits every base of any assembly.
+	if t.order == unordered {
+		return nil, nil
+	}
+
 	var stored []string
 	for _, on := range shared {
 		stored = append(stored, on.stored)

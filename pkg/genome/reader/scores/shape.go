@@ -49,7 +49,17 @@ func (t *table) endColumn() int {
 	}
 
 	end := 1 + slices.IndexFunc(t.names, endTitle.MatchString)
-	if end == t.Columns().Start {
+	if t.cells["ref"].at == 0 || end == 0 || end == t.Columns().Start {
+		return 0
+	}
+
+	// The column may have the end of a gene, or of the inserted bases. Some insertions would then mislead by chance.
+	isOtherEnd := false
+	_ = t.firstRows(context.Background(), t.spellings, func(_ spelling, r *Row) { // see learnAlleles for the error
+		isInsertion := at(r.cells, t.cells["ref"].at) == "-"
+		isOtherEnd = isOtherEnd || (isInsertion && !r.endsBesideStart(end))
+	})
+	if isOtherEnd {
 		return 0
 	}
 	return end

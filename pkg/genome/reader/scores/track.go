@@ -77,6 +77,9 @@ func (tr *track) find(ctx context.Context, t *table, sequence string, given effe
 	if tr.format == "vcf" && tr.kind == "exact" && given.Kind == effect.Small {
 		var same []Row
 		same, err = t.withAllele(ctx, sequence, changeOf(given, q))
+
+		// A swapped record has the frequencies of the other allele.
+		same = slices.DeleteFunc(same, with(swappedFit))
 		for i := 0; i < len(same) && err == nil; i++ {
 			err = add(tr.describe(&same[i], true, ""))
 		}
