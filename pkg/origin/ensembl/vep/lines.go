@@ -401,6 +401,11 @@ func (s *stream) readHeader(ctx context.Context, comments []string, first ensemb
 		s.file.Own.Filter = h.FilterColumn()
 	}
 
+	// Nothing else tells the rows of a record apart, in a join or when they are annotated again.
+	if s.records != nil {
+		s.file.NumberAlleles()
+	}
+
 	header, err := s.file.Header(ctx, h, doubts)
 	if s.local.Appended {
 		header = append([]byte(s.titles+"vep_"), bytes.ReplaceAll(header, []byte("\t"), []byte("\tvep_"))...)

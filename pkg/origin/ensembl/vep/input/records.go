@@ -120,7 +120,7 @@ func (r *Records) AppendCalls(b []byte, cells []string, allele int, writer varfi
 
 	counted := []int{allele}
 	if allele == AnyAlt {
-		counted = numbersOfAlts(at(cells, altColumn-1), strings.Split(strings.TrimSpace(cells[altColumn]), ","))
+		counted = numbersOfAlts(at(cells, altColumn-1), varfile.SplitAlts(strings.TrimSpace(cells[altColumn])))
 	}
 
 	format := strings.Split(strings.TrimSpace(cells[formatColumn]), ":")

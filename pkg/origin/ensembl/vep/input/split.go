@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/origin/ensembl/vep/varfile"
 	"mirrornet/pkg/origin/ensembl/vep/variant"
 )
 
@@ -31,7 +32,7 @@ func (r *Reader) SplitRecord(ctx context.Context, site []string, wanted int) err
 	}
 	whole := r.All[0]
 
-	alts := withoutPlaceholder(strings.Split(site[altColumn], ","))
+	alts := withoutPlaceholder(varfile.SplitAlts(site[altColumn]))
 	numbers := numbersOfAlts(site[altColumn-1], alts)
 
 	// A line below VCF's titles may have been read in another format, as one that begins with an rsID is.

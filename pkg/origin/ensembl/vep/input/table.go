@@ -265,13 +265,13 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 
 	// The formats of a list begin with the chromosome and the position.
 	if r.latest == nil {
-		r.assemblies = assemblyColumnOf(t)
+		r.assemblies = assemblyColumnOf(t, 1, 0)
 		t.readClaims(r.Assembly)
 		r.listDoubt = t.doubtOf(1, 0)
 		return nil
 	}
 
-	r.assemblies = assemblyColumnOf(r.latest.titles)
+	r.assemblies = assemblyColumnOf(r.latest.titles, r.latest.placeColumns()...)
 	r.latest.readClaims(r.Assembly)
 	if !r.latest.isWholeMAF {
 		r.table = r.latest

@@ -101,7 +101,7 @@ func (t *table) positionDoubt(row idlist.Row) string {
 
 	// A table may name the assembly only once, as in "hg19_chr, pos".
 	if t.whole < 0 {
-		return t.doubtOf(t.pos, t.end, t.chrom)
+		return t.doubtOf(t.placeColumns()...)
 	}
 
 	// The spaces in "Variant ID (hg19)" above a list separate no columns.
@@ -126,6 +126,13 @@ func withDoubt(line ensembl.Line, doubt string) ensembl.Line {
 func hasPosition(text string) bool {
 	// A later cell of a record may hold any name.
 	if PlainSeparator(text) != 0 || isGenomicName(text) {
+		return true
+	}
+
+	// This spares the patterns most rows of a table, which are rewritten to begin with a chromosome and a position.
+	name, rest, _ := strings.Cut(text, "\t")
+	position, _, _ := strings.Cut(rest, "\t")
+	if isNumber(strings.TrimPrefix(name, "chr")) && isNumber(position) {
 		return true
 	}
 	return beginsWithPlace.MatchString(text) && !otherName.MatchString(text)

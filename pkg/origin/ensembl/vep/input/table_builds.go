@@ -16,7 +16,8 @@ import (
 //	several assemblies    ClinVar's variant_summary.txt   gets an error, and is not judged
 //	only one              a MAF file, also a lifted one   is in doubt, as below a header; its alleles may overrule that
 //
-// The dashboard's annotate/assembly.js has the same rules.
+// The column is ignored if the title of the positions names their assembly. The dashboard's annotate/assembly.js has
+// the same rules.
 
 var assemblyTitle = regexp.MustCompile(vocabulary.Assembly)
 
@@ -35,18 +36,35 @@ type assemblyColumn struct {
 	isSeveral  bool
 	isSearched bool // the rows ahead were searched for a second assembly
 
-	named map[string]string // the assemblies of the first few values
+	named    map[string]string     // the assemblies of the first few values
+	findings map[string]rowFinding // by assembly; they are too slow to work out for each row
 }
 
-// assemblyColumnOf returns nil unless some titles have such a column.
-func assemblyColumnOf(t *titles) *assemblyColumn {
+// rowFinding is what a row of an assembly is told. It is empty unless that is another one than is wanted.
+type rowFinding struct{ fault, doubt string }
+
+// assemblyColumnOf returns nil unless some titles have such a column. places has the columns of the position, or -1.
+func assemblyColumnOf(t *titles, places ...int) *assemblyColumn {
+	// Beside pos_hg38, the column tells from which assembly each row was lifted.
+	if slices.ContainsFunc(places, func(place int) bool { return place >= 0 && len(assembliesIn(t.Cell(place))) == 1 }) {
+		return nil
+	}
+
 	column := slices.IndexFunc(t.Cells(), func(title string) bool {
 		return len(title) <= longestTitle && assemblyTitle.MatchString(withoutNoise(title))
 	})
 	if column < 0 {
 		return nil
 	}
-	return &assemblyColumn{titles: t, column: column, named: map[string]string{}}
+	return &assemblyColumn{titles: t, column: column, named: map[string]string{}, findings: map[string]rowFinding{}}
+}
+
+// placeColumns returns the columns that tell where a row's variant is. Some may be -1.
+func (t *table) placeColumns() []int {
+	if t.whole >= 0 {
+		return []int{t.whole}
+	}
+	return []int{t.pos, t.end, t.chrom}
 }
 
 // read notes and returns the common assembly that a row names, or "".
@@ -94,24 +112,38 @@ func (r *tableReader) withAssemblyOfRow(line ensembl.Line) ensembl.Line {
 	if r.table != nil {
 		shift = r.table.shift
 	}
-	named, wanted := c.read(r.row, shift), cmp.Or(r.StatedAssembly, r.Assembly)
+	found := c.findingOn(c.read(r.row, shift), cmp.Or(r.StatedAssembly, r.Assembly))
 
 	// An ID holds on every assembly.
-	isOther := named != "" && named != wanted && otherAssemblyOf([]string{named}, wanted) != ""
-	if !isOther || line.Fault != "" || !hasPosition(line.Text) {
+	if found.fault == "" || line.Fault != "" || !hasPosition(line.Text) {
 		return line
 	}
 
 	r.searchSecondAssembly(shift)
 	switch {
 	case c.isSeveral:
-		line.Unordered = false
-		line.Fault = fmt.Sprintf("The row is of %s, and only the rows of %s are annotated. To get the others, name their "+
-			"assembly with %s", named, wanted, AssemblyParam)
+		line.Fault, line.Unordered = found.fault, false
 	case r.StatedAssembly == "":
-		line.Doubt = fmt.Sprintf("The column '%.60s' names %s, but this genome is %s", c.titles.Cell(c.column), named, wanted)
+		line.Doubt = found.doubt
 	}
 	return line
+}
+
+// findingOn compares the assembly that a row names, if any, with the one that is wanted in all rows.
+func (c *assemblyColumn) findingOn(named, wanted string) rowFinding {
+	found, isKnown := c.findings[named]
+	if isKnown {
+		return found
+	}
+
+	if named != "" && named != wanted && otherAssemblyOf([]string{named}, wanted) != "" {
+		title := c.titles.Cell(c.column)
+		found.doubt = fmt.Sprintf("The column '%.60s' names %s, but this genome is %s", title, named, wanted)
+		found.fault = fmt.Sprintf("The row is of %s, and only the rows of %s are annotated. To get the others, name their "+
+			"assembly with %s. If all rows are lifted already, rename the column '%.60s'", named, wanted, AssemblyParam, title)
+	}
+	c.findings[named] = found
+	return found
 }
 
 // searchSecondAssembly reads ahead once, because a table may be sorted by its assemblies.

@@ -146,12 +146,13 @@ func (t *titles) preferVCFTitles() {
 			preferred[r] = append(preferred[r], column)
 		}
 	}
-	maps.Copy(t.columns, preferred)
 
-	// The end belongs to the other position, which has no anchor base.
-	if preferred[posRole] != nil {
-		delete(t.columns, endRole)
+	// VCF places an indel at its anchor base, so its columns give another variant if they are mixed with others.
+	if preferred[posRole] == nil || preferred[refRole] == nil || preferred[altRole] == nil {
+		return
 	}
+	maps.Copy(t.columns, preferred)
+	delete(t.columns, endRole)
 }
 
 // findTitles returns nil unless a line is a row of titles.

@@ -17,13 +17,14 @@ import (
 // File is the form of a response in VCF or TSV. It does not change after the header is read.
 type File struct {
 	varfile.Layout
-	data   *source.Data
-	TSV    bool
-	table  *varfile.Table // nil unless TSV has one of VEP's layouts
-	escape varfile.Escaping
-	Own    varfile.TSV // for TSV in its own layout
-	Fields []string    // names of the columns
-	runs   []run
+	data    *source.Data
+	TSV     bool
+	table   *varfile.Table // nil unless TSV has one of VEP's layouts
+	escape  varfile.Escaping
+	Own     varfile.TSV // for TSV in its own layout
+	Fields  []string    // names of the columns
+	columns []column
+	runs    []run
 
 	separator     byte   // between columns
 	separators    string // one for each column
@@ -39,25 +40,37 @@ func NewFile(c ensembl.Call, data *source.Data, o Options) *File {
 		return nil
 	}
 
-	columns := o.chosenColumns(data)
-	f := &File{data: data, TSV: c.Format == apispec.TSV, runs: runsOf(columns), plugins: len(o.PluginColumns) > 0,
+	f := &File{data: data, TSV: c.Format == apispec.TSV, plugins: len(o.PluginColumns) > 0,
 		source: describeSource(c, data), command: cmp.Or(o.Command, parametersOf(c))}
 	f.separator = '|'
 	if f.TSV {
 		f.separator = '\t'
 	}
-	f.separators = strings.Repeat(string(f.separator), len(columns))
-
-	for _, c := range columns {
-		f.Fields = append(f.Fields, c.name)
-	}
-	f.namesVariants = slices.Contains(f.Fields, nameColumn)
+	f.addColumns(o.chosenColumns(data)...)
 
 	f.escape = varfile.CSQEscaping(o.NoEscape)
 	if f.TSV {
 		f.table, f.escape = newTable(&o, f.Fields), varfile.TableEscaping(o.NoEscape)
 	}
 	return f
+}
+
+func (f *File) addColumns(columns ...column) {
+	for _, c := range columns {
+		f.Fields = append(f.Fields, c.name)
+	}
+
+	f.columns = append(f.columns, columns...)
+	f.runs = runsOf(f.columns)
+	f.separators = strings.Repeat(string(f.separator), len(f.columns))
+	f.namesVariants = slices.Contains(f.Fields, nameColumn)
+}
+
+// NumberAlleles adds ALLELE_NUM if the options have left it out. It must precede [File.Header].
+func (f *File) NumberAlleles() {
+	if !slices.Contains(f.Fields, onlyAlleleNumber.name) {
+		f.addColumns(onlyAlleleNumber)
+	}
 }
 
 // forSpreadsheets reports whether the file is TSV in its own layout.

@@ -39,6 +39,14 @@ var inputColumns = []column{
 	}},
 }
 
+// onlyAlleleNumber is ALLELE_NUM for a row that may sum up a variant. It is empty if that has several alleles.
+var onlyAlleleNumber = column{"ALLELE_NUM", ofAllele, func(b []byte, r *row) []byte {
+	if r.variant.AltNumber == 0 && len(r.variant.Each) > 1 {
+		return b
+	}
+	return appendAlleleNumber(b, r)
+}}
+
 // nameForRows returns the value of nameColumn for a variant with a number of rows.
 func (w *Writer) nameForRows(v *variant.Variant, rows int) (string, error) {
 	name := v.Name
@@ -70,6 +78,10 @@ func (o *Options) chosenColumns(data *source.Data) (chosen []column) {
 	}
 
 	available = append(available, inputColumns...)
+	if o.OneRow {
+		available = append(available, onlyAlleleNumber)
+	}
+
 	for _, name := range names {
 		i := slices.IndexFunc(available, func(c column) bool { return c.name == name })
 		if i >= 0 {

@@ -182,16 +182,28 @@ func (r Record) Site() []string {
 	return strings.SplitN(r.fixed, "\t", siteColumns+1)[:siteColumns]
 }
 
+// SplitAlts returns the alleles of the column ALT. A slash separates them too, except in a symbol such as <DUP/INS>.
+func SplitAlts(column string) (alts []string) {
+	for item := range strings.SplitSeq(column, ",") {
+		if strings.ContainsAny(item, "<[]") {
+			alts = append(alts, item)
+			continue
+		}
+		alts = slices.AppendSeq(alts, strings.SplitSeq(item, "/"))
+	}
+	return alts
+}
+
 // WithOnlyAlt returns the record with only one of its alternative alleles, which count from 1. INFO and the samples
 // still describe them all.
 func (r Record) WithOnlyAlt(number int) Record {
 	tabs := tabsOf(r.fixed)
 	from, to := tabs.at[siteColumns-2]+1, tabs.at[siteColumns-1]
-	if !strings.Contains(r.fixed[from:to], ",") {
+	if !strings.ContainsAny(r.fixed[from:to], ",/") {
 		return r
 	}
 
-	alt := strings.Split(r.fixed[from:to], ",")[number-1]
+	alt := SplitAlts(r.fixed[from:to])[number-1]
 	r.fixed = r.fixed[:from] + alt + r.fixed[to:]
 	r.info -= to - from - len(alt)
 	return r
