@@ -126,6 +126,7 @@ func (e *Edge) newCache(db store.Store, diskTier *disk.Store, settings func() ht
 		Settings: settings, Purges: e.deps.Purges.Log(), RequestOf: requestOf, OriginsOf: e.originsOf,
 		Background: e.inBackground, LimitsClients: e.limitsClients, IsOffline: e.isOffline,
 		Budget: &e.bodies, Disk: diskTier, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
+		IsFull: func(site fetch.Source) bool { return e.files.transport.IsFull(site.URL) },
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", header.Region, header.Nearest, "Server",
 			header.Purges, header.Withdrawn, header.Dataset},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {

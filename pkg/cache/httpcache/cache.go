@@ -82,6 +82,8 @@ type Config struct {
 	Report  func(fetch.Try) // is called for each interrupted download; may be nil
 	// IsDown, if not nil, reports whether health checks find a source down. Its stalled downloads are then cut.
 	IsDown func(fetch.Source) bool
+	// IsFull, if not nil, reports whether a further request to a download site would have to wait for a connection.
+	IsFull func(fetch.Source) bool
 }
 
 // Cache is a shared HTTP cache. It is safe for concurrent use.

@@ -113,7 +113,7 @@ func (c *Cache) work(flight Flight) singleflight.Work[*Response] {
 		Failed:   (*Response).isFailure,
 		Deadline: flight.Deadline,
 		Anew:     anew,
-		Replaces: (*Response).giveWay,
+		Replaces: c.giveWay,
 		Waited:   adoptTrail,
 	}
 }

@@ -228,13 +228,13 @@ func (s *stalls) noteComplete(req *Request, resp *Response) {
 
 // giveWay reports whether a new request must fetch a streamed response again, because its download has stalled or
 // failed.
-func (resp *Response) giveWay() bool {
+func (c *Cache) giveWay(resp *Response) bool {
 	if resp.Stream.GivenUp() {
 		resp.in.watchdog.noteRetry()
 
-		// The new request needs one of the site's few connections. Any other origin may still be computing the rest, and a
-		// client that never waits that long can only get it from the store.
-		if resp.in.request.Kind == File {
+		// The source may only be pausing, and a client that never waits that long can get the body only from the store. So
+		// the old download goes on, unless the new request needs its connection.
+		if resp.in.request.Kind == File && c.IsFull != nil && c.IsFull(resp.in.Source) {
 			resp.Stream.Cut()
 		}
 	}

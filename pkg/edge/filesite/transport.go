@@ -58,6 +58,9 @@ func (t *Transport) Use(base *url.URL) (running, waiting int) {
 	return running + extraRunning, waiting + extraWaiting
 }
 
+// IsFull reports whether a further download from the site of a URL would have to wait.
+func (t *Transport) IsFull(base *url.URL) bool { return t.siteOf(base).places.spare() < 0 }
+
 func (t *Transport) siteOf(base *url.URL) *site {
 	host := strings.ToLower(base.Host)
 

@@ -62,6 +62,41 @@ func TestDesertedDownloadsFreeTheSitesConnections(t *testing.T) {
 	}
 }
 
+// The site pauses in every response for longer than the client waits, so no retry can finish by itself.
+func TestRetriesDoNotEndADownloadThatOnlyPauses(t *testing.T) {
+	const size = 3 << 20 // long enough to be passed on as it arrives
+
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		site := edgetest.NewMirroredSite(t, n, size)
+		e := site.Edge("europe-1", func(c *rig.Config) { c.BodyTimeout = 30 * time.Second })
+
+		site.Handle(func(w http.ResponseWriter, r *http.Request) {
+			if rig.IsRoutine(r) {
+				site.ServeFile(w, r)
+				return
+			}
+
+			w.Header().Set("ETag", `"v0"`)
+			w.Header().Set("Content-Length", fmt.Sprint(len(site.Content())))
+			io.WriteString(edgetest.Flushing{ResponseWriter: w}, site.Content()[:size/2])
+			rig.Pause(r, 12*time.Second)
+			io.WriteString(w, site.Content()[size/2:])
+		})
+
+		for range 4 {
+			ctx, cancel := context.WithTimeout(t.Context(), 8*time.Second)
+			got := e.Send(e.NewRequest("GET", edgetest.MirroredFile, nil).WithContext(ctx))
+			cancel()
+
+			if got.Body == site.Content() {
+				return
+			}
+			time.Sleep(time.Second)
+		}
+		t.Error("four tries have failed, want the file from the first download")
+	})
+}
+
 // The site has ranges, so its transport could resume the file without the cache's help.
 func TestBrokenFileIsResumedOnlyForAClient(t *testing.T) {
 	const size = 2 << 20
