@@ -139,7 +139,7 @@ func stageAfter(err error) stage {
 	_, isOfLink := errors.AsType[*os.LinkError](err)
 	says := func(text string) bool { return strings.Contains(err.Error(), text) } // SQLite's errors wrap none
 
-	if lacksLocksOrLinks(err) {
+	if errors.Is(err, folder.ErrNoLinks) || lacksLocksOrLinks(err) {
 		return unfitDisk
 	}
 	if isOfFile || isOfLink || says("disk is full") || says("disk I/O error") || says(syscall.ENOSPC.Error()) {

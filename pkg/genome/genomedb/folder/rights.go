@@ -43,9 +43,16 @@ func (w *Writer) CheckWritable() error {
 		return nil
 	}
 
+	// A file system without hard links gives the same error.
+	if err := CheckLinks(w.join(".")); err != nil {
+		return err
+	}
 	return fmt.Errorf("cannot keep a hard link to the manifest: %w",
 		&fs.PathError{Op: "link", Path: w.join(manifest.Name), Err: fs.ErrPermission})
 }
+
+// ErrNoLinks is the error of [CheckLinks].
+var ErrNoLinks = errors.New("a data folder needs hard links")
 
 // CheckLinks fails if a directory is on a file system without hard links, such as SMB, exFAT or gcsfuse. It links a
 // file of its own, so that no right is lacking. Clean deletes the file and the link if they are left.
@@ -62,7 +69,7 @@ func CheckLinks(dir string) error {
 
 	err = os.Link(own.Name(), link)
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, errors.ErrUnsupported) {
-		return fmt.Errorf("a data folder needs hard links, and the file system of %s has none", dir)
+		return fmt.Errorf("%w, and the file system of %s has none", ErrNoLinks, dir)
 	}
 	return nil
 }
