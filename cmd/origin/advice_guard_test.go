@@ -24,7 +24,7 @@ var notAdvice = map[string]string{
 	"pkg/origin/intercept/hostroute/gaps.go": "origin load --from http",
 
 	// An edge prints these inside a sentence. They are complete, and CheckWords checks their flags.
-	"pkg/edge/settings/warnings.go":  `"origin serve --upstream %[2]s --cache-dir DIR"`,
+	"pkg/edge/settings/warnings.go":  `"origin serve --upstream %s --cache-dir DIR"`,
 	"pkg/edge/settings/document.go":  "the keys of origin serve --edge-key-file",
 	"pkg/edge/leader/nocatalogue.go": `"origin serve --upstream %s --cache-dir DIR"`,
 }

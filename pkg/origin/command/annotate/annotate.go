@@ -63,9 +63,8 @@ HGVS names. It may be compressed with gzip or bgzip. Without FILE, or with -, th
 command reads standard input. It needs no server.
 
 --format appended returns your table or VCF file with the results in added columns.
-A VCF file gets a row for each allele, and a column for each sample's genotype. If
-FILE is a table, the summary names the columns that were read, and --input-columns
-chooses others.
+A VCF file gets a row for each allele, and a column for each sample's genotype. For
+a table, the summary names the columns that were read; --input-columns chooses others.
 
 The name of the output selects its format:
 
