@@ -3,7 +3,6 @@ package load
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/folder/sharing"
@@ -77,12 +76,17 @@ func (a *addition) loadedVariants() (*vcfscan.Loaded, error) {
 		return nil, err
 	}
 
+	var loaded []string
+	for _, f := range variation.VariantFiles() {
+		loaded = append(loaded, f.Name)
+	}
+
 	replaced := func(name, path string) { a.note("%s replaces the earlier variants of %s", path, name) }
 	howToDrop := func(name string) string {
 		if name == "" {
 			return advice.RemoveVariants(a.species.Name, a.target)
 		}
-		return advice.RemoveVariantFiles(a.species.Name, a.target, append(slices.Clip(a.unwanted), name)...)
+		return howToRemoveFile(a.species.Name, a.target, name, loaded, a.unwanted)
 	}
 	return &vcfscan.Loaded{DB: variation, Sources: sources, Older: a.older, Unwanted: a.unwanted, Replaced: replaced,
 		HowToDrop: howToDrop}, nil

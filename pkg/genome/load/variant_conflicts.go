@@ -99,11 +99,25 @@ func loadedVCFs(registry *genomedb.Registry, species string) (names []string) {
 	return names
 }
 
+// howToRemoveFile tells how to remove one of the loaded files, together with those that are unwanted already.
+func howToRemoveFile(species, db, name string, loaded, unwanted []string) string {
+	// A shared name selects no file, and only the operator knows the path of a copy.
+	first := slices.Index(loaded, name)
+	if slices.Contains(loaded[first+1:], name) {
+		return advice.RemoveVariantFileByPath(species, db, unwanted...)
+	}
+	return advice.RemoveVariantFiles(species, db, append(slices.Clip(unwanted), name)...)
+}
+
 // warnOfVersions names the files that may be versions of each other although their paths do not tell, because all of
 // them are served.
 func (g *genomeLoader) warnOfVersions(species string, files []vcfscan.File) {
+	var names []string
+	for _, f := range files {
+		names = append(names, f.Name())
+	}
 	remedy := func(name string) string {
-		return fmt.Sprintf("If the loaded %s is outdated, %s", name, advice.RemoveVariantFiles(species, g.target, name))
+		return fmt.Sprintf("If the loaded %s is outdated, %s", name, howToRemoveFile(species, g.target, name, names, nil))
 	}
 
 	var clinVar []string

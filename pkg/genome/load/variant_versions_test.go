@@ -1,6 +1,7 @@
 package load_test
 
 import (
+	"database/sql"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -126,6 +127,53 @@ func TestAnotherVersionOfAVCFFileNeedsADecision(t *testing.T) {
 	})
 }
 
+// labOfRelease012 has loaded copies of some files as version 0.12.0 did, which recorded their folders but no series.
+func labOfRelease012(t *testing.T, names ...string) *lab {
+	skipWithDetector(t)
+
+	l := &lab{T: t, db: t.TempDir() + "/genome.sqlite", dir: t.TempDir()}
+	mustLoadGenome(t, genomeOf(t, ">2\n"+strings.Repeat("C", 200)+"\n", load.GenomeConfig{DB: l.db}))
+	l.mustAdd(vcfscan.RefuseOlder, names...)
+
+	db, err := sql.Open("sqlite", l.db)
+	must(t, err)
+	defer db.Close()
+
+	var table string
+	must(t, db.QueryRow("SELECT name FROM sqlite_schema WHERE name LIKE '%vcf_series_1'").Scan(&table))
+	_, err = db.Exec(`DROP TABLE "` + table + `"`)
+	must(t, err)
+	return l
+}
+
+func TestFileOfAnotherFolderIsNotReplacedByAGuess(t *testing.T) {
+	l := labOfRelease012(t, "labA/cohort_2026.vcf", "labB/cohort_2025.vcf")
+
+	for _, position := range []int{3, 4} {
+		l.mustAdd(vcfscan.ReplaceOlder, "labA/cohort_2027.vcf")
+		l.wantRecords(2, position)
+	}
+
+	if _, err := l.add(vcfscan.ReplaceOlder, "labC/cohort_2027_v2.vcf"); err == nil {
+		t.Error("a third lab's file is loaded, although lab B's may be its older version")
+	}
+	l.mustAdd(vcfscan.KeepOlder, "labC/cohort_2027_v2.vcf")
+	l.mustAdd(vcfscan.ReplaceOlder, "labB/cohort_2028.vcf")
+	l.wantRecords(4, 6, 7)
+}
+
+func TestOlderFilesAreFoundInDatedFolders(t *testing.T) {
+	l := labOfRelease012(t, "a/2026-10/cohort.vcf", "a/2026/11/cohort.vcf", "a/2026-12/cohort.vcf", "b/2026-11/cohort.vcf")
+	must(t, os.RemoveAll(l.dir+"/a/2026-10"))
+
+	report := l.mustAdd(vcfscan.ReplaceOlder, "a/2026-12/cohort.vcf")
+	l.wantRecords(1, 4, 5)
+	wantNotes(t, report.Notes, "--variants LOADED")
+
+	must(t, l.remove(l.dir+"/a/2026-10/cohort.vcf"))
+	l.wantRecords(4, 5)
+}
+
 func TestRemovalOfOneVCFFile(t *testing.T) {
 	inEachLab(t, func(l *lab) {
 		l.mustAdd(vcfscan.RefuseOlder, "north/cohort.vcf", "cases.vcf", "south/cohort.vcf")
@@ -139,6 +187,10 @@ func TestRemovalOfOneVCFFile(t *testing.T) {
 
 		must(l.T, l.remove(l.dir+"/north/cohort.vcf"))
 		l.wantRecords(2, 3)
+
+		if err := l.remove(l.dir + "/north/cohort.vcf"); err == nil {
+			l.Error("a second removal of one path has removed its namesake")
+		}
 
 		must(l.T, l.remove("cohort.vcf"))
 		l.wantRecords(2)

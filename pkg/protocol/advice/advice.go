@@ -38,6 +38,7 @@ var meanings = map[placeholder]string{
 	"GENOTYPES":    "a JSON file that lists VCF files",
 	"HOMOLOGIES":   "a homologies.tsv file (repeat the flag for the protein and ncRNA files of both species)",
 	"LIST":         "a file with an ID or a URL on each line",
+	"LOADED":       "the path from which it was loaded, even if that is gone",
 	"MANE":         "MANE's summary.txt.gz",
 	"NUMBER":       "a release of Ensembl",
 	"PROTEINS":     "the loaded proteins",

@@ -66,11 +66,21 @@ func DropSamples(files []VariantFile, db string) string {
 
 // RemoveVariantFiles tells how to remove the variants of some loaded VCF files from db.
 func RemoveVariantFiles(species, db string, names ...string) string {
+	return recommend("remove its variants", removeVariantFiles(species, db, names))
+}
+
+// RemoveVariantFileByPath is like [RemoveVariantFiles], with a further file whose name other loaded files share.
+func RemoveVariantFileByPath(species, db string, names ...string) string {
+	remove := append(removeVariantFiles(species, db, names), "--variants", placeholder("LOADED"))
+	return recommend("remove it by its path, because loaded files share its name", remove)
+}
+
+func removeVariantFiles(species, db string, names []string) command {
 	remove := command{"data", "remove", "--species", species, "--db", db}
 	for _, name := range names {
 		remove = append(remove, "--variants", name)
 	}
-	return recommend("remove its variants", remove)
+	return remove
 }
 
 // SearchGenomes tells how to search a site's genomes for a query, which may be empty. So is site for Ensembl's.

@@ -4,7 +4,10 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"io/fs"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"mirrornet/pkg/genome/load/generate"
 )
@@ -22,18 +25,72 @@ type whereabouts struct {
 
 // whereaboutsOf returns those of a path. If its folder is gone, the path counts as it is written.
 func whereaboutsOf(path string) (whereabouts, error) {
+	dir, err := realFolderOf(path)
+	return whereaboutsIn(dir, filepath.Base(path)), err
+}
+
+func whereaboutsIn(realFolder, name string) whereabouts {
+	digest := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
+	return whereabouts{place: digest(realFolder), series: digest(withoutVersions(filepath.Join(realFolder, name)))}
+}
+
+func realFolderOf(path string) (string, error) {
 	dir, err := filepath.Abs(filepath.Dir(path))
 	if err != nil {
-		return whereabouts{}, err
+		return "", err
 	}
 
 	real, err := filepath.EvalSymlinks(dir)
-	if err == nil {
-		dir = real
+	if err != nil {
+		return dir, nil
+	}
+	return real, nil
+}
+
+// recoverSeries completes the whereabouts of the files that may be versions of a path. Not every version of the loader
+// has recorded the series, but the digest of a file's folder proves which one it was, as long as that exists.
+func recoverSeries(files []*loadedFile, path string) error {
+	if !slices.ContainsFunc(files, func(f *loadedFile) bool { return f.mayBeVersionOf(path) }) {
+		return nil
 	}
 
-	digest := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
-	return whereabouts{place: digest(dir), series: digest(withoutVersions(filepath.Join(dir, filepath.Base(path))))}, nil
+	own, err := realFolderOf(path)
+	if err != nil {
+		return err
+	}
+
+	for _, dir := range append(foldersLike(own), own) {
+		for _, f := range files {
+			where := whereaboutsIn(dir, f.Name())
+			if f.place == where.place {
+				f.whereabouts = where
+			}
+		}
+	}
+	return nil
+}
+
+// foldersLike returns the folders whose paths differ from dir only by dates and versions, and those that lead to them.
+func foldersLike(dir string) (folders []string) {
+	top := dir
+	for withoutVersions(top) != top {
+		top = filepath.Dir(top)
+	}
+	wanted := withoutVersions(dir) + "/"
+
+	// A folder that cannot be read leaves its files unknown.
+	_ = filepath.WalkDir(top, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() {
+			return nil
+		}
+		if !strings.HasPrefix(wanted, strings.TrimSuffix(withoutVersions(path), "/")+"/") {
+			return fs.SkipDir
+		}
+
+		folders = append(folders, path)
+		return nil
+	})
+	return folders
 }
 
 func (idx *Index) digestTable(digestOf func(File) string) generate.Table {

@@ -55,6 +55,12 @@ func (l Loaded) plan(ctx context.Context, paths []string) (files []*loadedFile, 
 		f.goes = true
 	}
 
+	for _, path := range paths {
+		if err := recoverSeries(files, path); err != nil {
+			return nil, nil, err
+		}
+	}
+
 	// Files of one command are no rivals, so each claims its own loaded copy before any looks for other versions.
 	added, err := claimOwnCopies(ctx, files, paths)
 	if err != nil {
@@ -115,15 +121,14 @@ func (f *loadedFile) yieldTo(path string) {
 	f.successor, f.outdatedBy = path, path
 }
 
-// isVersionOf reports whether the file's path differs from another only by dates and versions.
+// isVersionOf reports whether the file's path is known to differ from another only by dates and versions.
 func (f File) isVersionOf(where whereabouts, path string) bool {
-	if f.series != "" {
-		return f.series == where.series && !f.isAt(where.place, path)
-	}
+	return f.series == where.series && !f.isAt(where.place, path)
+}
 
-	// Not every version of the loader has recorded the series, so the names must tell.
-	name := filepath.Base(path)
-	return f.Name() != name && withoutVersions(f.Name()) == withoutVersions(name)
+// mayBeVersionOf reports whether the file has the name of another version of a path, and its folder cannot tell.
+func (f File) mayBeVersionOf(path string) bool {
+	return f.series == "" && withoutVersions(f.Name()) == withoutVersions(filepath.Base(path))
 }
 
 // settle decides on the loaded files that a new one may outdate, and reports whether it takes the position of one.
@@ -153,8 +158,14 @@ func (l Loaded) settle(ctx context.Context, files []*loadedFile, n newFile) (has
 
 	// If the new file only renews a loaded one, the operator has chosen to serve that beside the other versions.
 	if len(versions) > 0 && l.Older == RefuseOlder && !hasPosition {
-		return false, fmt.Errorf("%s seems to be another version of the loaded %s, whose records would stay in force: "+
-			"add --replace-older to replace that, or --keep-older to serve both", n.path, namesOf(versions))
+		return false, fmt.Errorf("the path %s differs from that of the loaded %s only by what looks like a date or a "+
+			"version. If it has other data, such as another plate or chromosome, add --keep-older to serve both. If it is "+
+			"an update, add --replace-older, which removes all variants of %[2]s", n.path, namesOf(versions))
+	}
+	if l.Older != KeepOlder && !hasPosition {
+		if err := l.checkUnknownFolders(files, n); err != nil {
+			return false, err
+		}
 	}
 	if l.Older != ReplaceOlder {
 		return hasPosition, nil
@@ -168,6 +179,25 @@ func (l Loaded) settle(ctx context.Context, files []*loadedFile, n newFile) (has
 		hasPosition = true
 	}
 	return hasPosition, nil
+}
+
+// checkUnknownFolders refuses a new file if only a guess could tell its older version. A file of a like name from an
+// unknown folder may as well be another lab's, so --replace-older never drops it.
+func (l Loaded) checkUnknownFolders(files []*loadedFile, n newFile) error {
+	if slices.ContainsFunc(files, func(f *loadedFile) bool { return f.series == n.series }) {
+		return nil
+	}
+
+	for _, f := range files {
+		// Files in different folders often share a name, so that gets only a warning.
+		if f.goes || f.Name() == filepath.Base(n.path) || !f.mayBeVersionOf(n.path) {
+			continue
+		}
+		return fmt.Errorf("%s may be another version of the loaded %s, whose folder is unknown. To serve both, load it "+
+			"with --keep-older, and without --replace-older. If %[2]s is outdated, first %s", n.path, f.Name(),
+			l.HowToDrop(f.Name()))
+	}
+	return nil
 }
 
 func namesOf(files []*loadedFile) string {
@@ -218,7 +248,9 @@ func (l Loaded) find(files []*loadedFile, path string) (*loadedFile, error) {
 	if len(named) == 0 {
 		return nil, fmt.Errorf("no loaded file of %s has the name %s: its files are %s", l.DB.Owner, name, namesOf(files))
 	}
-	if len(named) == 1 {
+
+	// A path must not remove a namesake that is known to come from another folder.
+	if len(named) == 1 && (path == name || named[0].place == "") {
 		return named[0], nil
 	}
 
@@ -230,6 +262,11 @@ func (l Loaded) find(files []*loadedFile, path string) (*loadedFile, error) {
 		if f.place == where.place {
 			return f, nil
 		}
+	}
+
+	if len(named) == 1 {
+		return nil, fmt.Errorf("the loaded %s came from another folder than %s: if you mean that file, %s", name, path,
+			l.HowToDrop(name))
 	}
 	return nil, fmt.Errorf("%d loaded files have the name %s: give the path from which one was loaded, or load the "+
 		"wanted files again after you %s", len(named), name, l.HowToDrop(""))
