@@ -62,7 +62,11 @@ func Preview(ctx context.Context, c PublishConfig) (Changes, error) {
 	// The history's copy would lack the species that were removed since, which replicas still have.
 	before, err := snapshot.Offered()
 	if err != nil {
-		return Changes{}, err
+		// A new publication repairs the signed manifest, so its damage must not prevent one.
+		c.Note("the last publication cannot be read, so the list of changes may be inexact; publishing repairs that")
+		if history.Published != nil {
+			before = history.Published.Manifest
+		}
 	}
 
 	changes := Changes{Species: changedSpecies(ctx, snapshot, before), Dropped: []DroppedRelease{}}

@@ -24,8 +24,7 @@ func loadKey(ctx context.Context, c PublishConfig) (minisign.PrivateKey, error) 
 
 	// The operator would otherwise believe that the key has changed.
 	if exists && c.NewKey {
-		return key, fmt.Errorf("%s exists, and --new-key overwrites no key; name another file, or leave out --new-key to "+
-			"publish with this one", c.KeyFile)
+		c.Note("warning: %s exists, so no key is made; to get a new key, name a file that does not exist", c.KeyFile)
 	}
 	if exists {
 		return key, err

@@ -6,7 +6,9 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -99,8 +101,40 @@ func TestPublishedFolderGetsANewKeyOnlyOnRequest(t *testing.T) {
 		t.Error("the key is the old one")
 	}
 
-	_, err = Publish(t.Context(), c)
-	wantError(t, err, "exists")
+	// A script's next run finds the key, and is told so.
+	notes := ""
+	c.Note = func(format string, args ...any) { notes += fmt.Sprintf(format, args...) }
+
+	again, err := Publish(t.Context(), c)
+	must(t, err)
+	if again.PublicKey != report.PublicKey || !strings.Contains(notes, c.KeyFile) {
+		t.Errorf("the key is %s and the notes are %q, want %s and a warning", again.PublicKey, notes, report.PublicKey)
+	}
+}
+
+func TestPublicationRepairsTheSignedManifest(t *testing.T) {
+	for _, noHistory := range []bool{false, true} {
+		p := newPublisher(t)
+		c := p.config()
+		c.NoHistory = noHistory
+		_, err := Publish(t.Context(), c)
+		must(t, err)
+
+		signed, err := filepath.Glob(p.dir + "/published/manifest.*.json")
+		must(t, err)
+		must(t, os.Truncate(signed[0], 0))
+		p.loadMouse("next")
+
+		report, err := Publish(t.Context(), c)
+		must(t, err)
+		if !noHistory && (len(report.Species) != 1 || report.Species[0].Before == nil) {
+			t.Errorf("the changes are %+v, want the mouse before and after", report.Species)
+		}
+
+		replica := p.newReplica()
+		pull(t, replica)
+		wantReplicaOf(t, replica.Dir, p.dir)
+	}
 }
 
 func TestKeptPublicationOutlastsLaterOnes(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/origin/replica"
 	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/lists"
 )
 
 type releaseState string
@@ -40,6 +41,9 @@ type listedRelease struct {
 	OwnBytes int64             `json:"own_bytes"` // of the files that no other row has
 	Species  map[string]string `json:"species"`   // the release of each
 
+	// VariantFiles has the VCF files of each species: the path of one that is read in place, and else its name.
+	VariantFiles map[string][]string `json:"variant_files"`
+
 	files []manifest.File
 }
 
@@ -59,7 +63,10 @@ func historyCommand() *cobra.Command {
 
 DATE is the time of the publication, or else of the last load, in UTC.
 OWN SIZE counts the files that no other row has. "origin data remove SERIAL" frees
-those of a previous, withdrawn or kept release.`,
+those of a previous, withdrawn or kept release.
+
+VARIANT FILES has the path of each VCF file that is read in place, which the row
+needs. Of a file that was copied, it has only the name.`,
 	}
 	flags.add(c)
 
@@ -94,7 +101,7 @@ func whyNoHistory(s *folder.Snapshot, dir string) string {
 func listReleases(s *folder.Snapshot, history folder.History) (rows []listedRelease) {
 	add := func(r *folder.Release, state releaseState) {
 		row := listedRelease{Serial: r.Serial, State: state, IsKept: slices.Contains(history.Spared, r),
-			Date: r.Date.UTC().Truncate(time.Second), Species: map[string]string{}}
+			Date: r.Date.UTC().Truncate(time.Second), Species: map[string]string{}, VariantFiles: map[string][]string{}}
 		for _, d := range r.Databases {
 			if !s.Holds(d.Name) {
 				continue
@@ -103,6 +110,14 @@ func listReleases(s *folder.Snapshot, history folder.History) (rows []listedRele
 			row.files = append(row.files, d.File)
 			if d.Kind == "core" {
 				row.Species[d.Owner] = genomedb.ReleaseOf(d)
+			}
+
+			for _, vcf := range d.VariantFiles() {
+				name := vcf.Name
+				if vcf.Linked != nil && !s.IsReplica() { // a replica has its own copy
+					name = vcf.Linked.Absolute
+				}
+				row.VariantFiles[d.Owner] = append(row.VariantFiles[d.Owner], name)
 			}
 		}
 		rows = append(rows, row)
@@ -160,15 +175,26 @@ func printHistory(w io.Writer, output string, rows []listedRelease) error {
 	var text strings.Builder
 	t := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 
-	fmt.Fprintln(t, "SERIAL\tSTATE\tDATE (UTC)\tOWN SIZE\tRELEASES")
+	titles := "SERIAL\tSTATE\tDATE (UTC)\tOWN SIZE\tRELEASES"
+	hasVariants := slices.ContainsFunc(rows, func(row listedRelease) bool { return len(row.VariantFiles) > 0 })
+	if hasVariants {
+		titles += "\tVARIANT FILES"
+	}
+
+	fmt.Fprintln(t, titles)
 	for _, row := range rows {
 		state := row.State
 		if row.IsKept && state != stateKept {
 			state += " (kept)"
 		}
 
-		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%s\n", row.Serial, state, formatDate(row.Date), display.Bytes(row.OwnBytes),
+		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%s", row.Serial, state, formatDate(row.Date), display.Bytes(row.OwnBytes),
 			describeSpecies(row.Species))
+		if hasVariants {
+			files := lists.SortedSet(slices.Concat(slices.Collect(maps.Values(row.VariantFiles))...))
+			fmt.Fprint(t, "\t", cmp.Or(strings.Join(files, ", "), "-"))
+		}
+		fmt.Fprintln(t)
 	}
 	if err := t.Flush(); err != nil {
 		return err

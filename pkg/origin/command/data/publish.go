@@ -49,7 +49,7 @@ does not exist.`,
 	c.Flags().StringVar(&config.KeyFile, "key-file", "", "the secret key, outside the data folder (required)")
 	c.Flags().BoolVar(&isDryRun, "dry-run", false, "only list what would change; this needs no key")
 	c.Flags().BoolVar(&config.NewKey, "new-key", false,
-		"make the key although the folder is published; replicas stop until they get its public key")
+		"make a missing key although the folder is published; replicas stop until they get its public key")
 	c.Flags().Int64Var(&config.Serial, "serial", 0,
 		"raise the serial to this `number`, above the replicas', if a clock is or was wrong (default: the Unix time)")
 	c.Flags().BoolVar(&config.NoHistory, "no-history", false,
@@ -66,7 +66,8 @@ does not exist.`,
 			return err
 		}
 
-		config.Dir = flags.dir
+		p := display.NewProgress(c.ErrOrStderr())
+		config.Dir, config.Note = flags.dir, p.PrintLine
 		if isDryRun {
 			changes, err := replica.Preview(c.Context(), config)
 			if err != nil {
@@ -75,10 +76,7 @@ does not exist.`,
 			return display.Result(c.OutOrStdout(), flags.output, changes, describeChanges(changes, "would drop"))
 		}
 
-		p := display.NewProgress(c.ErrOrStderr())
 		config.Progress = showTransfer(p)
-		config.Note = p.PrintLine
-
 		report, err := replica.Publish(c.Context(), config)
 		p.End()
 		if err != nil {
