@@ -194,8 +194,8 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 			"so its database may be failing; try again"), fwdNone
 	case errors.Is(err, httpcache.ErrIncomplete):
 		return unavailableForNow("the site does not answer, and this mirror has only parts of the file; try again"), fwdMiss
-	case errors.Is(err, miss.ErrNotHeld):
-		return unavailableForNow("the replica lacks this data, and no origin that has it is reachable; try again"), fwdMiss
+	case errors.Is(err, miss.ErrNotHeld): // a replica may have a published file, and yet be no source for this pull
+		return unavailableForNow("no origin that can serve this request is reachable; try again"), fwdMiss
 
 	// The origins are reachable. With fwdNone, lacksOrigin is false.
 	case errors.Is(err, miss.ErrOriginsFailed):

@@ -23,7 +23,7 @@ var refusalWords = map[error]string{
 	errUnconfirmed: "denies a stored response",
 	ErrOtherData:   "other data",
 	ErrSampleActed: "sample data",
-	ErrNotHeld:     "lacks the data",
+	ErrNotHeld:     "no source for this request",
 }
 
 // noteRefusal adds the reason of a refusal to the request's trail.
