@@ -14,17 +14,23 @@ func TestOnlyKnownNotationsAreSentWithoutAQuestion(t *testing.T) {
 		"NM_000484.4(APP):c.2149G>A", "NM_000484.4 c.-12G>A", "APP NM_000484.4:c.*5del", "APP V717I", "BRAF p.(Val600Glu)",
 		"NC_000007.14:43809:C:A", "NC_000007.14:43809:1:", "scaffold_12 100 . A G", "scaffold_12-100-A-G",
 		"YAL001C_mRNA:c.10A>G", "７－43810－C－A",
+		"NM_000484.4(APP):c.2149G>A (p.Val717Ile)", "NM_000484.4 (APP):c.2149G>A (V717I)", "APP exon 17 c.2149 G > A",
+		"NM_000484.4:c.100+1G>A p.?", "BRAF p.Val600_Lys601delinsGlu", "EGFR p.E746_A750delELREA", "7:43,810 C>A (hg38)",
+		"NM_004006.2:c.(4071+1_4072-1)_(5154+1_5155-1)del", "NM_1.2:c.[4G>A;7del]", "7-43810-C-A 7-43811-C-A",
+		"APP:NM_000484:exon17:c.G2149A:p.V717I", "NM_1.2:c.5dup (p.Arg97ProfsTer23)",
 	}
 	unknown := []string{
 		"Patient_0042", `"Patient_0042"`, "patient_12_A", "Ann_Lee", "NA12878_T", "FAM1_1A_T", "sample_stop_gained",
 		"Smith1980/JOHN", "Ann.p.Lee", "Patient_0042 V600E", "Patient_0042 NM_000484.4:c.2149G>A", "Lee:1980:Ann:Jo",
+		"7-43810-C-A (Miller)", "7-43810-C-A (Ann)", "7-43810-C-A 4471021", "7-43810-C-A 1984-03-02", "7:43810C>A/Miller",
+		"NM_1.2:c.4G>A (Miller)", "NM_1.2:c.4G>A(Ann)", "NM_1.2:c.4G>A 4471021", "7:g.1A>C,4471021", "7:g.1A>C_Miller",
+		"NM_1.2:c.4G>A (p.Val2Ile Miller)", "COSV1234 (Miller)",
 	}
 
 	lines := slices.Concat(known, unknown)
-	got := runTablesScript[[]string](t, `Promise.all(
-		['line', 'notation'].map((name) => import('../assets/annotate/' + name + '.js')))
-		.then(([{fromLine}, {needsConsent}]) => input.map((line) => fromLine(line))
-		.map((variant) => (variant.isWithheld ? 'withheld' : needsConsent(variant) ? 'asked' : 'sent')))`, lines)
+	got := runTablesScript[[]string](t, `import('../assets/annotate/outgoing.js')
+		.then(({fromLine}) => input.map((line) => fromLine(line))
+		.map((variant) => (variant.isWithheld ? 'withheld' : variant.needsConsent ? 'asked' : 'sent')))`, lines)
 
 	for i, line := range lines {
 		if isKnown := i < len(known); isKnown != (got[i] == "sent") {

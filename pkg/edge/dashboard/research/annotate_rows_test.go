@@ -39,6 +39,53 @@ func TestCellsMustFitTheirRoles(t *testing.T) {
 	})
 }
 
+func TestRecordsPassTheSameGate(t *testing.T) {
+	const titles = "#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n7\t1\t.\tA\tC\t.\t.\t.\n"
+	const first = "7 1 . A C . . .|"
+
+	checkSent(t, [][2]string{
+		{titles + "father not\t4471021\tMiller\t1984-03-02\tLee", first + "!"},
+		{titles + "father\t4471021\t.\tA\tMARY\nfather\t4471021\t.\tMiller\tA\n7\tMiller\t.\tA\tC", first + "!|!|!"},
+		{titles + "7\t2\t.\tC\tR\n7\t2\t.\tC\tCAYT,T", first + "7 2 . C R . . .|7 2 . C CAYT,T . . ."},
+		{titles + "7\t2\t.\tC\tT 9 PASS . GT 0/1\n7 3 . C T\nrs1", first + "7 2 . C T . . .|7 3 . C T . . .|rs1"},
+
+		// A quoted cell is not cut again, whatever it holds.
+		{"##a=b\n#CHROM,POS,ID,REF,ALT,Note\n7,1,.,A,C,\"x\t1984\t3\tA\tC;1984;3;A;C\"", "7 1 . A C . . ."},
+		{"7\t1\t.\tA\tC\t.\t.\t.\t\"seen\nMiller\"\t1984\t3\tA\tC", "7 1 . A C . . ."},
+		{titles + "7\t2\t\"5 prime\tA\tC\t.\t.\t.\n7\t3\t7\"\tA\tC\t.\t.\t.", "asks about quotes"},
+	})
+}
+
+// A column after FORMAT is a sample, unless its cells are plainly no calls.
+func TestSamplesAmongOwnColumns(t *testing.T) {
+	const titles = "#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT S1 Note Age S2 Born Unused\n"
+	const rows = "7 1 . A C . . . GT:DP . first 42 NA 1984-03-02 \n7 2 . A C . . . GT 01-Jan . 7 1 1990-01-01 \n"
+
+	var texts []string
+	for _, separator := range []string{"\t", ",", ";"} {
+		for _, header := range []string{"", "##fileformat=VCFv4.2\n"} {
+			texts = append(texts, header+strings.ReplaceAll(titles+rows, " ", separator))
+		}
+	}
+	const save = `async (text) => {
+		const {vcfFile} = await import('../assets/annotate/save.js');
+		const results = Object.assign(echoed(await inputOf(new Blob([text]))), {species: {name: 'human'}});
+		return [(await savedTables(results))[0], results.input.choice ? '' : await (await vcfFile(results)).text()];
+	}`
+
+	for i, files := range onAnnotate[[2]string](t, save, texts) {
+		if table := files[0]; !strings.Contains(table, "\tUnused\tS1_GT\tS2_GT\tUnused_GT\tvep_LINE") {
+			t.Errorf("%q is saved as\n%s\nwant the genotypes of S1, S2 and Unused", texts[i], table)
+		}
+
+		vcf := files[1]
+		hasSamples := strings.Contains(vcf, "\tFORMAT\tS1\tS2\tUnused\n") && strings.HasSuffix(vcf, "\tGT\t01-Jan\t1\t\n")
+		if vcf != "" && !hasSamples {
+			t.Errorf("%q is saved as\n%s\nwant only the samples after FORMAT", texts[i], vcf)
+		}
+	}
+}
+
 func TestRowsBelowOtherTitlesNeedConsent(t *testing.T) {
 	const site = "Chr,Pos,Ref,Alt\n7,1,A,C\n"
 
@@ -48,8 +95,8 @@ func TestRowsBelowOtherTitlesNeedConsent(t *testing.T) {
 		{site + "Name,2020,2021,2022\nMiller,1984,A,-\n" + site, "7 1 A C|!|?Miller 1984 A -|7 1 A C"},
 		{site + "Chr,Pos,Alt,Ref\n7,2,C,A", "7 1 A C|?7 2 A C"},
 		{"7 1 A C\nSurname Born Group Rhesus\nMiller 1984 A -", "7 1 A C|!|?Miller 1984 A -"},
-		{"#CHROM\tPOS\tID\tREF\tALT\n7\t1\t.\tA\tC\nName\tBorn\tWard\tGroup\tTown\nMiller\t1984\t3\tA\tRome",
-			"7 1 . A C . . .|!|?Miller 1984 . A Rome . . ."},
+		{"#CHROM\tPOS\tID\tREF\tALT\n7\t1\t.\tA\tC\nName\tBorn\tWard\tGroup\tTown\nMiller\t1984\t3\tA\t-",
+			"7 1 . A C . . .|!|?Miller 1984 . A - . . ."},
 
 		// Faulty rows, sections and sentences are no titles.
 		{site + "X,unknown,A,C\n7,2,I,D\nFamily two,,,\n\n7,NA,NA,NA\n7,3,A,C", "7 1 A C|!|!|!|!|7 3 A C"},

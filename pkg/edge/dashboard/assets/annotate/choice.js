@@ -2,8 +2,8 @@
 import {cellOf, clean, widthOf} from '../files/rows.js';
 import {dateCause, looksLikeDate} from '../files/spreadsheet.js';
 import {assemblyInCell} from './assembly.js';
-import {fromLine, knownID} from './line.js';
-import {allele, mostExactName, outgoing, rankOf, ranks, wholeVariant, withheld} from './outgoing.js';
+import {knownID} from './line.js';
+import {allele, fromLine, mostExactName, outgoing, rankOf, ranks, wholeVariant, withheld} from './outgoing.js';
 import {alleleColumnsOf, isAssemblyTitle} from './titles.js';
 
 /** @import {Row} from '../files/rows.js' */

@@ -1,7 +1,6 @@
 // Asks before the page sends what may not be a variant. A VCF file has none of it, so this module is loaded on demand.
 import {$} from '../shared/base.js';
 import {show} from './frame.js';
-import {needsConsent} from './notation.js';
 
 /** @import {Input} from './input.js' */
 /** @import {Variant} from './line.js' */
@@ -54,7 +53,7 @@ const questions = [
   {
     name: 'names',
     heading: 'Send what may not be a variant?',
-    concerns: needsConsent,
+    concerns: ({needsConsent, isWithheld}) => needsConsent && !isWithheld,
     text: (variants, input) =>
       `${listed(
         variants.map(({line, sent}) => [line, sent]),

@@ -1,13 +1,15 @@
 // Finds the variants in a file. Comments and titles of columns hold the names of samples, so they are never sent.
-import {lineGroups, readFile, TooLarge} from '../files/file.js';
-import {rowGroups, trim, widthOf} from '../files/rows.js';
+import {readFile, TooLarge} from '../files/file.js';
+import {onOneLine, rowGroups, trim, widthOf} from '../files/rows.js';
 import {isMarked} from '../files/table.js';
 import {headingLines} from '../shared/heading.js';
 import {isComment} from '../shared/list.js';
-import {findCells, fixedColumns, fromLine, resemblesVariant, unquote, variantOf} from './line.js';
+import {findCells, fixedColumns, recordCells, recordIn, resemblesVariant, unquote, variantOf} from './line.js';
+import {fromLine, fromRecord} from './outgoing.js';
 import {areSiteTitles, RowReader} from './rows.js';
 
 /** @import {Source} from '../files/file.js' */
+/** @import {Layout, Row} from '../files/rows.js' */
 /** @import {Choice} from './choice.js' */
 /** @import {Variant} from './line.js' */
 
@@ -19,11 +21,8 @@ const mostTitleRows = 5;
 const title =
   /^(?:chr|chrom|chromosome|contig|seqnames?|(?:rs|snp|variant)?[_ ]?id|snp|variants?|hgvs\w*)(?:$|[\s,;"])/i;
 
-/** @param {string} line */
-export const isBlank = (line) => /^[\s,;"]*$|^sep=.$/.test(line);
-
 /** commentOf returns a line without a spreadsheet's quotes and empty cells if it is a comment, and otherwise ''. */
-export function commentOf(line) {
+function commentOf(line) {
   if (!isComment(line.replace(/^\s*"?/, ''))) return '';
 
   let end = line.length;
@@ -135,27 +134,77 @@ class TableInput extends Input {
   }
 }
 
-/** A ListInput has a variant or a record of VCF on each line. */
+/** eachLine is the layout of a list without records. */
+export const eachLine = {separator: '', quotesAreText: true};
+
+/**
+ * lineOf returns a row as one line. Tabs stand for the separators of quoted cells, so that none is cut again.
+ * @param {Row} row
+ */
+function lineOf({text, cells, isQuoted}) {
+  if (text !== undefined && !isQuoted) return text;
+
+  const keepsText = text !== undefined && (cells.length === 1 || commentOf(text));
+  if (keepsText) return text.includes('\n') ? onOneLine(text) : text;
+  return cells.map(onOneLine).join('\t');
+}
+
+/** A ListInput has a variant or a record of VCF in each row. */
 export class ListInput extends Input {
   /** @type {{number: number, width: number}} further titles, and the fewest cells of a row below them */
   #later = null;
 
-  async read(signal, titleLine) {
-    let number = 0;
-    for await (const lines of lineGroups(this.source, signal)) {
-      for (const line of lines) this.readLine(line, ++number, line === titleLine);
+  /** @param {Source} source @param {Layout} layout @param {string} [knownTitles] the line above a list */
+  constructor(source, layout, knownTitles) {
+    super(source);
+    this.layout = layout;
+    this.knownTitles = knownTitles;
+  }
+
+  /** @param {AbortSignal} [signal] */
+  async read(signal) {
+    for await (const rows of rowGroups(this.source, {...this.layout, mostCells: fixedColumns.length}, signal)) {
+      for (const row of rows) this.readRow(row);
     }
   }
 
-  /** @type {(line: string, number: number, isKnownTitle?: boolean) => void} */
-  readLine(line, number, isKnownTitle) {
-    if (isBlank(line)) return;
+  /** rows yields the whole rows below the header, some at a time. */
+  async *rows() {
+    for await (const rows of rowGroups(this.source, this.layout)) {
+      yield rows.filter(({number}) => number > this.header.lines);
+    }
+  }
+
+  /** commentIn returns the text of a comment, or ''. @param {Row} row */
+  commentIn = (row) => commentOf(lineOf(row));
+
+  /**
+   * recordOf returns the cells of a VCF record, or null for another row.
+   * @type {(row: Row) => string[] | null}
+   */
+  recordOf(row) {
+    if (this.laterTitles.has(row.number)) return null;
+
+    // A line that was typed below a file may have another separator.
+    return this.#ownRecord(row) ?? recordCells(lineOf(row));
+  }
+
+  /** @param {Row} row */
+  #ownRecord = ({cells}) => recordIn(cells, this.layout.separator, Boolean(this.header.columns));
+
+  /** @param {Row} row */
+  readRow(row) {
+    const {number} = row;
+    const line = lineOf(row);
+
+    // Below a cell with a line break, the numbers are no longer those of lines.
+    if (row.isQuoted && row.text.includes('\n')) this.unit = 'Row';
 
     const {header} = this;
     const isInHeader = this.variants.length + this.referenceRecords === 0;
     const comment = commentOf(line);
     const columns = columnsOf(line);
-    const isCommentOrTitle = comment || columns || isKnownTitle || isTitle(line);
+    const isCommentOrTitle = comment || columns || line === this.knownTitles || isTitle(line);
 
     // Below a VCF header or many headings, words are a faulty variant, which must get its error.
     const mayBeHeading = isInHeader && !header.columns && this.headings.length < mostTitleRows;
@@ -171,7 +220,7 @@ export class ListInput extends Input {
     }
 
     if (!isCommentOrTitle && !isSkipped) {
-      this.#addLine(line, number);
+      this.#addRow(row, line);
       return;
     }
     if (!isInHeader) return;
@@ -184,9 +233,11 @@ export class ListInput extends Input {
     else if (isSkipped) this.headings.push(unquote(line.split(/[\t,;]/, 1)[0].trim()) || line.trim());
   }
 
-  #addLine(line, number) {
-    const variant = fromLine(line, this.header);
-    if (variant) variant.line = number;
+  /** @type {(row: Row, line: string) => void} */
+  #addRow(row, line) {
+    const record = this.#ownRecord(row);
+    const variant = record ? fromRecord(record) : fromLine(line);
+    if (variant) variant.line = row.number;
     if (variant && this.#later && looseCells(line).length >= this.#later.width)
       variant.laterTitles = this.#later.number;
     this.add(variant);
@@ -229,8 +280,8 @@ function areLaterTitles(line) {
  */
 export async function readInput(opened, preview, choice, signal) {
   const source = await readFile(opened);
-  const input = choice ? new TableInput(source, choice) : new ListInput(source);
-  await input.read(signal, preview.titleLine);
+  const input = choice ? new TableInput(source, choice) : new ListInput(source, preview.layout, preview.titleLine);
+  await input.read(signal);
 
   if (input.variants.length === 0) {
     throw new Error('This input has no variants. It is empty, or has only a header or records without an ALT allele.');

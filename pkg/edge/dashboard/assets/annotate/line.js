@@ -1,8 +1,5 @@
-// Decides what is sent of one line. The server interprets it.
-//
-// Of a VCF record, only the position, the alleles and the extent of a structural variant are sent. Of another line,
-// only the cells that state a variant are sent, because the others may name a patient. If those cells are in no known
-// notation, annotate/consent.js asks the visitor.
+// Finds the part of a line that states a variant, because the others may name a patient. outgoing.js decides whether
+// it is sent, and the server interprets it.
 import {cutLine, trim} from '../files/rows.js';
 
 /**
@@ -12,6 +9,7 @@ import {cutLine, trim} from '../files/rows.js';
  * @property {string} [site] a record's columns CHROM to ALT
  * @property {boolean} [isUnordered] either allele may be REF
  * @property {boolean} [isWithheld]
+ * @property {boolean} [needsConsent] it has words that may be no part of a variant
  * @property {string} [fault] why it is withheld
  * @property {number} [laterTitles] the number of the row of further titles below which it stands
  * @property {string} [id] a label. Like the remaining fields, it is not sent.
@@ -27,11 +25,7 @@ const position = /^\d[\d,.' ]*$/;
 const bases = /^[ACGTN.-]+$/i;
 const alternatives = /^(?:[ACGTN*.,-]+$|.*[<[\]])/i;
 const allelesOrType = /^(?:[ACGTN-]+[/>][ACGTN/-]+|<?(?:DEL|INS|T?DUP|INV|CNV?|BND).*)$/i;
-const noAlternative = /^(?:\.|<NON_REF>|<\*>|<X>)$/;
 const strand = /^[-+]1?$|^1$/;
-const structuralKey = /^(?:END|END2|POS2|CHR2|SVLEN|SVTYPE|SVINSLEN|NTLEN)=/;
-const repeatAllele = /<(?:STR\d|CNV:TR)/i;
-const repeatKey = /^(?:REF|RU|RN|RUS|RUL|RUC|RB)=/;
 
 export const knownID = /^(?:rs|COS[MNV]|C[ADGIMNPRSX]|[en]sv|[RV]CV)\d+$/i;
 const notation = /:\s*[cgmnp]\.|\d[-_: ][ACGTN]*[-_:>][ACGTN]+$|\d\/[A-Z-]+$/i;
@@ -54,20 +48,33 @@ function split(line, separator, limit) {
   return cells.slice(0, limit).map(trim);
 }
 
-// findCells splits a line at the first separator that gives at least four cells, of which the second fits a pattern.
-export function findCells(line, second, limit) {
+/**
+ * areOwnCells is false if a separator has cut a line at the wrong places.
+ * @type {(cells: string[], separator: string) => boolean}
+ */
+function areOwnCells(cells, separator) {
+  // The true separator comes first. In "7 43,810 . C A", the comma is within the position.
+  if (/[\s,;]/.test(cells[0])) return false;
+
+  // In "7,100,.,A,C,G", a comma is within ALT, and the last allele would be lost.
+  return separator !== ',' || !/^[ACGT]+$/i.test(cells[5] ?? '');
+}
+
+/**
+ * findSeparator returns the first one that gives at least four cells, of which the second fits a pattern.
+ * @type {(line: string, second?: RegExp) => string | undefined}
+ */
+export const findSeparator = (line, second = position) => findCut(line, second, 6)?.separator;
+
+/** @type {(line: string, second: RegExp, limit?: number) => string[] | undefined} */
+export const findCells = (line, second, limit) => findCut(line, second, limit)?.cells;
+
+function findCut(line, second, limit) {
   for (const separator of '\t;, ') {
     const cells = split(line, separator, limit);
-    if (cells.length < 4 || !second.test(cells[1])) continue;
-
-    // In "7 43,810 . C A", the comma is within the position.
-    if (/\s/.test(cells[0])) continue;
-
-    // In "7,100,.,A,C,G", a comma is within ALT, and the last allele would be lost.
-    const splitsAlleles = separator === ',' && /^[ACGT]+$/i.test(cells[5] ?? '');
-    if (!splitsAlleles) return cells;
+    if (cells.length >= 4 && second.test(cells[1]) && areOwnCells(cells, separator)) return {separator, cells};
   }
-  return null;
+  return undefined;
 }
 
 // hasEnd tells the columns Chr, Start, End, Ref and Alt from VCF with a numeric ID, as the server does.
@@ -88,56 +95,37 @@ function hasEnd([, start, end = '', ref, alt = '', qual = '', filter, info]) {
   return !hasQualAndFilter;
 }
 
-/** recordCells returns up to limit columns of a VCF record, or null for another line. header has been read so far. */
-export function recordCells(line, header, limit) {
-  if (header.columns) {
-    const cells = split(line, '\t', limit);
-    if (cells.length >= 5) return cells;
-  }
-
-  const cells = findCells(line, position, limit);
-  if (!cells || cells.length < 5) return null;
-  if (!bases.test(cells[3]) || !alternatives.test(cells[4])) return null;
+/**
+ * looksLikeRecord tells the cells of a VCF record from those of another format, if no titles do.
+ * @param {string[]} cells
+ */
+function looksLikeRecord(cells) {
+  if (cells.length < 5 || !position.test(cells[1])) return false;
+  if (!bases.test(cells[3]) || !alternatives.test(cells[4])) return false;
 
   // "rs699 1 100 A G" and ANNOVAR's "7 100 100 A G" have their alleles in the same columns.
-  if (knownID.test(cells[0]) || hasEnd(cells)) return null;
-  return cells;
-}
-
-// A part of a line keeps the whole text in memory, which may have thousands of samples. So each FILTER is copied once.
-const filters = new Map();
-
-function copyOfFilter(cell) {
-  if (filters.has(cell)) return filters.get(cell);
-
-  const copy = structuredClone(cell);
-  filters.set(copy, copy);
-  return copy;
+  return !knownID.test(cells[0]) && !hasEnd(cells);
 }
 
 /**
- * fromRecord returns what is sent of a VCF record, or null if it has no alternative allele.
- * @type {(cells: string[]) => Variant | null}
+ * recordCells returns up to limit columns of a VCF record, or null for another line.
+ * @type {(line: string, limit?: number) => string[] | null}
  */
-export function fromRecord(cells) {
-  if (noAlternative.test(cells[4])) return null;
-  const site = cells.slice(0, 5).join('\t');
-
-  // In a line that mixes tabs and spaces, a cell may go on with the samples.
-  const hasSpace = /[^\S\t]|^(?:[^\t]*\t){5}/.test(site);
-  const [sequence, start, , ref, alt] = hasSpace ? cells.map((cell) => cell.replace(/\s.*/, '')) : cells;
-
-  const sent = [sequence, start, '.', ref, alt, '.', '.', extentOf(cells[7], alt) || '.'].join('\t');
-  return {sent, site, filter: copyOfFilter(cells[6] ?? '')};
+export function recordCells(line, limit) {
+  const cells = findCells(line, position, limit);
+  return cells && looksLikeRecord(cells) ? cells : null;
 }
 
-// extentOf returns the fields of INFO that describe a structural variant or a repeat.
-function extentOf(info, alt) {
-  if (!info?.includes('=')) return '';
+/**
+ * recordIn returns the cells of a row that a separator has cut, if it is a record. Below VCF's titles, each wide row is.
+ * @type {(cells: string[], separator: string, hasTitles: boolean) => string[] | null}
+ */
+export function recordIn(cells, separator, hasTitles) {
+  if (cells.length < 5) return null;
 
-  const isRepeat = repeatAllele.test(alt);
-  const isNeeded = (field) => structuralKey.test(field) || (isRepeat && repeatKey.test(field));
-  return info.replace(/\s.*/, '').split(';').filter(isNeeded).join(';');
+  const trimmed = cells.map((cell) => cell.trim());
+  if (!areOwnCells(trimmed, separator)) return null;
+  return hasTitles || looksLikeRecord(trimmed) ? trimmed : null;
 }
 
 const severalAlleles = /^[^\s,;]+[-_:]\d+[-_:][ACGTN]+[-_:>][ACGTN]+(?:,(?:[ACGT]+|\*))+$/;
@@ -230,31 +218,16 @@ export function hasOtherCells(text) {
   return !later.every(isLaterWord);
 }
 
-/**
- * fromLine returns what is sent of a line or of a chosen cell, or null for a record without an alternative allele.
- * @type {(line: string, header?: {columns?: string[]}, isChosen?: boolean) => Variant | null}
- */
-export function fromLine(line, header = {}, isChosen = false) {
-  const cells = recordCells(line, header, fixedColumns.length);
-  if (cells) return fromRecord(cells);
-
-  const sent = variantOf(line);
-  if (!resemblesVariant(sent)) return {sent, isWithheld: true};
-
-  // The visitor has seen the chosen cells, and has agreed to send them.
-  return {sent, isWithheld: !isChosen && hasOtherCells(sent)};
-}
-
 /** isTableRow reports whether a line has several cells, and is in none of the formats of a list. */
 export function isTableRow(line) {
-  if (recordCells(line, {}, fixedColumns.length)) return false;
+  if (recordCells(line, fixedColumns.length)) return false;
 
-  const {sent, isWithheld} = fromLine(line);
+  const sent = variantOf(line);
   const words = wordsOf(line).length;
 
   // The cell before a change may be a gene or a patient, so the visitor must look at it.
   if (cellsOf(sent).length === 2) return true;
-  if (isWithheld) return words > 1;
+  if (!resemblesVariant(sent) || hasOtherCells(sent)) return words > 1;
 
   // VEP's format may have a label after the strand.
   const labels = /\t[-+]?1?$/.test(sent) ? 1 : 0;
@@ -266,7 +239,7 @@ export function rolesByValues(cells) {
   const text = cells.join('\t');
   if (locusAfterName.test(text)) return [];
   if (isWholeVariant(cells[0])) return ['variant'];
-  if (recordCells(text, {}, fixedColumns.length)) return ['chr', 'pos', 'id', 'ref', 'alt', '', '', 'info'];
+  if (recordCells(text, fixedColumns.length)) return ['chr', 'pos', 'id', 'ref', 'alt', '', '', 'info'];
 
   if (position.test(cells[1])) {
     const [, , third = '', fourth = '', fifth] = cells;

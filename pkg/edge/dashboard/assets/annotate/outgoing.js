@@ -1,6 +1,10 @@
-// Builds all that leaves the browser of a table's row. It sees only the chosen cells, and each must fit its role.
-// The roles are those of origin annotate --input-columns.
-import {fromLine, fromRecord} from './line.js';
+// Builds all that leaves the browser of a table's row, a VCF record or a list's line.
+//
+// Of a row or a record, it reads only the chosen cells, and each must fit its role. The roles are those of
+// origin annotate --input-columns. A text that is more than a variant in a known notation needs the visitor's consent.
+import {onOneLine} from '../files/rows.js';
+import {fixedColumns, hasOtherCells, recordCells, resemblesVariant, variantOf} from './line.js';
+import {isOnlyVariant} from './notation.js';
 
 /** @import {Variant} from './line.js' */
 
@@ -76,7 +80,7 @@ const geneOrTranscript = /^\S+(?: \S+){0,2}$/;
  */
 export function withheld(chosen, reason) {
   const sent = Object.values(chosen).flat().filter(Boolean).join(' ');
-  return {sent, isWithheld: true, fault: `Not sent: ${reason}`};
+  return {sent: onOneLine(sent), isWithheld: true, fault: onOneLine(`Not sent: ${reason}`)};
 }
 
 /**
@@ -119,7 +123,7 @@ function fromName(chosen) {
     if (reference) text = `${reference} ${text}`;
   }
 
-  const variant = fromLine(text, {}, true);
+  const variant = fromLine(text, true);
   if (variant?.isWithheld)
     return withheld(chosen, `'${name}' is no variant. Write 7-43810-C-A, an rsID or an HGVS name`);
   return variant;
@@ -135,14 +139,14 @@ function fromSite(chosen) {
   const hasEnd = chosen.end && chosen.end !== '.';
   const [pos, end = ''] = (hasEnd ? [place, chosen.end] : place.split(/(?<=.)-(.*)/)).map(wholeNumber);
 
-  if (!sequenceName.test(chr)) return withheld(chosen, 'it names no chromosome');
-  if (!isNumber(pos)) return withheld(chosen, `its position is '${pos}'. Write a whole number with all its digits`);
+  if (!sequenceName.test(chr)) return noChromosome(chosen);
+  if (!isNumber(pos)) return noPosition(chosen, pos);
   if (end && !isNumber(end)) return withheld(chosen, `its end is '${end}'. Write a whole number with all its digits`);
 
   if (chosen.alleles && end) return fromInterval(chosen, chr, pos, end);
 
   const [ref, alt] = allelesOf(chosen);
-  if (!ref || !alt) return withheld(chosen, 'an allele is missing. Write its bases, or - for none');
+  if (!ref || !alt) return lacksAllele(chosen);
   if (isReverse(chosen.strand)) {
     const advice = 'Write the alleles of the forward strand, and do not choose that column';
     return withheld(chosen, `its strand may be that of the alleles or of a gene. ${advice}`);
@@ -164,6 +168,16 @@ function allelesOf({ref, alt, alt2, alleles, a1, a2}) {
   const usesSecond = alt2 !== undefined && (!alt || allele(alt) === allele(ref));
   return [allele(ref), allele(usesSecond ? alt2 : alt)];
 }
+
+/** @param {Chosen} chosen */
+const noChromosome = (chosen) => withheld(chosen, 'it names no chromosome');
+
+/** @param {Chosen} chosen @param {string} cell */
+const noPosition = (chosen, cell) =>
+  withheld(chosen, `its position is '${cell}'. Write a whole number with all its digits`);
+
+/** @param {Chosen} chosen */
+const lacksAllele = (chosen) => withheld(chosen, 'an allele is missing. Write its bases, or - for none');
 
 /** @param {Chosen} chosen @param {string} cell */
 const noAllele = (chosen, cell) => withheld(chosen, `'${cell}' is no allele. Write its bases, or - for none`);
@@ -215,4 +229,90 @@ function fromOrdered(chosen, {chr, pos, end, ref, alt}) {
   const info = [isSymbolic && end && `END=${end}`, chosen.info].filter(Boolean).join(';');
   if (basesOrNone.test(alt) && !info.includes('=')) return {sent: [chr, pos, ref, alt].join('\t')};
   return fromRecord([chr, pos, '.', ref, alt, '.', '', info]);
+}
+
+const noAlternative = /^(?:\.|<NON_REF>|<\*>|<X>)$/;
+const structuralKey = /^(?:END|END2|POS2|CHR2|SVLEN|SVTYPE|SVINSLEN|NTLEN)=/;
+const repeatAllele = /<(?:STR\d|CNV:TR)/i;
+const repeatKey = /^(?:REF|RU|RN|RUS|RUL|RUC|RB)=/;
+
+// A part of a line keeps the whole text in memory, which may have thousands of samples. So each FILTER is copied once.
+const filters = new Map();
+
+/** @param {string} cell */
+function copyOfFilter(cell) {
+  if (filters.has(cell)) return filters.get(cell);
+
+  const copy = structuredClone(cell);
+  filters.set(copy, copy);
+  return copy;
+}
+
+/**
+ * extentOf returns the fields of INFO that describe a structural variant or a repeat.
+ * @type {(info: string | undefined, alt: string) => string}
+ */
+function extentOf(info, alt) {
+  if (!info?.includes('=')) return '';
+
+  const isRepeat = repeatAllele.test(alt);
+  const isNeeded = (field) => structuralKey.test(field) || (isRepeat && repeatKey.test(field));
+  return info.replace(/\s.*/s, '').split(';').filter(isNeeded).join(';');
+}
+
+/**
+ * Some callers write a code for several bases, as in C>R or C>CAYT. A name such as MARY has only such letters too.
+ * @type {(alt: string, ref: string) => boolean}
+ */
+const hasAmbiguityCodes = (alt, ref) =>
+  alt.split(',').every((one) => /^[ACGTNBDHKMRSVWY]+$/.test(one) && (one.length === 1 || one[0] === ref[0]));
+
+/**
+ * fromRecord returns what is sent of a VCF record, or null if it has no alternative allele.
+ * @type {(cells: string[]) => Variant | null}
+ */
+export function fromRecord(cells) {
+  const [chr, place, , ref] = cells;
+
+  // In a line that mixes tabs and spaces, ALT may go on with the samples.
+  const alt = cells[4].length > 1 ? cells[4].replace(/\s.*/s, '') : cells[4];
+  if (noAlternative.test(alt)) return null;
+
+  const pos = wholeNumber(place);
+  const chosen = {chr, pos, ref, alt};
+  const variant = refusalOfRecord(chosen) ?? {
+    sent: [chr, pos, '.', ref, alt, '.', '.', extentOf(cells[7], alt) || '.'].join('\t'),
+    site: '',
+    filter: '',
+  };
+
+  variant.site = [chr, place, cells[2], ref, cells[4]].map(onOneLine).join('\t');
+  variant.filter = copyOfFilter(cells[6] ?? '');
+  return variant;
+}
+
+/** @type {(chosen: Chosen) => Variant | undefined} */
+function refusalOfRecord(chosen) {
+  const {chr, pos, ref, alt} = chosen;
+  if (!sequenceName.test(chr)) return noChromosome(chosen);
+  if (!isNumber(pos)) return noPosition(chosen, pos);
+  if (!ref || !alt) return lacksAllele(chosen);
+  if (!refAllele.test(ref)) return noAllele(chosen, ref);
+  return isAlt(alt) || hasAmbiguityCodes(alt, ref) ? undefined : noAllele(chosen, alt);
+}
+
+/**
+ * fromLine returns what is sent of a line or of a chosen cell, or null for a record without an alternative allele.
+ * @type {(line: string, isChosen?: boolean) => Variant | null}
+ */
+export function fromLine(line, isChosen = false) {
+  const cells = recordCells(line, fixedColumns.length);
+  if (cells) return fromRecord(cells);
+
+  const sent = variantOf(line);
+  if (!resemblesVariant(sent)) return {sent, isWithheld: true};
+
+  // A line may have cells that nobody has chosen.
+  if (!isChosen && hasOtherCells(sent)) return {sent, isWithheld: true};
+  return isOnlyVariant(sent) ? {sent} : {sent, needsConsent: true};
 }

@@ -6,8 +6,8 @@ import {quoted} from '../files/spreadsheet.js';
 import {firstRows, isMarked, tableOf, titleCells} from '../files/table.js';
 import {areMost} from '../files/values.js';
 import {Choice} from './choice.js';
-import {ListInput} from './input.js';
-import {isTableRow, locusAfterName, recordCells, rolesByValues} from './line.js';
+import {eachLine, ListInput} from './input.js';
+import {findCells, findSeparator, isTableRow, locusAfterName, recordCells, rolesByValues} from './line.js';
 import {wholeVariant} from './outgoing.js';
 import {proposeRoles} from './roles.js';
 import {countParts, nameSite, roleOf, variantWords} from './titles.js';
@@ -19,9 +19,10 @@ import {countParts, nameSite, roleOf, variantWords} from './titles.js';
 /**
  * @typedef {object} Preview
  * @property {boolean} [wasSent] some of its variants have left the browser
- * @property {Table} [table] unless the file is VCF or a list. Only a table has the other fields.
- * @property {Row[]} [rows] those of the first lines, below the titles
- * @property {boolean} [isWhole] the file has no further rows
+ * @property {Table} [table] unless the file is VCF or a list
+ * @property {Row[]} [rows] those of a table's first lines, below the titles
+ * @property {boolean} [isWhole] the table has no further rows
+ * @property {Layout} [layout] that of VCF or of a list
  * @property {string} [titleLine] the titles above a list
  */
 
@@ -184,9 +185,26 @@ function isVCF(list, sample) {
   if (/^\W*#/.test(list.header.titles)) return true;
 
   // R drops the #. It may also add the names of rows, and write TRUE for T.
-  const cells = recordCells(sample.lines[list.header.lines] ?? '', {});
+  const cells = recordCells(sample.lines[list.header.lines] ?? '');
   const isShifted = cells?.length > list.header.titles.split(/\s+/).length;
   return /\WQUAL\b/i.test(list.header.titles) && Boolean(cells) && !isShifted;
+}
+
+/**
+ * layoutOfList returns how the rows of VCF or of a list are cut. Records may have notes beside them, as any table has.
+ * @type {(list: ListInput, sample: Sample, quotesAreText?: boolean) => Layout}
+ */
+function layoutOfList({header, variants: [first]}, sample, quotesAreText) {
+  // Typed titles may stand above pasted records, so the records tell the separator.
+  const record = first ? sample.lines[first.line - 1] : '';
+  const titles = header.columns ? header.titles : '';
+  const separator = findSeparator(record) ?? findSeparator(titles, /^POS$/i);
+
+  if (sample.sheet && (sample.sheet.width > 1 || !separator)) return {separator: '\t'};
+  if (!separator) return eachLine;
+
+  const {length: width} = header.columns ? findCells(titles, /^POS$/i) : cutLine(record, separator);
+  return {separator, quotesAreText, titleRow: header.lines, width};
 }
 
 /**
@@ -195,14 +213,17 @@ function isVCF(list, sample) {
  */
 export async function previewOf(opened, signal, chosen) {
   const sample = await firstLines(opened, signal);
-  const list = new ListInput({});
-  sample.lines.forEach((line, i) => list.readLine(line, i + 1));
-  if (isVCF(list, sample)) return {};
+  const list = new ListInput({}, eachLine);
+  for (const row of rowsIn(sample, eachLine)) list.readRow(row);
+
+  const asList = {layout: layoutOfList(list, sample, chosen?.quotesAreText)};
+  if (isVCF(list, sample)) return asList;
 
   const table = proposeTable(sample, list, chosen);
   const {layout, header, above} = table;
   const isList = !layout.separator || table.rows.length === 0;
-  if (isList && !chosen) return {titleLine: header && sample.lines[layout.titleRow - 1]};
+  if (isList && chosen?.separator === undefined)
+    return {...asList, titleLine: header && sample.lines[layout.titleRow - 1]};
 
   const lastAbove = (header ?? above.at(-1))?.number ?? 0;
   return {table, rows: rowsIn(sample, layout).filter(({number}) => number > lastAbove), isWhole: sample.isWhole};

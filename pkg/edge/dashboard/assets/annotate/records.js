@@ -1,5 +1,5 @@
 // Describes a saved table whose rows are records of VCF. records.go of pkg/origin/ensembl/vep/input has the same rules
-// and their reasons, and both pass its testdata/records.json.
+// and their reasons, and both pass its testdata/records.json. Only the page tells a sample by its cells.
 
 export const refColumn = 3;
 export const altColumn = 4;
@@ -35,15 +35,52 @@ function genotypeOf(text, counted) {
   return marks.sort().join('/');
 }
 
+// A spreadsheet turns the genotype 1/1 into a date.
+const usualCall = /^(?:[/|]?(?:\.|\d\d?|[ACGT]+)(?:[/|](?:\.|\d\d?|[ACGT]+))+|0?[12]-[a-z]{3}|[a-z]{3}-0?[12])$/i;
+const numericKey = /^(?:AD|AF|DP|DS|GL|GP|GQ|PL)(?::|$)/;
+
 /**
- * samplesAmong returns the titles after FORMAT, unless they have their columns of genotypes already.
- * @param {string[]} titles
+ * isCall judges a cell by the first key of its record's FORMAT. It returns undefined if the cell tells nothing.
+ * @type {(cell: string, record: string[]) => boolean | undefined}
  */
-function samplesAmong(titles) {
+function isCall(cell, record) {
+  const format = record[formatColumn]?.trim() ?? '';
+  const [item] = cell.trim().split(':', 1);
+  if (['', '.', 'NA'].includes(item)) return undefined;
+
+  // A single number is that of an allele, unless it is as large as an age or a record's number.
+  if (/^GT(?::|$)/.test(format)) {
+    return /^\d+$/.test(item) ? Number(item) <= record[altColumn].split(',').length : usualCall.test(item);
+  }
+  if (/^[-+]?[\d.][\d.,]*(?:e[-+]?\d+)?$/i.test(item)) return true;
+  return numericKey.test(format) ? false : undefined;
+}
+
+/**
+ * findSamples resolves to the columns after FORMAT, but for those whose cells are plainly no calls.
+ * @param {string[]} titles
+ * @param {AsyncIterable<string[][]>} groups the cells of the records, some at a time
+ * @returns {Promise<number[]>}
+ */
+export async function findSamples(titles, groups) {
   if (titles[formatColumn]?.toUpperCase() !== 'FORMAT') return [];
 
-  const samples = titles.slice(firstSample, titles.findLastIndex(Boolean) + 1);
-  return samples.includes(`${samples[0]}_GT`) ? [] : samples;
+  const columns = [...titles.keys()].slice(firstSample, titles.findLastIndex(Boolean) + 1);
+  const open = new Set(columns);
+  const own = new Set();
+
+  // One call shows a sample, so the first record of a VCF file mostly settles all.
+  for await (const records of groups) {
+    for (const record of records) {
+      for (const column of open) {
+        const verdict = isCall(record[column] ?? '', record);
+        if (verdict) open.delete(column);
+        if (verdict === false) own.add(column);
+      }
+    }
+    if (open.size === 0) break;
+  }
+  return columns.filter((column) => !open.has(column) || !own.has(column));
 }
 
 /** @param {string[]} titles */
@@ -53,13 +90,17 @@ export class Records {
   /**
    * @param {string[]} titles
    * @param {string[]} comments the header
-   * @param {number} mostSamples the later columns are the user's own
+   * @param {number[]} samples their columns
    */
-  constructor(titles, comments, mostSamples) {
+  constructor(titles, comments, samples) {
     const results = titles.findIndex((title) => /^vep\d*_LINE$/.test(title));
     this.wasAnnotated = results >= 0;
     this.numberColumn = titles.findLastIndex((title) => /^vep\d*_ALLELE_NUM$/.test(title));
-    this.samples = samplesAmong(this.wasAnnotated ? titles.slice(0, results) : titles).slice(0, mostSamples);
+
+    // An earlier run has added the columns of genotypes already.
+    const own = samples.filter((column) => !this.wasAnnotated || column < results);
+    this.samples = titles.includes(`${titles[own[0]]}_GT`) ? [] : own;
+    this.names = this.samples.map((column) => titles[column]);
 
     /** @param {string} key */
     const isDeclared = (key) => comments.some((comment) => RegExp(`^"?##FORMAT=<ID=${key}[,>]`).test(comment));
@@ -69,7 +110,7 @@ export class Records {
 
   /** titles are those of the samples' further columns. */
   get titles() {
-    return this.samples.flatMap((sample) => this.keys.map((key) => `${sample}_${key}`));
+    return this.names.flatMap((sample) => this.keys.map((key) => `${sample}_${key}`));
   }
 
   /**
@@ -80,8 +121,8 @@ export class Records {
     const format = (cells[formatColumn] ?? '').trim().split(':');
     const indexes = this.keys.map((key) => format.indexOf(key));
 
-    return this.samples.flatMap((_, sample) => {
-      const items = (cells[firstSample + sample] ?? '').split(':');
+    return this.samples.flatMap((column) => {
+      const items = (cells[column] ?? '').split(':');
       const [genotype, ...details] = indexes.map((index) => items[index]?.trim() ?? '');
       return [genotypeOf(genotype, counted), ...details.map((item) => (item === '.' ? '' : item))];
     });

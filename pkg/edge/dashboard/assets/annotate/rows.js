@@ -1,8 +1,7 @@
 // Tells what each row below a table's titles is: a variant, a comment, or the titles of a further table.
 import {cellOf, cutLine, separators, StrayQuotes, widthOf} from '../files/rows.js';
 import {isMarked, isRemark, titleCells} from '../files/table.js';
-import {fromLine} from './line.js';
-import {rankOf, ranks} from './outgoing.js';
+import {fromLine, rankOf, ranks} from './outgoing.js';
 import {nameSite, roleOf} from './titles.js';
 
 /** @import {Row} from '../files/rows.js' */

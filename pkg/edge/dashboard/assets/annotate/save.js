@@ -1,13 +1,12 @@
 // Writes results as a table and as VCF, in the forms of origin annotate. The VCF is the input with the INFO field CSQ,
 // so it has the columns that were never sent.
-import {lineGroups, pacer} from '../files/file.js';
-import {cutLine, separators, widthOf} from '../files/rows.js';
+import {pacer} from '../files/file.js';
+import {cutLine, onOneLine, separators, widthOf} from '../files/rows.js';
 import {addedTitles, fileOf, ownFileOf, titleRowsOf} from '../files/saved-table.js';
 import {count} from '../shared/base.js';
 import {cellsBeside, fieldsBeside, picksOfAlleles} from './appended.js';
-import {commentOf, isBlank} from './input.js';
-import {fixedColumns, recordCells} from './line.js';
-import {altColumn, areOfVCF, numbersOfAlts, Records, refColumn} from './records.js';
+import {fixedColumns} from './line.js';
+import {altColumn, areOfVCF, findSamples, numbersOfAlts, Records, refColumn} from './records.js';
 import {inputOf} from './results.js';
 import {isIn} from './verdict.js';
 
@@ -62,22 +61,21 @@ export function tableFile(selection, entries, options) {
   return fileOf(rows(), options);
 }
 
-// ownLines is like a table's readings for the lines that were read as VCF or as a list.
-async function ownLines({source, header, isSheet}) {
-  const {titles, titleLine, lines: headerLines} = header;
-  const separator = isSheet ? '\t' : ([...separators].find((mark) => titles.includes(mark)) ?? '');
+// ownRows is like a table's readings for the rows that were read as VCF or as a list.
+async function ownRows(input) {
+  const {titles, titleLine} = input.header;
+  const separator = input.isSheet ? '\t' : ([...separators].find((mark) => titles.includes(mark)) ?? '');
   const own = titles ? cutLine(titles, separator) : [];
 
-  function readingOf(line, number) {
-    const row = {number, cells: cutLine(line, separator)};
-    if (number <= headerLines || isBlank(line)) return {row, kind: 'remark'};
-    if (!commentOf(line)) return {row, kind: 'variant'};
-    return {row, kind: line !== titles && row.cells.length === own.length ? 'comment' : 'remark'};
+  function readingOf(row) {
+    if (!input.commentIn(row)) return {row, kind: 'variant'};
+
+    const repeatsTitles = row.cells.join() === own.join();
+    return {row, kind: !repeatsTitles && row.cells.length === own.length ? 'comment' : 'remark'};
   }
 
   async function* readings() {
-    let number = 0;
-    for await (const lines of lineGroups(source)) yield lines.map((line) => readingOf(line, ++number));
+    for await (const rows of input.rows()) yield rows.map(readingOf);
   }
 
   let width = widthOf({number: titleLine, cells: own});
@@ -87,18 +85,32 @@ async function ownLines({source, header, isSheet}) {
   return {titleRows: [{number: titleLine, own}], width, readings: readings()};
 }
 
+// recordGroups yields the cells of the first table's records, some at a time.
+async function* recordGroups(input) {
+  const numbers = new Set(input.variants.flatMap(({line, laterTitles}) => (laterTitles ? [] : line)));
+  const cellsOf = (row) => (input.choice ? row.cells : input.recordOf(row));
+
+  for await (const group of input.choice ? input.readings() : input.rows()) {
+    const rows = input.choice ? group.map(({row}) => row) : group;
+    yield rows
+      .filter(({number}) => numbers.has(number))
+      .map(cellsOf)
+      .filter(Boolean);
+  }
+}
+
 // recordsOf returns the Records of a table that has the titles of VCF, and otherwise null.
 async function recordsOf({input, liftedFrom}, titles) {
-  const {choice, header, isSheet} = input;
+  const {choice, header} = input;
 
   // Chosen columns may place the variant elsewhere than CHROM to ALT do.
   const isElsewhere = choice && (choice.at.ref !== refColumn || choice.at.alt !== altColumn);
   if (!areOfVCF(titles) || isElsewhere) return null;
 
   // The server tells only of a whole record whether it has swapped the lifted alleles, which genotypes must follow.
-  if (choice && liftedFrom && header.isEitherOrder) return new Records(titles, header.comments, 0);
+  if (choice && liftedFrom && header.isEitherOrder) return new Records(titles, header.comments, []);
 
-  return new Records(titles, header.comments, isSheet && !choice ? await countSamples(input) : Infinity);
+  return new Records(titles, header.comments, await findSamples(titles, recordGroups(input)));
 }
 
 // earlierPick returns the one of a record's picks that it got when it was annotated before, or else the most severe.
@@ -115,7 +127,7 @@ export async function appendedFile(results, options) {
   const {choice, header} = input;
   const {titleRows, width, readings} = choice
     ? {titleRows: titleRowsOf(choice.table), width: input.width, readings: input.readings()}
-    : await ownLines(input);
+    : await ownRows(input);
 
   // A record has its own CHROM to ALT, unless a lift or the order of its alleles has changed them.
   const form = {hasSite: Boolean(!header.columns || liftedFrom || header.isEitherOrder), hasFilter: false};
@@ -230,7 +242,7 @@ function missingDeclarations(results, samples) {
   return lines.filter((line) => !comments.some((comment) => comment.startsWith(line.split(/[,>]/, 1)[0])));
 }
 
-function headerLines(results, samples) {
+function headerLines(results, {titles, samples}) {
   const {comments, columns} = results.input.header;
   const isFormat = (line) => line.startsWith('##fileformat=VCF');
   const kept = comments
@@ -241,7 +253,6 @@ function headerLines(results, samples) {
   const data = results.sample ? ' data="sample genome with invented sequences"' : '';
   const source = `##VEP="mirrornet" species="${name}" assembly="${assembly}" release="${results.release ?? ''}"${data}`;
   const warnings = results.problems.get('other_assembly')?.examples.slice(0, 1) ?? [];
-  const sampleNames = Array.from({length: samples}, (_, i) => `SAMPLE${i + 1}`);
 
   // Readers find the names of the fields by VEP's wording.
   const format = `Consequence annotations from Ensembl VEP. Format: ${results.fields.join('|')}`;
@@ -256,42 +267,41 @@ function headerLines(results, samples) {
     declaration('INFO', 'VEP_WARNINGS', '.', 'String', 'Why the annotation may not be what was asked for'),
     declaration('INFO', 'VEP_ERROR', 1, 'String', 'Why the line is not annotated'),
     declaration('INFO', 'VEP_INPUT', 1, 'String', 'The input of a line that was not VCF'),
-    (
-      columns?.slice(0, vcfWidth(results.input, samples)) ?? [
-        ...fixedColumns,
-        ...(samples > 0 ? ['FORMAT', ...sampleNames] : []),
-      ]
-    ).join('\t'),
+    titles.join('\t'),
   ];
 }
 
-const samplesIn = (cells) => Math.max(cells.length - fixedColumns.length - 1, 0);
+/**
+ * A Shape has the columns of a saved VCF file.
+ * @typedef {{titles: string[], samples: number, keep: (cells: string[]) => string[]}} Shape
+ */
 
-// genotypesIn counts the samples of a sheet's record. The columns after them are the user's, which VCF cannot hold.
-function genotypesIn(cells) {
-  const [format = '', ...others] = cells.slice(fixedColumns.length);
-  if (!/^GT\b/.test(format)) return 0;
-  return [...others, ''].findIndex((cell) => !/^(?:[\d.]+[/|:]|[01.]$)/.test(cell));
+/** shapeOf leaves out the user's own columns, which VCF cannot hold. @returns {Promise<Shape>} */
+async function shapeOf(input) {
+  const titles = input.choice ? fixedColumns : (input.header.columns ?? (await titlesOfFirstRecord(input)));
+  const samples = await findSamples(titles, recordGroups(input));
+
+  // A VCF file may have FORMAT without any sample.
+  const hasFormat = samples.length > 0 || titles.at(-1).toUpperCase() === 'FORMAT';
+  const columns = [...fixedColumns.keys(), ...(hasFormat ? [fixedColumns.length, ...samples] : [])];
+  const pick = (cells) => columns.filter((column) => column < cells.length).map((column) => cells[column]);
+
+  // Without columns of the user, a record keeps even the cells that have no title.
+  const isPlainVCF = !input.isSheet && columns.length === titles.length;
+  return {titles: pick(titles), samples: samples.length, keep: isPlainVCF ? (cells) => cells : pick};
 }
 
-function vcfWidth({isSheet}, samples) {
-  if (!isSheet) return Infinity;
-  return fixedColumns.length + (samples > 0 ? 1 + samples : 0);
-}
+// titlesOfFirstRecord returns titles for records that have none.
+async function titlesOfFirstRecord(input) {
+  if (!input.variants.some(({site}) => site)) return fixedColumns;
 
-// countSamples returns the number of samples by the header, or else by the first record.
-async function countSamples(input) {
-  if (input.header.columns && !input.isSheet) return samplesIn(input.header.columns);
+  for await (const [first] of recordGroups(input)) {
+    if (!first) continue;
 
-  const first = input.variants.find(({site}) => site);
-  if (!first || input.choice) return 0;
-
-  const countIn = input.isSheet ? genotypesIn : samplesIn;
-  let before = first.line - 1;
-  for await (const lines of lineGroups(input.source)) {
-    if (before < lines.length) return countIn(recordCells(lines[before], input.header));
-    before -= lines.length;
+    const names = first.slice(fixedColumns.length + 1).map((_, i) => `SAMPLE${i + 1}`);
+    return names.length > 0 ? [...fixedColumns, 'FORMAT', ...names] : fixedColumns;
   }
+  return fixedColumns;
 }
 
 // liftedAnnotations asks the server for the INFO fields of each variant. They cannot be made from the table: where the
@@ -316,7 +326,7 @@ async function liftedAnnotations({input, release}, service) {
 /** vcfFile returns the whole input as annotated VCF. The results must be complete. */
 export async function vcfFile(results, service) {
   const {input, list} = results;
-  const samples = await countSamples(input);
+  const shape = await shapeOf(input);
   const lifted = results.liftedFrom && (await liftedAnnotations(results, service));
 
   // Only the page knows which variants the visitor has left out.
@@ -324,32 +334,32 @@ export async function vcfFile(results, service) {
     lifted && !result.variant.isWithheld && !isIn(result.variant, input.header.omitted)
       ? lifted.get(result.variant)
       : annotation(results, result);
-  const generated = (result) => annotatedRecord(generatedCells(result, samples), infoOf(result));
+  const generated = (result) => annotatedRecord(generatedCells(result, shape.samples), infoOf(result));
   let next = 0;
 
-  function records(line, number) {
-    if (number <= input.header.lines) return [];
-
-    const comment = commentOf(line);
+  function records(row) {
+    const comment = input.commentIn(row);
     if (comment) return input.header.columns ? [comment] : [];
 
     const own = [];
-    while (list[next]?.variant.line === number) own.push(list[next++]);
+    while (list[next]?.variant.line === row.number) own.push(list[next++]);
 
-    const cells = !input.laterTitles.has(number) && recordCells(line, input.header);
-    if (cells) return [annotatedRecord(cells.slice(0, vcfWidth(input, samples)), own.length > 0 ? infoOf(own[0]) : [])];
-    return own.map(generated);
+    const cells = input.recordOf(row);
+    if (!cells) return own.map(generated);
+
+    // Only a quoted cell, or that of a sheet, can have a tab or a line break.
+    const kept = row.isQuoted || input.isSheet ? shape.keep(cells).map(onOneLine) : shape.keep(cells);
+    return [annotatedRecord(kept, own.length > 0 ? infoOf(own[0]) : [])];
   }
 
-  const parts = [part(headerLines(results, samples))];
+  const parts = [part(headerLines(results, shape))];
   const pace = pacer();
   const linesPerPart = 200;
-  let number = 0;
 
   // Nothing but its variants is kept of a table.
-  const write = input.choice ? generated : (line) => records(line, ++number);
+  const write = input.choice ? generated : records;
 
-  for await (const group of input.choice ? [list] : lineGroups(input.source)) {
+  for await (const group of input.choice ? [list] : input.rows()) {
     for (let at = 0; at < group.length; at += linesPerPart) {
       parts.push(part(group.slice(at, at + linesPerPart).flatMap(write)));
       await pace();

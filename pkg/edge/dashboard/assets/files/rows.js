@@ -9,6 +9,7 @@ import {lineGroups, pacer, sheetCells} from './file.js';
  * @typedef {object} Row
  * @property {number} number as a spreadsheet shows it: empty rows count, and a row with line breaks counts once
  * @property {string[]} cells as they were written, but without enclosing quotes
+ * @property {string} [text] all of it as it was written, unless it has the cells of a sheet
  * @property {boolean} [isQuoted] a cell had such quotes
  * @property {boolean} [startsQuoted] the first cell had them
  */
@@ -21,6 +22,7 @@ import {lineGroups, pacer, sheetCells} from './file.js';
  * @property {boolean} [quotesAreText] undefined until the visitor has said it
  * @property {number} [width] the cells of the titles, or else of a usual row
  * @property {number} [leastWidth] the cells of a usual row, if that lacks its last ones
+ * @property {number} [mostCells] the reader needs no more, so a row without quotes is cut only so far
  */
 
 /** @import {Sample, Source} from './file.js' */
@@ -40,6 +42,9 @@ export const trim = (text) =>
   /^[!-~](?:.*[!-~])?$/.test(text)
     ? text
     : text.replace(/^[\s\p{Cc}\p{Cf}]+/u, '').replace(/(?<![\s\p{Cc}\p{Cf}])[\s\p{Cc}\p{Cf}]+$/u, '');
+
+/** onOneLine lets a cell stand in a line with tabs. @param {string} cell */
+export const onOneLine = (cell) => (/[\t\n\r]/.test(cell) ? cell.replace(/[\t\n\r]+/g, ' ') : cell);
 
 /** clean removes typographic characters, quotes, the apostrophe that keeps a cell text, and the .0 of pandas. */
 export function clean(item) {
@@ -66,9 +71,19 @@ export class StrayQuotes extends Error {
   }
 }
 
-function split(line, separator) {
+function split(line, separator, mostCells) {
   if (separator === ' ') return line.split(' ').filter(Boolean);
-  return separator ? line.split(separator) : [line];
+  return separator ? line.split(separator, mostCells) : [line];
+}
+
+// opensQuote reports whether some cell of a line begins with a quote.
+function opensQuote(line, separator) {
+  for (let at = line.indexOf('"'); at >= 0; at = line.indexOf('"', at + 1)) {
+    let start = at;
+    while (separator !== ' ' && line[start - 1] === ' ') start--;
+    if (start === 0 || line[start - 1] === separator) return true;
+  }
+  return false;
 }
 
 // closingQuote returns the place of the next quote that is not escaped, or Infinity.
@@ -99,7 +114,7 @@ function quotedCell(text, opening, separator, limit, moreFollows) {
 
 // quotedRow returns the row that begins at a place, and its end, or null if only more text can tell. Text ends with LF.
 function quotedRow(text, at, separator, moreFollows) {
-  const row = {number: 0, cells: [], isQuoted: false, startsQuoted: false};
+  const row = {number: 0, cells: [], text: '', isQuoted: false, startsQuoted: false};
 
   for (let lineEnd = -1; ; at++) {
     if (at > lineEnd) lineEnd = text.indexOf('\n', at);
@@ -135,30 +150,40 @@ export const cutLine = (line, separator) =>
  * rowCutter returns a function that takes a text's next lines, and returns the rows that end in them and have a value.
  * @type {(layout: Layout) => (lines: string[], moreFollow: boolean) => Row[]}
  */
-function rowCutter({separator, quotesAreText}) {
-  let [rest, number] = ['', 0];
+function rowCutter({separator, quotesAreText, mostCells}) {
+  let [waiting, number] = [[], 0];
 
-  return (lines, moreFollow) => {
-    const text = rest + [...lines, ''].join('\n');
+  return (next, moreFollow) => {
+    const lines = waiting.length > 0 ? waiting.concat(next) : next;
     const rows = [];
-    let at = 0;
 
-    while (at < text.length) {
-      const end = text.indexOf('\n', at);
-      const line = text.slice(at, end);
-      const mayHaveQuotes = !quotesAreText && line.includes('"');
-      const found = mayHaveQuotes
-        ? quotedRow(text, at, separator, moreFollow)
-        : {row: {number: 0, cells: split(line, separator)}, end};
-      if (!found) break;
+    // Lines are joined only if a quote may span them, because those of a cohort are too long to copy.
+    let joined;
+    let [index, at] = [0, 0];
 
-      found.row.number = ++number;
-      const isEmpty = found.end === end && (blank.test(line) || separatorNote.test(line));
-      if (!isEmpty) rows.push(found.row);
-      at = found.end + 1;
+    while (index < lines.length) {
+      const line = lines[index];
+      let row;
+
+      if (quotesAreText || !opensQuote(line, separator)) {
+        row = {number: 0, cells: split(line, separator, mostCells), text: line};
+      } else {
+        joined ??= `${lines.join('\n')}\n`;
+        const found = quotedRow(joined, at, separator, moreFollow);
+        if (!found) break;
+
+        row = found.row;
+        row.text = joined.slice(at, found.end);
+      }
+
+      row.number = ++number;
+      const isEmpty = row.text.length === line.length && (blank.test(line) || separatorNote.test(line));
+      if (!isEmpty) rows.push(row);
+
+      for (const end = at + row.text.length; at <= end; index++) at += lines[index].length + 1;
     }
 
-    rest = text.slice(at);
+    waiting = lines.slice(index);
     return rows;
   };
 }
