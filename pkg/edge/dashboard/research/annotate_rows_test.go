@@ -51,7 +51,8 @@ func TestRecordsPassTheSameGate(t *testing.T) {
 
 		// A quoted cell is not cut again, whatever it holds.
 		{"##a=b\n#CHROM,POS,ID,REF,ALT,Note\n7,1,.,A,C,\"x\t1984\t3\tA\tC;1984;3;A;C\"", "7 1 . A C . . ."},
-		{"7\t1\t.\tA\tC\t.\t.\t.\t\"seen\nMiller\"\t1984\t3\tA\tC", "7 1 . A C . . ."},
+		{"7\t1\t.\tA\tC\t.\t.\t.\t\"seen\nMiller\"\t1984\tA\tC", "7 1 . A C . . ."},
+		{"7\t1\t.\tA\tC\t.\t.\t.\t\"seen\nMiller\"\t1984\t3\tA\tC", "asks about quotes"},
 		{titles + "7\t2\t\"5 prime\tA\tC\t.\t.\t.\n7\t3\t7\"\tA\tC\t.\t.\t.", "asks about quotes"},
 	})
 }
@@ -109,6 +110,7 @@ func TestRowsBelowOtherTitlesNeedConsent(t *testing.T) {
 func TestTitlesAndMarkedRows(t *testing.T) {
 	checkSent(t, [][2]string{
 		{"n,chr,pos,ref,alt,note\n#1,7,1,A,C,x\n#2,7,2,A,C\n# by Ann, in May", "7 1 A C|7 2 A C"},
+		{"Sample,chr,pos,ref,alt\nS6,7,1,A,C\n##7,7,2,A,C\n##by=Ann,Lee,1984,x,y", "7 1 A C|7 2 A C"},
 		{"Project,Lung\nDate,2021-03-04\nOperator,Ann\n\nchr,pos,alt,ref\n7,1,C,A", "7 1 A C"},
 		{"chr pos alt ref\n7\t1\tC\tA\n7\t2\tC\tA", "7 1 A C|7 2 A C"},
 		{"Table 2. Variants, by gene\nFamily Variant VAF\nP2 7:g.1A>C 0.4\nP3 7:g.2A>C 0.3", "7:g.1A>C|7:g.2A>C"},

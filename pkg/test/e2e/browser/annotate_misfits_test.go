@@ -51,6 +51,21 @@ func (r countingRig) testShortMisfits(t *testing.T) {
 		sameLines(t, "the saved table", p.savedFindings("later"), findingsIn(clean))
 	})
 
+	t.Run("three of five fit one base later", func(t *testing.T) {
+		p := openAnnotate(t, r.chromium, "", "human")
+		p.drop("few.txt", "22:45523292:T:G\n22:47683175:A:T\n22:48246498:A:G\n22:45887125:C:T\n22:45840718:C:T\n")
+		p.isAsked("Of 5 checked variants, 3 ")
+		p.shows("#job-answers", "either order")
+	})
+
+	t.Run("two of three fit another assembly by chance", func(t *testing.T) {
+		p := openAnnotate(t, r.chromium, "", "human")
+		p.finish("shifted.txt", "22-46110876-C-G\n22-49799153-C-A\n22-46916645-A-T\n")
+		p.shows("#job[data-state=doubtful]", "1 of 3")
+		p.shows("#job", "assembly")
+		p.review("annotate-misfit")
+	})
+
 	t.Run("two of four are swapped", func(t *testing.T) {
 		names := []string{"22:45287423:G:C", "22:45332489:A:G", "22:45354086:G:C", "22:45371511:T:C"}
 		want := findingsIn(r.stream(t, "22-45287423-G-C\n22-45332489-G-A\n22-45354086-G-C\n22-45371511-C-T\n"))
@@ -157,6 +172,7 @@ func (r countingRig) testDoubtedLongList(t *testing.T) {
 	// The sample misses the second line.
 	p.drop("slip.txt", fittingLine+swappedLine+strings.Repeat(fittingLine, 2000))
 	p.shows("h1", "1 line failed")
+	p.shows("#job", "1 of 2,002")
 	p.click("#reorder")
 	p.annotated("of 2,002 variants")
 }

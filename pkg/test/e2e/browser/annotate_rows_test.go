@@ -1,6 +1,10 @@
 package browser
 
 import (
+	"encoding/csv"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
 	"strings"
 
 	"github.com/chromedp/chromedp/kb"
@@ -46,6 +50,67 @@ func testQuotesAndLayout(p annotatePage) {
 	p.focusOn("#layout-titles")
 	p.keys(kb.ArrowUp)
 	p.shows("#layout-summary", "no titles")
+}
+
+// Below the titles of VCF, a note with a line break stays in its row. The files are opened, or pasted.
+func testNotesBesideRecords(p annotatePage) {
+	r := rand.New(rand.NewPCG(173, 1))
+	notes := []string{"SECRET\nSECRET", "SECRET, \"SECRET\"; 7", "1984", "A", "SECRET"}
+
+	for i := range 12 {
+		var text strings.Builder
+		writer := csv.NewWriter(&text)
+		writer.Comma = rune("\t,;"[i%3])
+		if i%2 == 0 {
+			text.WriteString("##fileformat=VCFv4.2\n")
+		}
+
+		rows := [][]string{strings.Fields(vcfColumns + " FORMAT SECRET a b c d e")}
+		for range 2 + i {
+			row := strings.Fields("7 43810 SECRET C A 9 SECRET BY=SECRET GT 0/1")
+			rows = append(rows, append(row, notes[0], "1984", notes[r.IntN(len(notes))], "A", "SECRET"))
+		}
+		writer.WriteAll(rows) // a Builder does not fail
+
+		if i < 6 {
+			p.drop(fmt.Sprint(i, ".txt"), text.String())
+		} else {
+			eval[bool](p.page, `(variants.value = `+quote(text.String())+`, variants.dispatchEvent(new Event('input')))`)
+			p.click("#new-input")
+			p.click("#annotate")
+		}
+
+		// Only with ## lines, or with tabs, can such a file be VCF.
+		if i%2 == 1 && i%3 != 0 {
+			p.click("#annotate-rows")
+		}
+		p.annotated(fmt.Sprintf("of %d variants", 2+i))
+	}
+	p.checkNoMarkerWasSent()
+}
+
+// The answer about quotes below the titles of VCF can be taken back.
+func testQuotesAmongRecords(p annotatePage) {
+	p.drop("stray.vcf", vcfColumns+"\n7\t43810\t\"5 prime\tC\tA\t.\t.\t.\n7\t43810\t7\"\tC\tT\t.\t.\t.\n")
+	p.shows("#quote-question", "Row 2")
+	p.click("#quotes-are-text")
+	p.annotated("of 2 variants")
+
+	p.click("#change-consent")
+	p.shows("#quote-question", "Row 2")
+}
+
+// A browser reports no change if the field still holds the chosen file.
+func testCorrectedFile(p annotatePage) {
+	file := filepath.Join(p.TempDir(), "list.txt")
+
+	for _, variant := range []string{"7-43810-C-A", "7-43810-C-T"} {
+		p.uploadAt(file, []byte(variant))
+		p.shows("#table", variant)
+	}
+
+	p.click("#new-input")
+	p.until("the field names the file", `document.querySelector('#file').files[0].name === 'list.txt'`)
 }
 
 func testFailedCalls(p annotatePage) {

@@ -95,8 +95,12 @@ func (p annotatePage) recordBodies() {
 // upload chooses a file with some content.
 func (p annotatePage) upload(name string, content []byte) {
 	p.Helper()
+	p.uploadAt(filepath.Join(p.TempDir(), name), content)
+}
 
-	file := filepath.Join(p.TempDir(), name)
+func (p annotatePage) uploadAt(file string, content []byte) {
+	p.Helper()
+
 	if err := os.WriteFile(file, content, 0o600); err != nil {
 		p.Fatal(err)
 	}
@@ -313,8 +317,9 @@ func testAnnotateList(t *testing.T, c *chromium) {
 
 	p.annotated("of 5 variants")
 	p.shows("#notes-title", "2 variants not annotated")
-	p.until("the results come first, and the notes are folded", `document.querySelector('#job').hidden &&
-		Boolean(document.querySelector('#tiles:first-child + #notes:not([open])'))`)
+	p.shows("#job[data-state=doubtful]", "reference allele of 1 of ")
+	p.until("the results come first, and the notes are folded",
+		`Boolean(document.querySelector('#tiles:first-child + #notes:not([open])'))`)
 	p.review("annotate-folded")
 
 	p.tabTo("#notes-title")

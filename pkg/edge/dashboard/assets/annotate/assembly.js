@@ -75,7 +75,7 @@ export function assembliesOfRows(variants, wanted) {
   const named = [...new Set(variants.map(({assembly}) => assembly).filter(Boolean))];
   const ours = assembliesIn(wanted);
   return {
-    keptAssembly: named.length > 1 && ours.length === 1 ? ours[0] : undefined,
+    keptAssembly: named.length > 1 && ours.length === 1 ? String(ours[0]) : undefined,
     namedAssembly: named.length === 1 ? named[0] : undefined,
   };
 }

@@ -77,7 +77,8 @@ export async function findCounting(service, {variants, header}, {countsFrom, isA
   // ##counts-from=1 may be meant only for the names without an accession.
   for (const kind of stated ? ['accessions'] : ['accessions', 'plain']) {
     const own = all.filter((variant) => colonName(variant).isAccession === (kind === 'accessions'));
-    const vote = own.length > 0 && (await service.vote(spread(own, mostVoters), header, signal));
+    const voters = spread(own, mostVoters);
+    const vote = own.length > 0 && (await service.vote(voters, header, signal));
     if (!vote) continue;
 
     // A short list's vote may confirm the line, but not overrule it.
@@ -96,7 +97,7 @@ export async function findCounting(service, {variants, header}, {countsFrom, isA
     }
 
     counting[kind] = vote.from;
-    if (vote.unclear) counting.unclear = {...vote, example: colonName(own[0])};
+    if (vote.unclear) counting.unclear = {names: voters.length, ...vote, example: colonName(own[0])};
 
     const isOrdinarySPDI = kind === 'accessions' && vote.from === '0';
     if (vote.voters > 0 && !isOrdinarySPDI) {

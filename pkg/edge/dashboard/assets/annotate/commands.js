@@ -1,40 +1,42 @@
 // Shows the commands that annotate the chosen file from a terminal.
 import {stemOf} from '../files/file.js';
 import {streamCall} from './service.js';
+import {isOwnAssembly} from './steps.js';
 import {url} from '../shared/api.js';
 import {$, shellWord} from '../shared/base.js';
 
 // suitsCurl reports whether a job may go through curl. That would send unchosen cells of a table, and would not notice
 // a server that ignores a lift.
-function suitsCurl({preview, sheet, liftFrom, run, isOwnAssembly}) {
+function suitsCurl({reading: {preview, text}, answers}) {
+  if (!answers.file) return true;
   if (!preview) return false; // it may be a table
 
-  const hasAnswered = Object.keys(run?.answers ?? {}).length > 0;
-  return !preview.table && !sheet.name && !liftFrom && !hasAnswered && !isOwnAssembly;
+  const hasAnswered = answers.fit || answers.assembly?.liftFrom || isOwnAssembly(answers);
+  return !preview.table && !text.sheet && !hasAnswered;
 }
 
-/** writeCommands fills in the commands for a species, and for the job if there is one. */
-export function writeCommands(species, job, annotatesItself) {
-  const fileName = $('file').files[0]?.name ?? 'in.vcf.gz';
+/** writeCommands fills in the commands for a species, a file and the state of its job. */
+export function writeCommands(species, fileName = 'in.vcf.gz', state, annotatesItself) {
+  const {reading, answers} = state;
   const input = shellWord(fileName.replace(/\.xls[xm]$/i, '.csv')); // the commands read no workbook
 
   // A lift gives VCF only for VCF.
-  const liftFrom = job?.liftFrom;
-  const needsTable = liftFrom && !job.input?.header.columns;
+  const {stated, liftFrom} = answers.assembly ?? {};
+  const needsTable = liftFrom && !reading.input?.header.columns;
   const output = (extension) => shellWord(`${stemOf(fileName)}.annotated.${needsTable ? 'tsv' : extension}`);
 
   const call = streamCall({species: species.name});
   const switches = Object.keys(call.params).filter((name) => name !== 'species');
   const flags = switches.sort().map((name) => `--${name}`);
-  const {isAccepted, isEitherOrder} = job?.run?.answers ?? {};
-  const assembly = job?.stated || liftFrom || (isAccepted && species.assembly);
+  const {isAccepted, isEitherOrder} = answers.fit ?? {};
+  const assembly = stated || liftFrom || (isAccepted && species.assembly);
   if (assembly) flags.push('--input-assembly', shellWord(assembly));
   if (isEitherOrder) flags.push('--either-order');
 
-  const columns = job?.choice?.roles.flatMap((role, i) => (role ? `${role}=${i + 1}` : []));
+  const columns = answers.roles?.flatMap((role, i) => (role ? `${role}=${i + 1}` : []));
   if (columns) flags.push('--input-columns', columns.join(','));
 
-  $('remote').hidden = !annotatesItself || (job && !suitsCurl(job));
+  $('remote').hidden = !annotatesItself || !suitsCurl(state);
   const target = new URL(url(call), location);
 
   $('local-command').textContent =

@@ -1,11 +1,7 @@
-// Asks before the page sends what may not be a variant. A VCF file has none of it, so this module is loaded on demand.
-import {$} from '../shared/base.js';
-import {show} from './frame.js';
+// Words the questions about what may not be a variant. Most inputs need none, so this module is loaded on demand.
 
 /** @import {Input} from './input.js' */
 /** @import {Variant} from './line.js' */
-
-/** @typedef {{laterRows?: boolean, names?: boolean}} Consent tells what the visitor sends, as far as they have said */
 
 const mostShown = 3;
 
@@ -21,18 +17,14 @@ function listed(texts, {unit}) {
 
 /**
  * @typedef {object} Question
- * @property {keyof Consent} name
  * @property {string} heading
- * @property {(variant: Variant) => unknown} concerns
  * @property {(variants: Variant[], input: Input) => string} text
  */
 
-/** @type {Question[]} */
-const questions = [
-  {
-    name: 'laterRows',
+/** @type {Record<keyof import('./steps.js').Consent, Question>} */
+export const questions = {
+  laterRows: {
     heading: 'Send the rows of a second table?',
-    concerns: ({laterTitles, isWithheld}) => laterTitles && !isWithheld,
     text(variants, input) {
       const numbers = [...new Set(variants.map(({laterTitles}) => laterTitles))];
       const titles = listed(
@@ -50,44 +42,18 @@ const questions = [
       );
     },
   },
-  {
-    name: 'names',
+  names: {
     heading: 'Send what may not be a variant?',
-    concerns: ({needsConsent, isWithheld}) => needsConsent && !isWithheld,
-    text: (variants, input) =>
-      `${listed(
+    text(variants, input) {
+      const texts = listed(
         variants.map(({line, sent}) => [line, sent]),
         input,
-      )} ${variants.length === 1 ? 'is' : 'are'} in no ` +
-      'known notation. The server may know a variant by such a name, but do not send the name of a person or a sample.',
+      );
+
+      return (
+        `${texts} ${variants.length === 1 ? 'has' : 'have'} words in no known notation. The server may know a ` +
+        'variant by such words, but do not send the name of a person or a sample.'
+      );
+    },
   },
-];
-
-/**
- * askOrWithhold asks the next open question, and returns the page's heading for it. It returns '' if the input may be
- * sent. Then it has withheld the variants that the visitor keeps.
- * @type {(input: Input, consent: Consent, answer: (consent: Consent) => void) => string}
- */
-export function askOrWithhold(input, consent, answer) {
-  const {variants, unit} = input;
-
-  for (const {name, heading, concerns, text} of questions) {
-    const doubtful = variants.filter(concerns);
-    if (doubtful.length === 0 || consent[name]) continue;
-
-    if (name in consent) {
-      const fault = `You chose not to send this ${unit.toLowerCase()}`;
-      for (const variant of doubtful) Object.assign(variant, {isWithheld: true, fault});
-      continue;
-    }
-
-    const hasOthers = variants.filter(({isWithheld}) => !isWithheld).length > doubtful.length;
-    const them = doubtful.length === 1 ? 'it' : 'them';
-    const [send, keep] = [true, false].map((sends) => () => answer({...consent, [name]: sends}));
-
-    show('asking', `Nothing is sent yet. ${text(doubtful, input)}`, `Send ${hasOthers ? `${them} too` : them}`, send);
-    Object.assign($('keep-lines'), {hidden: !hasOthers, textContent: `Annotate without ${them}`, onclick: keep});
-    return heading;
-  }
-  return '';
-}
+};

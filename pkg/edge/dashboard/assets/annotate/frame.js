@@ -5,10 +5,19 @@ const action = $('job-action');
 const heading = $('heading');
 const emptyHeading = heading.textContent;
 
+let jobState = '';
+let hasForm = true;
+
+/** isJob reports whether the job is in one of some states of show. */
+export const isJob = (...states) => states.includes(jobState);
+
+export const isFormShown = () => hasForm;
+
 // show sets the state of the job: reading, asking, running, stopped, failed, doubtful or done. Its button does a step.
 export function show(state, message, label, step) {
   const hadFocus = $('job').contains(document.activeElement);
 
+  jobState = state;
   $('job').hidden = !message;
   $('job').dataset.state = state;
   $('job-message').textContent = message;
@@ -43,7 +52,7 @@ function headline({isComplete, done, input, annotated, failed, serious}, isRunni
 }
 
 export function showProgress(results, question = emptyHeading) {
-  const isRunning = Boolean(results) && $('job').dataset.state === 'running';
+  const isRunning = Boolean(results) && isJob('running');
   heading.textContent = results ? headline(results, isRunning) : question;
   heading.ariaBusy = isRunning;
 
@@ -53,6 +62,7 @@ export function showProgress(results, question = emptyHeading) {
 }
 
 export function showForm(isShown) {
+  hasForm = isShown;
   $('input').hidden = !isShown;
   $('genome-fields').hidden = !isShown;
   $('new-input').ariaExpanded = isShown;

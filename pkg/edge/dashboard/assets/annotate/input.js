@@ -1,6 +1,6 @@
 // Finds the variants in a file. Comments and titles of columns hold the names of samples, so they are never sent.
 import {readFile, TooLarge} from '../files/file.js';
-import {onOneLine, rowGroups, trim, widthOf} from '../files/rows.js';
+import {onOneLine, rowGroups, StrayQuotes, trim, widthOf} from '../files/rows.js';
 import {isMarked} from '../files/table.js';
 import {headingLines} from '../shared/heading.js';
 import {isComment} from '../shared/list.js';
@@ -81,6 +81,14 @@ export class Input {
   /** hasFilter tells that the saved results need VCF's column FILTER. */
   get hasFilter() {
     return Boolean(this.header.columns) || this.variants.some(({filter}) => filter && filter !== '.');
+  }
+
+  /**
+   * with returns a copy that has other variants and another header.
+   * @type {(parts: {variants: Variant[], header: object}) => this}
+   */
+  with(parts) {
+    return Object.assign(new /** @type {any} */ (this.constructor)(this.source), this, parts);
   }
 
   /** @param {Variant | null} variant */
@@ -176,7 +184,9 @@ export class ListInput extends Input {
   }
 
   /** commentIn returns the text of a comment, or ''. @param {Row} row */
-  commentIn = (row) => commentOf(lineOf(row));
+  commentIn(row) {
+    return commentOf(lineOf(row));
+  }
 
   /**
    * recordOf returns the cells of a VCF record, or null for another row.
@@ -190,15 +200,16 @@ export class ListInput extends Input {
   }
 
   /** @param {Row} row */
-  #ownRecord = ({cells}) => recordIn(cells, this.layout.separator, Boolean(this.header.columns));
+  #ownRecord({cells}) {
+    return recordIn(cells, this.layout.separator, Boolean(this.header.columns));
+  }
 
   /** @param {Row} row */
   readRow(row) {
     const {number} = row;
     const line = lineOf(row);
 
-    // Below a cell with a line break, the numbers are no longer those of lines.
-    if (row.isQuoted && row.text.includes('\n')) this.unit = 'Row';
+    if (row.isQuoted && row.text.includes('\n')) this.#takeLineBreak(row);
 
     const {header} = this;
     const isInHeader = this.variants.length + this.referenceRecords === 0;
@@ -231,6 +242,16 @@ export class ListInput extends Input {
     if (columns) header.columns = columns;
     else if (comment) header.comments.push(comment);
     else if (isSkipped) this.headings.push(unquote(line.split(/[\t,;]/, 1)[0].trim()) || line.trim());
+  }
+
+  /** @param {Row} row */
+  #takeLineBreak(row) {
+    // Two stray quotes may have hidden the records between them.
+    const hidesRecord = row.text.split('\n').some((line, i) => i > 0 && recordCells(line, fixedColumns.length));
+    if (hidesRecord && this.layout.quotesAreText === undefined) throw new StrayQuotes(row);
+
+    // From here on, the numbers are no longer those of lines.
+    this.unit = 'Row';
   }
 
   /** @type {(row: Row, line: string) => void} */

@@ -27,6 +27,11 @@ export class AssemblyMenu {
     return this.value === this.own ? '' : this.value;
   }
 
+  /** answer is the menu's part of the visitor's answers. */
+  get answer() {
+    return {stated: this.stated, proposed: this.proposed, liftFrom: this.liftFrom};
+  }
+
   /** show sets the menu. note says why an assembly is proposed. */
   show({stated = '', proposed = ''} = {}, note = '') {
     Object.assign(this, {stated, proposed, isForNextInput: false});

@@ -77,7 +77,10 @@ function findCut(line, second, limit) {
   return undefined;
 }
 
-// hasEnd tells the columns Chr, Start, End, Ref and Alt from VCF with a numeric ID, as the server does.
+/**
+ * hasEnd tells the columns Chr, Start, End, Ref and Alt from VCF with a numeric ID, as the server does.
+ * @param {string[]} cells
+ */
 function hasEnd([, start, end = '', ref, alt = '', qual = '', filter, info]) {
   if (!position.test(end) || ![ref, alt].every((cell) => /^(?:[ACGTN,-]+|0)$/i.test(cell))) return false;
 
@@ -176,6 +179,7 @@ export const withPlainSigns = (text) =>
     .replace(/[\p{Pd}−]/gu, '-')
     .replaceAll('→', '>');
 
+/** @param {string[]} words */
 export function hasPositionAndAlleles([, second = '', , fourth = '']) {
   return position.test(second) && (bases.test(fourth.replaceAll(',', '')) || allelesOrType.test(fourth));
 }

@@ -18,7 +18,6 @@ import {countParts, nameSite, roleOf, variantWords} from './titles.js';
 
 /**
  * @typedef {object} Preview
- * @property {boolean} [wasSent] some of its variants have left the browser
  * @property {Table} [table] unless the file is VCF or a list
  * @property {Row[]} [rows] those of a table's first lines, below the titles
  * @property {boolean} [isWhole] the table has no further rows

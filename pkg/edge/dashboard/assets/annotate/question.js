@@ -1,11 +1,12 @@
-// Words the one question about a list that does not fit the genome.
+// Words the one question about a list that does not fit the genome, and the note about its misfits.
 import {count} from '../shared/base.js';
 
 /**
+ * @import {State} from './steps.js'
  * @import {Finding, Part} from './verdict.js'
  * @typedef {Finding & {part: Part}} Doubt
  *
- * @typedef {object} Answers
+ * @typedef {object} Fit the visitor's answers to that question
  * @property {string} [countsFrom] 0, 1 or both
  * @property {boolean} [isEitherOrder]
  * @property {boolean} [isAccepted] the variants are right as they are written
@@ -21,6 +22,18 @@ const causes = {
 
 /** @param {Doubt} doubt On another assembly, a third of the misfits look swapped. */
 const mayBeSwapped = ({cause, swapped, misfits}) => cause === 'swapped' || (!cause && 2 * swapped >= misfits);
+
+/** mayReorder reports whether "either order" is a new answer that the server can follow. @param {State} state */
+export const mayReorder = ({reading, answers, replies}) =>
+  replies.service.ordersAlleles && !answers.fit?.isEitherOrder && !reading.input.choice?.isUnordered;
+
+/**
+ * misfitNote stands above the results. all is a counted noun, such as "3 checked variants".
+ * @type {(misfits: number, all: string, assembly: string) => string}
+ */
+export const misfitNote = (misfits, all, assembly) =>
+  `The genome lacks the reference allele of ${misfits.toLocaleString('en')} of ${all}. ` +
+  `One possible cause is another assembly than ${assembly}, and then the other results would be false too.`;
 
 /** @type {(doubt: Doubt, assembly: string) => string} explain tells what was found, and names the likely causes. */
 export function explain(doubt, assembly) {
@@ -41,10 +54,11 @@ export function explain(doubt, assembly) {
 }
 
 /** @param {import('./colons.js').Counting['unclear']} vote */
-function explainVote({unclear, from, example: {sequence, position, ref, alt}}) {
+function explainVote({unclear, from, votes, voters, names, example: {sequence, position, ref, alt}}) {
+  const some = `Of ${count(names, 'checked variant')}, ${votes} ${votes === 1 ? 'fits' : 'fit'} the genome only`;
   const why = {
-    split: 'Some of your variants fit the genome only if they count from 1, and others from 0.',
-    few: `Your variants fit the genome if they count from ${from}, but that can be chance.`,
+    split: `${some} by one counting, and ${voters - votes} only by the other.`,
+    few: `${some} if the positions count from ${from}, and that can be chance.`,
   };
   return (
     `${why[unclear] ?? 'The genome does not tell how your variants count.'} ${sequence}:${position}:${ref}:${alt} ` +
@@ -57,24 +71,28 @@ function explainVote({unclear, from, example: {sequence, position, ref, alt}}) {
  * @param {Doubt[]} doubts
  * @param {import('./colons.js').Counting['unclear']} vote
  * @param {{assembly: string, mayReorder: boolean, hasOthers: boolean, isUpstream: boolean}} list
- * @returns {{heading: string, text: string, choices: [string, Answers][]}}
+ * @returns {{heading: string, text: string, choices: [string, Fit][]}}
  */
 export function questionAbout(doubts, vote, {assembly, mayReorder, hasOthers, isUpstream}) {
   const sentences = doubts.map((doubt) => explain(doubt, assembly));
 
-  /** @type {[string, Answers][]} */
+  /** @type {[string, Fit][]} */
   const choices = [];
-  if (mayReorder && doubts.some(mayBeSwapped)) choices.push(['Read alleles in either order', {isEitherOrder: true}]);
 
   // On another assembly, no counting would help.
   if (vote && !doubts.some(({doubt, other_assembly}) => doubt === 'strong' && other_assembly)) {
-    choices.unshift(
+    choices.push(
       ['From 1, as in VCF', {countsFrom: '1'}],
       ['From 0, as in SPDI', {countsFrom: '0'}],
       ['Mixed: annotate only the clear ones', {countsFrom: 'both'}],
     );
+
+    // A swapped variant can fit the next base by chance, and so speak for counting from 0.
+    if (mayReorder) choices.push(['From 1, with alleles in either order', {countsFrom: '1', isEitherOrder: true}]);
     return {heading: 'How do your positions count?', text: [explainVote(vote), ...sentences].join(' '), choices};
   }
+
+  if (mayReorder && doubts.some(mayBeSwapped)) choices.push(['Read alleles in either order', {isEitherOrder: true}]);
 
   if (hasOthers) {
     const omitted = doubts.map(({part}) => part);

@@ -129,7 +129,7 @@ export class RowReader {
     const {choice, layout} = this;
     const kind = isRemark(row, layout) ? 'remark' : 'comment';
     const label = cellOf(row, 0);
-    if (widthOf(row) === 1 || label.startsWith('##') || !['', 'id'].includes(choice.roles[0])) return kind;
+    if (widthOf(row) === 1 || !['', 'id'].includes(choice.roles[0])) return kind;
 
     // Spaces divide a sentence into cells: # rs699 failed
     if (kind === 'remark' && layout.separator === ' ' && !/^#\S*\d/.test(label)) return kind;

@@ -152,7 +152,8 @@ export function batches(species, upstream, batchSize) {
     const votes = fits.filter((fitting) => fitting.length === 1).flat();
 
     const [from, other] = names[0].isAccession ? '01' : '10';
-    const asWritten = {from, votes: votes.length, voters: votes.length};
+    const majority = Math.max(...[from, other].map((one) => votes.filter((vote) => vote === one).length));
+    const asWritten = {from, votes: majority, voters: votes.length, names: names.length};
     if (votes.includes(other) && votes.includes(from)) return {...asWritten, from: 'both', unclear: 'split'};
     if (votes.includes(other)) return {...asWritten, from: other, unclear: 'few'};
 

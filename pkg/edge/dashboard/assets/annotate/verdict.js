@@ -6,7 +6,8 @@ import {hasPosition, isOfOtherAssembly} from './assembly.js';
  * @typedef {'chromosomes' | 'mitochondrion'} Part
  * @typedef {{compared: number, misfits: number, swapped: number, doubt?: 'weak' | 'strong', cause?: string,
  *   other_assembly?: boolean}} Finding
- * @typedef {{from: string, votes: number, voters: number, unclear?: 'split' | 'few' | 'open'}} Vote
+ * @typedef {{from: string, votes: number, voters: number, unclear?: 'split' | 'few' | 'open', names?: number}} Vote
+ *   Of the names that were checked, the voters fit by only one counting, and votes is their majority.
  * @typedef {Partial<Record<Part, Finding>> & {plain?: Vote, accessions?: Vote, without_known?: string[]}} Verdict
  */
 

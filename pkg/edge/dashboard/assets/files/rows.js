@@ -197,13 +197,14 @@ export function mayJoinCells({number, cells, isQuoted}, layout) {
   const {separator, quotesAreText, titleRow, width, leastWidth = width} = layout;
   if (!isQuoted || quotesAreText !== undefined) return false;
 
-  // Within one line, the row lacks just the cells that the quotes enclose. In a sentence, a space follows a comma.
-  const tall = cells.filter((cell) => cell.includes('\n'));
-  if (tall.length === 0) {
-    if (cells.length >= width || number <= titleRow) return false;
+  // The row lacks just the cells that the quotes enclose. In a sentence, a space follows a comma.
+  if (cells.length < width && number > titleRow) {
     const parts = split(cells.map((cell) => cell.replace(/[,;] /g, ' ')).join(separator), separator);
-    return parts.length === width && (separator !== ' ' || cells.length > 1);
+    if (parts.length === width && (separator !== ' ' || cells.length > 1)) return true;
   }
+
+  const tall = cells.filter((cell) => cell.includes('\n'));
+  if (tall.length === 0) return false;
 
   // One column may be a table whose separators are all between the quotes.
   if (!separator) return /[\t;,|]/.test(tall[0]);
