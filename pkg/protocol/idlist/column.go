@@ -67,12 +67,11 @@ func (t *table) guess() (int, error) {
 
 // guessBesideTitled decides between the first candidate and later ones that have the title of IDs.
 func (t *table) guessBesideTitled(first int, titled []int) (int, error) {
-	values := valuesOf(t.body, first)
-	isSystematic := count(values, systematicName.MatchString) == len(values)
+	// ID and Name may belong to the first column, so any other title is the better sign: Drug,Name,Gene
+	plain := slices.IndexFunc(titled, func(column int) bool { return !vagueTitle.MatchString(t.title(column)) })
 
-	// Ensembl's own IDs are certain even under a title such as "Drug target".
-	namesOthers := otherSubject.MatchString(t.title(first)) && !slices.ContainsFunc(values, ensemblID.MatchString)
-	hasStableIDs := isSystematic && !namesOthers
+	values := valuesOf(t.body, first)
+	hasStableIDs := areStableIDs(t.title(first), values, plain >= 0)
 
 	// R makes the names of rows unique, so a second CCL2 becomes CCL21. A column that repeats them is the original.
 	isRowNames := t.title(first) == ""
@@ -86,15 +85,30 @@ func (t *table) guessBesideTitled(first int, titled []int) (int, error) {
 		return first, nil
 	}
 
-	// ID and Name may belong to the first column, so any other title is the better sign: Drug,Name,Gene
-	plain := slices.IndexFunc(titled, func(column int) bool { return !vagueTitle.MatchString(t.title(column)) })
-	best := titled[max(plain, 0)]
-
 	// Counts would find unrelated genes of NCBI Gene: Sample,Genes / liver,673
+	best := titled[max(plain, 0)]
 	if t.kind(best) == integer && !ncbiTitle.MatchString(t.title(best)) {
 		return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, best+1))
 	}
 	return best, nil
+}
+
+// areStableIDs judges a column of names. hasRival tells that another one has a title such as Gene or Symbol.
+func areStableIDs(title string, values []string, hasRival bool) bool {
+	if count(values, systematicName.MatchString) < len(values) {
+		return false
+	}
+
+	// Ensembl's own IDs are certain even under a title such as "Drug target".
+	if slices.ContainsFunc(values, ensemblID.MatchString) {
+		return true
+	}
+	if otherSubject.MatchString(title) {
+		return false
+	}
+
+	// Plasmids, wells and dates have three digits too: Plasmid,Gene / pAB100,ACT1
+	return title == "" || isColumnName(title) || !hasRival
 }
 
 // candidates returns the columns that may hold IDs.

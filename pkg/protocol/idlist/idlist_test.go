@@ -104,7 +104,7 @@ func TestBodies(t *testing.T) {
 		{"", "SNP\tP\tGene\nrs113488022\t1e-9\tBRAF\n", "Gene|BRAF"},
 		{"", "Drug,Name,Gene\nDB08881,vemurafenib,BRAF\n", "Gene|BRAF"},
 		{"", "Drug,Entrez ID\nvemurafenib,673\nolaparib,142\n", "Entrez ID|673|142"},
-		{"", "target,symbol\nYAL001C,TFC3\nYAL002W,NA\n", "YAL001C|YAL002W"},
+		{"", "target,symbol\nYAL001C,TFC3\nYAL002W,NA\n", "symbol|TFC3|NA"},
 		{"", "target,Gene\nENST00000288602,BRAF\n", "ENST00000288602"},
 		{"", "Drug target,Symbol\nENSG00000157764,BRAF1\nENSG00000141510,NA\n", "ENSG00000157764|ENSG00000141510"},
 		{"Hit", "sample,hit\ns1,BRAF\n", "BRAF"},

@@ -143,8 +143,18 @@ func TestSecondTables(t *testing.T) {
 		"Gene,Chr\nBraf,6\nTrp53,11\n\nXist,X\nActb,5\n":                 "Braf Trp53 Xist Actb",
 		"Gene,lfc\nBRAF,1.5\nKRAS,2.5\n\nTP53,failed\nMYC,0.5\n":         "BRAF KRAS TP53 MYC",
 		"Gene,note\nTrp53,new\nCd4\nActb,control\nIl6,old\n":             "Trp53 Cd4 Actb Il6",
-		"ORF,Gene\nYFL039C,ACT1\nYML085C,TUB1\n\ntA(UGC)A,tA(UGC)A\n":    "YFL039C YML085C tA(UGC)A",
 		"Gene,type\nBRAF,protein\nXIST,RNA\n\nTP53,protein\nMYC,other\n": "BRAF XIST TP53 MYC",
+
+		// Notes in place of numbers, types of genes, and rows without a note are no titles.
+		"Gene,a,b\nACT1,1,2\nSUA7,Failed,Failed\nHO,1,2\n":        "ACT1 SUA7 HO",
+		"gene,fitness\nact1,1\nsua7,Lethal\nho,2\n":               "act1 sua7 ho",
+		"Gene,Type\nACT1,tRNA gene\nSUA7,ORF\nHO,x\n":             "ACT1 SUA7 HO",
+		"Gene,Note\nAct,new\nTub\n# left out\nActb,Old\nIl,old\n": "Act Tub Actb Il",
+
+		// A known title in the chosen column, a title of persons in any, or only words below an empty row.
+		"Gene,lfc\nACT1,1.5\nName,Ward\nMiller,B\n":                   "ACT1",
+		"lfc,Gene\n1.5,ACT1\nDOB,Ward\nMay,Miller\n":                  "ACT1",
+		"ORF,Gene\nYFL039C,ACT1\nYML085C,TUB1\n\ntA(UGC)A,tA(UGC)A\n": "YFL039C YML085C",
 
 		// The first row begins no second table, though it resembles titles.
 		"SAMPLE\tTARGET\nACT1\tcore\nCDC28\tcore\n": "SAMPLE ACT1 CDC28",
@@ -155,6 +165,26 @@ func TestSecondTables(t *testing.T) {
 		if want := tests[texts[i]]; got != want {
 			t.Errorf("%q: the page sends %q, want %q", texts[i], got, want)
 		}
+	}
+}
+
+// An answer holds for one row, and a withheld row says so in the saved table.
+func TestAnswersAboutSecondTables(t *testing.T) {
+	const text = "Gene,Pathway\nACT1,actin\n\nunknown,Glycolysis\nHO,mating\n\nPatient,Ward\nMiller,B\n"
+
+	got := runTablesScript[[]string](t, `Promise.all([[], [4], [4, 7]].map(async (sameTable) => {
+		const reading = readIDs(input[0], '', {sameTable});
+		const saved = (await savedText(reading)).trim().split('\n').slice(1);
+		return [reading.laterTitles?.number, ...saved.map((line) => line.split('\t')[3])].join(' ').trim();
+	}))`, []string{text})
+
+	want := []string{
+		"4 symbol not_sent not_sent not_sent not_sent",
+		"7 symbol symbol symbol not_sent not_sent",
+		"symbol symbol symbol symbol symbol",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
 	}
 }
 

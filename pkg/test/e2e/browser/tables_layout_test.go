@@ -37,18 +37,47 @@ func testStrayQuotesInIDs(p annotatePage) {
 
 func testSecondTableOfIDs(p annotatePage) {
 	p.upload("two.csv", []byte("Gene,lfc\nBRAF,1.5\nGene,lfc\nNOSUCH1,2.5\n\nSECRET cohort\nSurname,Born\nBRCA2,1984\n"))
+	p.shows("#later-rows", "“Surname, Born”")
+	p.until("Convert waits for the answer", `document.querySelector('#convert').disabled`)
+	p.review("tables-second-table")
+	p.checkNothingWasSent()
+
+	p.until("the question has the focus", `document.activeElement.id === 'omit-later'`)
+	p.keys(kb.Enter)
 	p.shows("#later-rows", "row 6")
 	p.click("#convert")
 	p.shows("#answer", "Found 1 of 2")
-	p.review("tables-second-table")
-	sameLines(p.T, "the table", p.savedGenes("Gene", "ensembl_match"),
-		[]string{"BRAF-symbol", "Gene-", "NOSUCH1-not_found", "SECRET cohort-", "Surname-", "BRCA2-"})
+	sameLines(p.T, "the table", p.savedGenes("Gene", "ensembl_match"), []string{
+		"BRAF-symbol", "Gene-", "NOSUCH1-not_found", "SECRET cohort-not_sent", "Surname-not_sent", "BRCA2-not_sent",
+	})
 	p.checkNoMarkerWasSent()
 
-	p.focusOn("#read-later")
-	p.keys(" ")
+	p.click("#undo-later")
+	p.click("#read-later")
 	p.click("#convert")
 	p.shows("main tbody", "BRCA2")
+}
+
+// The chosen column stays while its title does. A consent does not outlive an edit.
+func testEditedTableOfIDs(p annotatePage) {
+	const column = `document.querySelector('#input_column').value`
+	edit := func(text string) {
+		eval[bool](p.page, `(ids.value = `+quote(text)+`, ids.dispatchEvent(new Event('input', {bubbles: true})))`)
+	}
+
+	edit("Gene,Partner\nNOSUCH1,BRAF\n\nother,genes\nNOSUCH2,BRCA2\n")
+	p.choose("#input_column", "2")
+	p.click("#read-later")
+	p.click("#convert")
+	p.shows("main tbody", "BRCA2")
+
+	edit("Gene,lfc,Partner\nNOSUCH1,1.5,BRAF\n\nFamily,Town,Name\nx,y,SECRET\n")
+	p.shows("#later-rows", "Family, Town, Name")
+	p.until("the column has followed its title", column+` === '3'`)
+
+	edit("Gene,lfc,Patient\nBRAF,1.5,SECRET\n")
+	p.until("the column is proposed anew", column+` === '1'`)
+	p.checkNoMarkerWasSent()
 }
 
 // Nothing in this table tells its titles, or that they lack the first.

@@ -1,5 +1,6 @@
 // Proposes the column of the IDs, as the server does for a table in a request. In the examples, a slash ends a line.
 import {countsUp, isNumber, judgedColumns, numbersIn, range, valuesOf} from '../files/values.js';
+import {isColumnName} from '../shared/heading.js';
 import words from '../shared/id-titles.js';
 import {hasLikeColumns, isIDTitle} from './titles.js';
 
@@ -48,11 +49,28 @@ export function proposeColumn(table) {
 }
 
 /**
+ * holdsStableIDs judges a column of names. hasRival tells that another one has a title such as Gene or Symbol.
+ * @type {(column: Candidate, hasRival: boolean) => boolean}
+ */
+function holdsStableIDs({title, values}, hasRival) {
+  if (!values.every((value) => /^\S*\d{3}\S*$/.test(value))) return false;
+
+  // Ensembl's own IDs are certain even under a title such as "Drug target".
+  if (values.some((value) => /^ENS[A-Z]+\d{11}/.test(value))) return true;
+  if (otherSubject.test(title)) return false;
+
+  // Plasmids, wells and dates have three digits too: Plasmid,Gene / pAB100,ACT1
+  return title === '' || isColumnName(title) || !hasRival;
+}
+
+/**
  * besideTitled decides between the first column of names, and later ones that have the title of IDs.
  * @type {(first: Candidate, titled: Candidate[]) => Proposal}
  */
 function besideTitled(first, titled) {
-  const hasStableIDs = first.values.every((value) => /^\S*\d{3}\S*$/.test(value)) && !otherSubject.test(first.title);
+  // ID and Name may belong to the first column: Drug,Name,Gene
+  const plain = titled.find(({title}) => !vagueTitle.test(title));
+  const hasStableIDs = holdsStableIDs(first, Boolean(plain));
 
   // R makes the names of rows unique, so a second CCL2 becomes CCL21. A column that repeats them is the original.
   const isSame = first.values.join('\n') === titled[0].values.join('\n');
@@ -61,10 +79,8 @@ function besideTitled(first, titled) {
   // Symbols beside stable IDs may be missing or outdated: ,symbol / YAL001C,TFC3
   if (hasStableIDs) return first;
 
-  // ID and Name may belong to the first column: Drug,Name,Gene
-  const best = titled.find(({title}) => !vagueTitle.test(title)) ?? titled[0];
-
   // Counts would find unrelated genes of NCBI Gene: Sample,Genes / liver,673
+  const best = plain ?? titled[0];
   return best.numbers && !/entrez|ncbi|gene.?id/i.test(best.title) ? either(first, best) : best;
 }
 

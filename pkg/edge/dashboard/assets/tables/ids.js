@@ -6,7 +6,7 @@ import {looksLikeDate} from '../files/spreadsheet.js';
 import {isMarked, isRemark, tableOf} from '../files/table.js';
 import {isCode, isWord} from '../files/values.js';
 import {proposeColumn} from './column.js';
-import {titleFinder} from './second-table.js';
+import {mayBeTitles, repeatFinder} from './second-table.js';
 import {mayBeTable, vocabulary} from './titles.js';
 
 /** @import {Sample} from '../files/file.js' */
@@ -17,9 +17,11 @@ import {mayBeTable, vocabulary} from './titles.js';
  * Answers has what the visitor has said about one text.
  * @typedef {object} Answers
  * @property {string} [column] 'all', or the number of a column from 1
+ * @property {string} [title] that of the column which they chose before they edited the text
  * @property {Partial<Layout>} [layout]
  * @property {boolean} [readsMarked] rows that begin with # are sent too
- * @property {boolean} [readsLater] the rows of a second table are sent too
+ * @property {number[]} [sameTable] the rows that only look like the titles of a second table
+ * @property {boolean} [omitsLater] the next such row does begin one
  */
 
 /**
@@ -38,7 +40,9 @@ import {mayBeTable, vocabulary} from './titles.js';
  * @property {number} empty how many have an empty cell
  * @property {number} marked how many begin with #, and may be comments
  * @property {number} later how many belong to a second table
- * @property {number} laterRow where that begins, or Infinity
+ * @property {number} laterRow where that begins, with its caption, or Infinity
+ * @property {Row} [laterTitles] the row that seems to have its titles
+ * @property {Set<number>} withheld the rows that are not sent, because they may be comments or of a second table
  * @property {number} comments how many lines were left out because they begin with #
  * @property {number} width of the widest row
  * @property {string} problem why no IDs can be told, or ''
@@ -65,11 +69,21 @@ export function* readInSteps(sample, answers = {}) {
   if (inBrackets) sample = sampleOf(inBrackets[1] ?? inBrackets[2]);
 
   const {table, isList} = findTable(sample, {...answers.layout, ...(inBrackets && {separator: ''})});
-  const proposal = isList || answers.column ? {} : proposeColumn(table);
-  const column = (table.layout.separator && Number(answers.column)) || proposal.column || 0;
+  const chosen = answers.column || (answers.title && table.titles.indexOf(answers.title) + 1);
+  const proposal = isList || chosen ? {} : proposeColumn(table);
+  const column = (table.layout.separator && Number(chosen)) || proposal.column || 0;
 
   const counts = {rows: 0, empty: 0, marked: 0, later: 0, laterRow: Infinity, comments: 0, width: table.width};
-  const reading = {sample, table, column, ids: [], numbers: [], ...counts, problem: proposal.problem ?? ''};
+  const reading = {
+    sample,
+    table,
+    column,
+    ids: [],
+    numbers: [],
+    withheld: new Set(),
+    ...counts,
+    problem: proposal.problem ?? '',
+  };
 
   // The answer about quotes may show which column holds the IDs.
   if (table.doubt || reading.problem) return yield {...reading, doubt: table.doubt};
@@ -77,15 +91,18 @@ export function* readInSteps(sample, answers = {}) {
   /** @type {Cell[]} */
   const cells = [];
   const layout = column ? table.layout : {...table.layout, separator: '', titleRow: 0, width: 1};
-  const cellsIn = column ? columnReader(reading) : listReader(reading);
-  let rowCount = 0;
+  const cellsIn = (column ? columnReader : listReader)(reading, suspecter(reading, answers));
+  let [rowCount, last, emptyRow] = [0, 0, 0];
 
   for (const row of eachRow(sample, layout)) {
     if (++rowCount % rowsPerStep === 0) yield {...reading, isPartial: true};
     if (hasStrayQuotes(row, layout, column)) return yield {...reading, doubt: row};
 
+    if (row.number > last + 1) emptyRow = row.number - 1;
+    last = row.number;
+
     if (row.number !== layout.titleRow && isRemark(row, layout)) reading.comments++;
-    else if (row.number > layout.titleRow) for (const cell of cellsIn(row)) cells.push(cell);
+    else if (row.number > layout.titleRow) for (const cell of cellsIn(row, emptyRow)) cells.push(cell);
 
     if (reading.problem) return yield reading;
   }
@@ -127,8 +144,23 @@ function idOf(cell) {
   return looksLikeDate(id) ? id.replace(/[, ]+/g, '-') : id;
 }
 
-/** @type {(reading: Reading) => (row: Row) => Cell[]} */
-function listReader(reading) {
+/** @typedef {(titles: Row, firstRow: number) => void} Suspect notes that a second table may begin */
+
+/**
+ * Each answer holds for one row. Whoever agrees to a further group of genes has not agreed to the patients below.
+ * @type {(reading: Reading, answers: Answers) => Suspect}
+ */
+function suspecter(reading, {sameTable = []}) {
+  return (titles, firstRow) => {
+    if (reading.laterTitles || sameTable.includes(titles.number)) return;
+    Object.assign(reading, {laterTitles: titles, laterRow: firstRow});
+  };
+}
+
+/** @typedef {(row: Row, emptyRow: number) => Cell[]} Reader takes each row, and the number of the last empty one */
+
+/** @type {(reading: Reading, suspect: Suspect) => Reader} */
+function listReader(reading, suspect) {
   let [last, isOneColumn] = [0, true];
 
   return (row) => {
@@ -138,7 +170,7 @@ function listReader(reading) {
     // Below a single column and a gap, several words are the titles of a table.
     const followsColumn = isOneColumn && last > 0 && row.number > last + 1;
     const areTitles = followsColumn && parts.length > 1 && parts.every((part) => isWord(part) && !isCode(part));
-    if (areTitles) reading.laterRow = row.number;
+    if (areTitles) suspect(row, row.number);
     isOneColumn &&= parts.length < 2;
     last = row.number;
 
@@ -147,20 +179,27 @@ function listReader(reading) {
   };
 }
 
-/** @type {(reading: Reading) => (row: Row) => Cell[]} */
-function columnReader(reading) {
+/** @type {(reading: Reading, suspect: Suspect) => Reader} */
+function columnReader(reading, suspect) {
   const {table, column} = reading;
-  const titlesIn = titleFinder(table);
+  const repeatsTitles = repeatFinder(table);
   let captionRow = Infinity; // of the single cells above the next row
+  let lastWide = table.rows[0]?.number; // the last row of several cells
 
-  return (row) => {
+  return (row, emptyRow) => {
     const {number, cells} = row;
-    const [titles, width] = [titlesIn(row), widthOf(row)];
+    const width = widthOf(row);
     reading.width = Math.max(reading.width, width);
 
-    if (titles === 'other') reading.laterRow = Math.min(reading.laterRow, captionRow, number);
+    // The first row begins the first table, even if its titles were not recognised.
+    const isFirst = !table.header && number === table.rows[0]?.number;
+    const isRepeat = repeatsTitles(row);
+    if (!isFirst && !isRepeat && mayBeTitles(row, column, emptyRow > lastWide))
+      suspect(row, Math.min(captionRow, number));
+
+    if (width > 1) lastWide = number;
     captionRow = width === 1 && !isCode(cellOf(row, 0)) ? Math.min(captionRow, number) : Infinity;
-    if (titles === 'same') return [];
+    if (isRepeat) return [];
 
     if (table.layout.separator === ' ' && column > 1 && cells.length !== table.width) {
       const amount = `Row ${number} has ${cells.length} cells between its spaces, and not ${table.width}`;
@@ -185,22 +224,36 @@ function mayBeComment(row, column) {
  * chooseSent is the only source of what leaves the page.
  * @type {(reading: Reading, cells: Cell[], answers: Answers) => void}
  */
-function chooseSent(reading, cells, {readsMarked, readsLater}) {
+function chooseSent(reading, cells, {readsMarked}) {
   reading.rows = cells.length;
 
   for (const {number, id, isMarked} of cells) {
-    const isLater = number >= reading.laterRow;
-    if (isLater) reading.later++;
-    if (isLater && !readsLater) continue;
+    if (number >= reading.laterRow) {
+      reading.later++;
+      reading.withheld.add(number);
+      continue;
+    }
+    if (id === '') {
+      reading.empty++;
+      continue;
+    }
 
-    if (id === '') reading.empty++;
-    else if (isMarked) reading.marked++;
-    if (id === '' || (isMarked && !readsMarked)) continue;
+    if (isMarked) reading.marked++;
+    if (isMarked && !readsMarked) {
+      reading.withheld.add(number);
+      continue;
+    }
 
     reading.ids.push(id);
     reading.numbers.push(number);
   }
 }
+
+/**
+ * asksAboutLater reports whether the visitor has yet to say if a second table begins. Nothing is sent until then.
+ * @type {(reading: Reading, answers: Answers) => boolean}
+ */
+export const asksAboutLater = ({laterTitles}, {omitsLater}) => Boolean(laterTitles) && !omitsLater;
 
 /** samplesOf yields the start of a large file, and then all of it. Its errors are for the visitor. */
 export async function* samplesOf(file) {

@@ -4,17 +4,18 @@ import {columnCells, revealChosen, shownRows, titleOf} from '../files/first-rows
 import {layoutControl, quoteQuestion} from '../files/layout-control.js';
 import {moveFocus, offerHiddenRows, sheetsOf, showSheets} from '../files/sheets.js';
 import {isRemark} from '../files/table.js';
-import {$, count, el, setText} from '../shared/base.js';
+import {$, button, count, el, setText} from '../shared/base.js';
 import {headingLines, skippedNote} from '../shared/heading.js';
-import {readInSteps, sampleOf, samplesOf} from './ids.js';
+import {asksAboutLater, readInSteps, sampleOf, samplesOf} from './ids.js';
 
 /** @import {Sample} from '../files/file.js' */
 /** @import {Answers, Reading} from './ids.js' */
-/** @typedef {Reading & {waits: boolean}} List nothing may be sent while it waits */
+/** @typedef {Reading & {waits: boolean, asksAboutLater: boolean}} List nothing may be sent while it waits */
 
 // A browser takes seconds to lay out a long list in a text area, so such a list is held here instead.
 const longestShownList = 100_000; // characters
 const mostShownColumns = 200;
+const longestQuotation = 120;
 const unread = {lines: [], isWhole: false};
 
 /** @type {{name: string, sample: Sample} | null} */
@@ -34,13 +35,28 @@ const hasSheets = () => $('sheet').options.length > 1;
  * @param {Partial<import('../files/rows.js').Layout>} part
  */
 function changeLayout(part) {
-  const {column, layout = {}} = answers;
+  const {column, title, layout = {}} = answers;
 
   // These two change what the rows and the cells are.
   if ('separator' in part) answers = {layout: {quotesAreText: layout.quotesAreText, ...part}};
   else if ('quotesAreText' in part) answers = {layout: {separator: layout.separator, ...part}};
-  else answers = {column, layout: {...layout, separator: lastRead.list.table.layout.separator, ...part}};
+  else
+    answers = {
+      column,
+      title: column ? undefined : title,
+      layout: {...layout, separator: lastRead.list.table.layout.separator, ...part},
+    };
   reportChange();
+}
+
+/**
+ * afterEdit returns the answers that hold for a changed text. The chosen column stays while its title does. A consent
+ * does not, because the text may be another table now.
+ * @returns {Answers}
+ */
+function afterEdit() {
+  const {column, title} = answers;
+  return {title: column ? lastRead.list?.table.titles[Number(column) - 1] : title};
 }
 
 /**
@@ -50,10 +66,9 @@ function changeLayout(part) {
 export function watchList(opened) {
   new ResizeObserver(() => revealChosen($('own-rows'))).observe($('own-rows'));
 
-  $('ids').addEventListener('input', () => (answers = {}));
+  $('ids').addEventListener('input', () => (answers = afterEdit()));
   $('input_column').onchange = () => (answers = {layout: answers.layout, column: $('input_column').value});
   $('read-marked').onchange = () => (answers = {...answers, readsMarked: $('read-marked').checked});
-  $('read-later').onchange = () => (answers = {...answers, readsLater: $('read-later').checked});
 
   $('convert').addEventListener('click', () => {
     lastRead.list.waits = false;
@@ -67,7 +82,7 @@ export function watchList(opened) {
     if (text.length <= longestShownList) return;
 
     event.preventDefault();
-    hold({name: 'Pasted text', sample: sampleOf(text)});
+    hold({name: 'Pasted text', sample: sampleOf(text)}, afterEdit());
   });
 
   $('clear-ids').addEventListener('click', () => {
@@ -135,9 +150,10 @@ async function openSheet({file, opened, sheet, readsHidden, text}) {
   }
 }
 
-function hold(list) {
+/** hold takes another text. A file that is opened again, as after a correction, counts as edited. */
+function hold(list, kept = list && list.name === held?.name ? afterEdit() : {}) {
   held = list;
-  answers = {};
+  answers = kept;
   $('encoding-question').replaceChildren();
 
   const box = $('ids');
@@ -152,7 +168,9 @@ function hold(list) {
 // focusQuestion leads from a file that was just opened, or from an answer, to the control that the page waits for.
 function focusQuestion() {
   if (!document.activeElement.matches('#clear-ids, body') || $('convert').hidden) return;
-  ($('quotes-are-text') ?? $($('convert').disabled ? 'input_column' : 'convert')).focus({preventScroll: true});
+  ($('quotes-are-text') ?? $('omit-later') ?? $($('convert').disabled ? 'input_column' : 'convert')).focus({
+    preventScroll: true,
+  });
 }
 
 /**
@@ -172,7 +190,7 @@ export function readList() {
 
   const {list} = lastRead;
   $('convert').hidden = !list.waits || list.isPartial;
-  $('convert').disabled = list.ids.length === 0;
+  $('convert').disabled = list.ids.length === 0 || list.asksAboutLater;
   $('own').hidden = !list.table.layout.separator && $('convert').hidden && !answers.layout;
   return list;
 }
@@ -209,13 +227,15 @@ function needsAnswer({table, column, problem, doubt, ids}) {
 /** @type {(reading: Reading) => List} */
 function showReading(reading) {
   const isPartial = reading.isPartial || !reading.sample.isWhole;
-  const list = {...reading, isPartial, waits: isPartial || needsAnswer(reading)};
+  const asks = !isPartial && !reading.problem && !reading.doubt && asksAboutLater(reading, answers);
+  const list = {...reading, isPartial, asksAboutLater: asks, waits: isPartial || asks || needsAnswer(reading)};
   const isRead = !isPartial && !list.problem && !list.doubt;
 
   const headings = list.ids.slice(0, list.column ? 0 : headingLines(list.ids));
   setText($('ids-count'), list.problem ? '' : `${sendingNote(list)} ${skippedNote(headings)}`.trim());
   setText($('comments'), isRead ? commentsNote(list) : '');
-  offerWithheldRows(list);
+  offerMarkedRows(list);
+  showLaterRows(isRead ? list : undefined);
   showTable(list);
   showQuestion(list);
 
@@ -255,22 +275,63 @@ function commentsNote({comments, marked, column}) {
 }
 
 /** @type {(list: List) => void} */
-function offerWithheldRows({marked, later, laterRow, column, isPartial}) {
-  function offer(id, isOffered, isChecked, label) {
-    const box = $(id);
-    box.checked = Boolean(isChecked);
-    if (isChecked && isPartial) return;
-
-    box.parentElement.hidden = !isOffered;
-    box.nextSibling.textContent = label;
-  }
+function offerMarkedRows({marked, column, isPartial}) {
+  const box = $('read-marked');
+  box.checked = Boolean(answers.readsMarked);
+  if (answers.readsMarked && isPartial) return;
 
   // In the first column, the # would be part of the ID, so there is nothing to offer.
-  const ofMarked = `A leading # may mark a comment. Convert ${count(marked, 'such row')} too`;
-  offer('read-marked', marked > 0 && column > 1, answers.readsMarked, ofMarked);
+  box.parentElement.hidden = marked === 0 || column < 2;
+  box.nextSibling.textContent = `A leading # may mark a comment. Convert ${count(marked, 'such row')} too`;
+}
 
-  const ofLater = `A second table seems to begin in row ${laterRow}. Send its ${count(later, 'row')} too`;
-  offer('read-later', later > 0, answers.readsLater, ofLater);
+/** showLaterRows asks whether a second table begins, or tells of the answer. @param {List} [list] */
+function showLaterRows(list) {
+  const {sameTable = [], omitsLater} = answers;
+
+  /** @type {(label: string, id: string, change: Answers, style?: string) => HTMLElement} */
+  const answer = (label, id, change, style) => button(label, () => answerAboutLater(change), {id, class: style});
+  const undo = answer('Undo your answer', 'undo-later', {sameTable: [], omitsLater: false}, 'link');
+  const parts = [];
+
+  if (list?.asksAboutLater) {
+    const {number, cells} = list.laterTitles;
+    const text = cells
+      .map((cell) => cell.trim())
+      .filter(Boolean)
+      .join(', ');
+    const quotation = text.length > longestQuotation ? `${text.slice(0, longestQuotation)}…` : text;
+
+    const omit = answer(`Another table: leave out ${count(list.later, 'row')}`, 'omit-later', {omitsLater: true});
+    const send = answer('The same table: send its rows', 'read-later', {sameTable: [...sameTable, number]});
+    parts.push(
+      el(
+        'p',
+        {},
+        `Row ${number} has “${quotation}”. These may be the titles of another table, such as one of patients.`,
+      ),
+      el('div', {class: 'tools'}, omit, send),
+    );
+  } else if (list && omitsLater) {
+    parts.push(
+      el('p', {}, `Left out ${count(list.later, 'row')} of a second table, from row ${list.laterRow} on. `, undo),
+    );
+  } else if (list && sameTable.length > 0) {
+    parts.push(el('p', {}, 'All rows count as one table. ', undo));
+  }
+
+  $('later-rows').replaceChildren(...parts);
+  $('later-rows').hidden = parts.length === 0;
+}
+
+/** @param {Answers} change */
+function answerAboutLater(change) {
+  answers = {...answers, ...change};
+  reportChange();
+
+  // A list starts at once, so no control waits for the focus.
+  if ($('convert').hidden) $('undo-later')?.focus();
+  else focusQuestion();
 }
 
 /** @type {(list: List) => string} */

@@ -66,7 +66,7 @@ export function plainWorkbook(response, options) {
  * @param {object} options those of saved-table.js
  */
 export async function appendedFile(reading, {ids, columns, rows}, options) {
-  const {sample, table, column, ids: sent, numbers, width} = reading;
+  const {sample, table, column, ids: sent, numbers, withheld, width} = reading;
   const names = ['input', 'match', ...columns];
 
   // A repeated cell has the same rows again.
@@ -88,9 +88,11 @@ export async function appendedFile(reading, {ids, columns, rows}, options) {
       const {number, cells} = row;
       if (number <= table.layout.titleRow || isRemark(row, table.layout)) continue;
 
-      // An empty cell is not found, but a withheld one has no result.
+      // An empty cell is not found, and repeated titles have no result.
       const answer = number === numbers[next] ? (byCell.get(sent[next++]) ?? []) : null;
-      const result = answer || !cellOf(row, column - 1) ? resultOfCell(answer ?? [], names) : {};
+      let result = answer || !cellOf(row, column - 1) ? resultOfCell(answer ?? [], names) : {};
+      if (withheld.has(number)) result = {match: 'not_sent'};
+
       yield {number, own: cells, added: names.map((name) => cellText(result[name]))};
     }
   }

@@ -68,8 +68,8 @@ function showSpecies(entry) {
 // update brings the address, the download and the preview into line with the form.
 function update() {
   const choice = readForm(species);
-  const {waits, isPartial, comments, problem, doubt, column} = choice.list;
-  const question = [waits, isPartial, problem, doubt?.number, !$('encoding')];
+  const {waits, isPartial, comments, problem, doubt, column, asksAboutLater, laterRow} = choice.list;
+  const question = [waits, isPartial, problem, doubt?.number, asksAboutLater && laterRow, !$('encoding')];
   const call = JSON.stringify([choice.call, choice.format, choice.keeps, comments, column, question]);
   if (call === shownCall) return;
   shownCall = call;
@@ -116,11 +116,12 @@ function announce(heading, sentence = '') {
 }
 
 /** @param {import('./own-list.js').List} list */
-function ask({isPartial, doubt, problem, column, ids}) {
+function ask({isPartial, doubt, problem, asksAboutLater, column, ids}) {
   if ($('encoding')) announce('Which encoding does this file have?');
   else if (isPartial) announce('Reading the file');
   else if (doubt) announce('Which meaning do these quotes have?', 'Nothing is sent before you answer.');
   else if (problem) announce('Which column holds the IDs?', problem);
+  else if (asksAboutLater) announce('Does a second table begin here?', 'Nothing is sent before you answer.');
   else if (column > 0) announce('Is this the column of the IDs?', 'It is sent when you press Convert.');
   else if (ids.length > 0) announce('Is every cell an ID?', 'All cells are sent when you press Convert.');
   else announce('Which sheet holds the IDs?');
