@@ -39,21 +39,25 @@ function genotypeOf(text, counted) {
 const usualCall = /^(?:[/|]?(?:\.|\d\d?|[ACGT]+)(?:[/|](?:\.|\d\d?|[ACGT]+))+|0?[12]-[a-z]{3}|[a-z]{3}-0?[12])$/i;
 const numericKey = /^(?:AD|AF|DP|DS|GL|GP|GQ|PL)(?::|$)/;
 
-/**
- * isCall judges a cell by the first key of its record's FORMAT. It returns undefined if the cell tells nothing.
- * @type {(cell: string, record: string[]) => boolean | undefined}
- */
-function isCall(cell, record) {
-  const format = record[formatColumn]?.trim() ?? '';
-  const [item] = cell.trim().split(':', 1);
-  if (['', '.', 'NA'].includes(item)) return undefined;
+// A column is a sample once its calls lead by so many. One genotype such as 0/1 is enough.
+const sureLead = 20;
 
-  // A single number is that of an allele, unless it is as large as an age or a record's number.
+/**
+ * leadOf tells how much a cell speaks for a sample, or against it. It goes by the first key of its record's FORMAT.
+ * @type {(cell: string, record: string[]) => number}
+ */
+function leadOf(cell, record) {
+  const format = record[formatColumn]?.trim() ?? '';
+  const [item] = cell.split(':', 1);
+  if (item === '.' || item === 'NA') return 1;
+
   if (/^GT(?::|$)/.test(format)) {
-    return /^\d+$/.test(item) ? Number(item) <= record[altColumn].split(',').length : usualCall.test(item);
+    if (usualCall.test(item)) return Infinity;
+
+    // A single number is that of an allele, unless it is as large as an age or a record's number.
+    return /^\d+$/.test(item) && Number(item) <= record[altColumn].split(',').length ? 1 : -1;
   }
-  if (/^[-+]?[\d.][\d.,]*(?:e[-+]?\d+)?$/i.test(item)) return true;
-  return numericKey.test(format) ? false : undefined;
+  return !numericKey.test(format) || /^[-+]?[\d.][\d.,]*(?:e[-+]?\d+)?$/i.test(item) ? 1 : -1;
 }
 
 /**
@@ -66,21 +70,24 @@ export async function findSamples(titles, groups) {
   if (titles[formatColumn]?.toUpperCase() !== 'FORMAT') return [];
 
   const columns = [...titles.keys()].slice(firstSample, titles.findLastIndex(Boolean) + 1);
-  const open = new Set(columns);
-  const own = new Set();
+  const leads = new Map(columns.map((column) => [column, 0])); // of the columns that are still in doubt
+  const filled = new Set();
 
-  // One call shows a sample, so the first record of a VCF file mostly settles all.
+  // The first record of a VCF file mostly settles all.
   for await (const records of groups) {
     for (const record of records) {
-      for (const column of open) {
-        const verdict = isCall(record[column] ?? '', record);
-        if (verdict) open.delete(column);
-        if (verdict === false) own.add(column);
+      for (const [column, former] of leads) {
+        const cell = record[column]?.trim() ?? '';
+        if (cell) filled.add(column);
+
+        const lead = former + leadOf(cell, record);
+        if (lead < sureLead) leads.set(column, lead);
+        else leads.delete(column);
       }
     }
-    if (open.size === 0) break;
+    if (leads.size === 0) break;
   }
-  return columns.filter((column) => !open.has(column) || !own.has(column));
+  return columns.filter((column) => !filled.has(column) || (leads.get(column) ?? sureLead) > 0);
 }
 
 /** @param {string[]} titles */
