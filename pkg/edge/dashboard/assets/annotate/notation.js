@@ -77,7 +77,7 @@ function isOneVariant(text) {
 }
 
 // usual matches most lines of a long list, which need no closer look.
-const usual = /^(?:rs\d+|\w{1,5}[-:_]\d+[-:_][ACGT]+[-:_][ACGT]+)$/;
+const usual = /^(?:rs\d+|\w{1,5}[-:_]\d+[-:_][ACGT]+[-:_][ACGT]+|[A-Z]+_?[\d.]+:[cgn]\.\d+[ACGT]>[ACGT])$/;
 
 /**
  * isOnlyVariant is false for a text such as Patient_0042, which may be a lab's name for a variant or for a person. It

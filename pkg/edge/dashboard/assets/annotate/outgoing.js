@@ -232,9 +232,10 @@ function fromOrdered(chosen, {chr, pos, end, ref, alt}) {
 }
 
 const noAlternative = /^(?:\.|<NON_REF>|<\*>|<X>)$/;
-const structuralKey = /^(?:END|END2|POS2|CHR2|SVLEN|SVTYPE|SVINSLEN|NTLEN)=/;
+const structuralKeys = '(?:END|END2|POS2|CHR2|SVLEN|SVTYPE|SVINSLEN|NTLEN)=';
+const structuralFields = RegExp(`(?<=^|;)${structuralKeys}[^;]*`, 'g');
 const repeatAllele = /<(?:STR\d|CNV:TR)/i;
-const repeatKey = /^(?:REF|RU|RN|RUS|RUL|RUC|RB)=/;
+const repeatFields = RegExp(`(?<=^|;)(?:${structuralKeys}|(?:REF|RU|RN|RUS|RUL|RUC|RB)=)[^;]*`, 'g');
 
 // A part of a line keeps the whole text in memory, which may have thousands of samples. So each FILTER is copied once.
 const filters = new Map();
@@ -255,9 +256,8 @@ function copyOfFilter(cell) {
 function extentOf(info, alt) {
   if (!info?.includes('=')) return '';
 
-  const isRepeat = repeatAllele.test(alt);
-  const isNeeded = (field) => structuralKey.test(field) || (isRepeat && repeatKey.test(field));
-  return info.replace(/\s.*/s, '').split(';').filter(isNeeded).join(';');
+  const fields = repeatAllele.test(alt) ? repeatFields : structuralFields;
+  return info.replace(/\s.*/s, '').match(fields)?.join(';') ?? '';
 }
 
 /**
@@ -286,9 +286,18 @@ export function fromRecord(cells) {
     filter: '',
   };
 
-  variant.site = [chr, place, cells[2], ref, cells[4]].map(onOneLine).join('\t');
+  variant.site = siteOf(cells);
   variant.filter = copyOfFilter(cells[6] ?? '');
   return variant;
+}
+
+/**
+ * siteOf joins a record's columns CHROM to ALT. Only a quoted cell can have a tab or a line break.
+ * @param {string[]} cells
+ */
+function siteOf([chr, pos, id, ref, alt]) {
+  const site = [chr, pos, id, ref, alt].join('\t');
+  return /^(?:[^\t\n]*\t){4}[^\t\n]*$/.test(site) ? site : [chr, pos, id, ref, alt].map(onOneLine).join('\t');
 }
 
 /** @type {(chosen: Chosen) => Variant | undefined} */
