@@ -46,6 +46,7 @@ func (r countingRig) testShortMisfits(t *testing.T) {
 		p.isAsked("swapped")
 		p.answer("either order")
 		p.annotated("of 3 variants")
+		p.until("no misfit is left", `document.querySelector('#job').hidden`)
 
 		clean := r.stream(t, "22-45287423-G-C\n22-45426076-C-G\n22-45332489-G-A\n")
 		sameLines(t, "the saved table", p.savedFindings("later"), findingsIn(clean))

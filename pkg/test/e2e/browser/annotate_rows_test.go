@@ -85,6 +85,7 @@ func testNotesBesideRecords(p annotatePage) {
 			p.click("#annotate-rows")
 		}
 		p.annotated(fmt.Sprintf("of %d variants", 2+i))
+		p.until("curl, which would send the notes, is not offered", curlIsHidden)
 	}
 	p.checkNoMarkerWasSent()
 }

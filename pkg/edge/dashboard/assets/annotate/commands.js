@@ -7,12 +7,15 @@ import {$, shellWord} from '../shared/base.js';
 
 // suitsCurl reports whether a job may go through curl. That would send unchosen cells of a table, and would not notice
 // a server that ignores a lift.
-function suitsCurl({reading: {preview, text}, answers}) {
+function suitsCurl({reading: {preview, text, input}, answers}) {
   if (!answers.file) return true;
   if (!preview) return false; // it may be a table
 
+  // cut knows only tabs and lines, so it would pass on the cells beside other records.
+  if (preview.table || /[,; ]/.test(preview.layout.separator) || input?.unit === 'Row') return false;
+
   const hasAnswered = answers.fit || answers.assembly?.liftFrom || isOwnAssembly(answers);
-  return !preview.table && !text.sheet && !hasAnswered;
+  return !text.sheet && !hasAnswered;
 }
 
 /** writeCommands fills in the commands for a species, a file and the state of its job. */

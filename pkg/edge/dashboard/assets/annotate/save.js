@@ -298,8 +298,12 @@ async function titlesOfFirstRecord(input) {
   for await (const [first] of recordGroups(input)) {
     if (!first) continue;
 
-    const names = first.slice(fixedColumns.length + 1).map((_, i) => `SAMPLE${i + 1}`);
-    return names.length > 0 ? [...fixedColumns, 'FORMAT', ...names] : fixedColumns;
+    // A note may stand in the place of FORMAT.
+    const [format, ...others] = first.slice(fixedColumns.length);
+    if (format === undefined) return fixedColumns;
+
+    const title = /^[A-Z][A-Z\d_]+(?::[\w.]+)*$/.test(format) ? 'FORMAT' : '';
+    return [...fixedColumns, title, ...others.map((_, i) => `SAMPLE${i + 1}`)];
   }
   return fixedColumns;
 }
