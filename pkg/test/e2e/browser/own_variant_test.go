@@ -135,6 +135,18 @@ func (p *page) typeAndEnter(text string) {
 	p.keys(kb.Enter)
 }
 
+// The same variant would fail again.
+func testWrongReferenceBase(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.expect("status of 400")
+	p.visit(c.url(europe, sampleData+"/?page=variant&species=homo_sapiens#variant=7-43810-G-A"))
+	p.shows("#summary[data-state=failed]", "reference allele")
+
+	if text := p.text("#summary"); strings.Contains(text, "Try again") {
+		t.Errorf("a wrong base is answered with %q, want no further try", text)
+	}
+}
+
 // A variant enters no URL from the boxes of the home page, the header and the search page.
 func testTypedVariant(t *testing.T, c *chromium) {
 	p := c.open(t, desk, "")

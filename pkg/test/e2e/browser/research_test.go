@@ -34,6 +34,7 @@ var researchSteps = []struct {
 	{"variant", testVariant},
 	{"variant summary", testVariantSummary},
 	{"own variant", testOwnVariant},
+	{"wrong reference base", testWrongReferenceBase},
 	{"typed variant", testTypedVariant},
 	{"reverse strand alleles", testReverseStrandAlleles},
 	{"interval", testInterval},

@@ -186,6 +186,14 @@ func testInterval(t *testing.T, c *chromium) {
 	p.keys(kb.ArrowDown + kb.Tab + kb.Enter)
 	p.until("the selected gene's page is open", `location.search.startsWith('?gene=ENSG')`)
 
+	// A short interval is shown with flanks, which are no part of it.
+	p.result("/?interval=22:50625550-50625565" + ofHuman)
+	p.focusOn("#tracks .sheet")
+	p.keys("-")
+	p.until("the view has moved", `!location.search.includes('50625550-')`)
+	eval[bool](p, `[...document.querySelectorAll('#tracks button')].find((b) => b.textContent === 'Reset').click() ?? true`)
+	moved("22:50625550-50625565")
+
 	p.result("/?interval=I:1-60" + ofYeast)
 	p.says("#tracks svg", "CCACACCACACCCACACACC")
 	p.shows("#genes", "No gene lies in I:1–60")

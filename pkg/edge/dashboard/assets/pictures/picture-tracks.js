@@ -162,7 +162,8 @@ export function navigation(bounds, home, moved) {
  *                      the number of its features in and out of view; remark, which says why it is incomplete;
  *                      isLoading; note, for the caption; and namedRows: a taller track omits the names
  *
- * It may also have controls, highlight (an interval with a label), hidesLegend, link(feature) and moved(interval).
+ * It may also have controls, highlight (an interval with a label), hidesLegend, link(feature) and
+ * moved(interval, isHome).
  */
 export function browse(source, redraw) {
   const homeView = new Viewport(source.bounds, source.home);
@@ -173,10 +174,11 @@ export function browse(source, redraw) {
 
   const {viewport, fit, zoomTo, panButtons, zoomButtons, gestures} = navigation(source.bounds, source.home, moved);
   const home = button(source.home.label, () => zoomTo(source.home, 1));
+  const isHome = () => viewport.start === homeView.start && viewport.span === homeView.span;
 
   function moved(hasZoomed) {
     if (hasZoomed) rows.clear();
-    source.moved?.({start: viewport.start, end: viewport.end});
+    source.moved?.({start: viewport.start, end: viewport.end}, isHome());
     redraw();
   }
 
@@ -187,7 +189,7 @@ export function browse(source, redraw) {
 
   function draw(sheet, {isHeld = false} = {}) {
     const {start, end, span} = fit(margin, sheet.width - 2 * margin);
-    enable(home, start !== homeView.start || span !== homeView.span);
+    enable(home, !isHome());
 
     const before = width;
     width = sheet.width - 2 * margin;

@@ -58,13 +58,15 @@ async function load(p) {
     sequence.tiles.variation && panel({id: 'variants', title: 'Variants', lazy: true, load: listOwnVariants}),
   ].filter(Boolean);
 
+  // The flanks of a short interval are only for the eye, so Reset returns to the interval without them.
+  const opened = interval;
   const isShort = lengthOf(interval) <= longestMarked;
   const tracks = tracksPanel({
     species,
     open: async () => sequence,
     interval: isShort ? flanked(interval) : interval,
     highlight: isShort && {...interval, label: placeName(sequence.name, interval)},
-    onMove: (view) => moveTo(view, lists),
+    onMove: (view, isHome) => moveTo(isHome ? opened : view, lists),
   });
 
   opening.element.replaceWith(...wanted.notes.map((note) => notice(note)));

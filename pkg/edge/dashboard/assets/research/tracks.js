@@ -222,12 +222,12 @@ export class TileSource {
     return result;
   }
 
-  moved(interval) {
+  moved(interval, isHome) {
     this.figure.setBusy(true);
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
       this.load();
-      this.options.onMove?.(interval);
+      this.options.onMove?.(interval, isHome);
     }, settleTime);
   }
 
@@ -275,7 +275,7 @@ export class TileSource {
  *   gene                the {id, name} of the page's gene, from which the others are set apart (optional)
  *   ownTranscripts      that gene's features that are drawn at any zoom (optional)
  *   listedVariants()    that gene's variants as features, for a view that is too long for tiles (optional)
- *   onMove(interval)    runs when the view has come to rest (optional)
+ *   onMove(view, isHome)  runs when the view has come to rest, which may be where it began (optional)
  */
 export function tracksPanel(options) {
   async function load(p) {

@@ -1,5 +1,5 @@
 // The page of a variant.
-import {isMirror, refuses, releaseIn, request, withMANE} from '../shared/api.js';
+import {ApiError, isMirror, refuses, releaseIn, request, withMANE} from '../shared/api.js';
 import {$} from '../shared/base.js';
 import {rolesOf} from '../shared/consequence-terms.js';
 import {ownConsequences} from '../shared/consequences.js';
@@ -32,6 +32,11 @@ if (isOwn && subject) {
   $('actions').prepend(button);
 }
 
+// A fault of the variant itself would come again, so the panel must not offer another try.
+function refusal(message) {
+  return new ApiError(message, {status: 400});
+}
+
 async function load(p) {
   if (subject === '') throw new Error('The address names no variant. Enter an ID or an HGVS name in the search box.');
 
@@ -41,9 +46,9 @@ async function load(p) {
   const prediction = await predict(p);
   const {results} = prediction;
   if (results.length === 0) {
-    throw new Error(prediction.reason || `“${subject}” has no position on the genome of ${species.display_name}.`);
+    throw refusal(prediction.reason || `“${subject}” has no position on the genome of ${species.display_name}.`);
   }
-  if (results.every(changesNothing)) throw new Error(`Both alleles of “${title}” are the same, so it is no variant.`);
+  if (results.every(changesNothing)) throw refusal(`Both alleles of “${title}” are the same, so it is no variant.`);
 
   const residue = residueOf(subject);
   const alleles = mainFirst(allelesOf(results), residue);
