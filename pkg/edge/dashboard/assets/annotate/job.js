@@ -96,7 +96,7 @@ export class Job {
     $('heading').focus();
   }
 
-  /** goOn takes an answer, and leaves the page and the focus as they are until the next step. @param {Answers} change */
+  /** goOn takes an answer, and leaves the page and the focus until the next step. @param {Answers} change */
   goOn(change) {
     this.#revise(change);
     Object.assign(this, {run: undefined, question: undefined});

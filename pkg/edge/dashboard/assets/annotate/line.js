@@ -120,7 +120,7 @@ export function recordCells(line, limit) {
 }
 
 /**
- * recordIn returns the cells of a row that a separator has cut, if it is a record. Below VCF's titles, each wide row is.
+ * recordIn returns the trimmed cells of a row if it is a record. Below VCF's titles, each wide row is one.
  * @type {(cells: string[], separator: string, hasTitles: boolean) => string[] | null}
  */
 export function recordIn(cells, separator, hasTitles) {
