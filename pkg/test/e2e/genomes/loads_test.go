@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl/all"
 	"mirrornet/pkg/test/kit/tabixtest"
@@ -142,7 +143,7 @@ func (l *lab) oneIn(n int) bool { return l.random.IntN(n) == 0 }
 
 // chooseAdditions draws files of every kind that a genome can get.
 func (l *lab) chooseAdditions(species string) (c load.AddConfig, names []string) {
-	c = load.AddConfig{DB: l.db, Species: species}
+	c = load.AddConfig{DB: l.db, Species: species, Older: vcfscan.ReplaceOlder}
 
 	draw := func(candidates ...string) (paths []string) {
 		for _, name := range candidates {
