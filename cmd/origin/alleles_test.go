@@ -178,13 +178,16 @@ func TestPageSendsTheRowsOfOneAssembly(t *testing.T) {
 		const header = assembliesOfRows(variants, wanted);
 		const answers = sendable(variants, header).map(({sent}) => [{sent}]);
 		const batch = await completed({fields: ['Allele'], answers}, variants, header);
-		return [header.namedAssembly, ...batch.answers.map(([{sent}]) => sent?.split('\t')[1] ?? 'error')].join();
+		const shown = ([{sent, error}]) => sent?.split('\t')[1] ?? error.match(/'.*'/);
+		return [header.namedAssembly, ...batch.answers.map(shown)].join();
 	}`
 	const mixed = "Assembly,chr,pos,ref,alt\nGRCh37,7,1,A,C\nGRCh38,7,2,A,C\nna,7,3,A,C\n"
 
 	got := onPage(t, send, [][2]string{{mixed, "GRCh38"}, {mixed, "hg19"},
 		{"NCBI_Build,chr,pos,ref,alt\n37,7,1,A,C\n", "GRCh38"}})
-	if want := []string{",error,2,3", ",1,error,3", "GRCh37,1"}; !slices.Equal(got, want) {
+
+	// The error of a row names the column that a lifted table must rename.
+	if want := []string{",'Assembly',2,3", ",1,'Assembly',3", "GRCh37,1"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -1,4 +1,5 @@
 // Reads a file as the page Annotate does if the visitor accepts its proposal.
+import {assembliesOfRows, isOfOtherAssembly} from '../assets/annotate/assembly.js';
 import {Choice} from '../assets/annotate/choice.js';
 import {readInput} from '../assets/annotate/input.js';
 import {previewOf} from '../assets/annotate/preview.js';
@@ -17,17 +18,21 @@ export async function inputOf(opened) {
   });
 }
 
-function shown({sent, isWithheld, laterTitles}) {
-  if (isWithheld) return '!';
-  return `${laterTitles ? '?' : ''}${sent.replaceAll('\t', ' ')}`;
+function shown(variants) {
+  const header = assembliesOfRows(variants, 'GRCh38');
+
+  return variants.map((variant) => {
+    if (variant.isWithheld || isOfOtherAssembly(variant, header)) return '!';
+    return `${variant.laterTitles ? '?' : ''}${variant.sent.replaceAll('\t', ' ')}`;
+  });
 }
 
 /**
- * sentOf joins the variants that would be sent by |. A ! stands for a row that is withheld, and a ? precedes one of a
- * further table.
+ * sentOf joins the variants that would be sent for GRCh38 by |. A ! stands for a row that is withheld, and a ? precedes
+ * one of a further table.
  */
 export const sentOf = (text) =>
   inputOf(new Blob([text])).then(
-    (input) => input.variants?.map(shown).join('|') ?? input,
+    (input) => (input.variants ? shown(input.variants).join('|') : input),
     (error) => error.message,
   );

@@ -1,6 +1,6 @@
 // Chooses the results that stand beside a row of the user's table. Each speaks of one allele. lines_appended.go of
 // pkg/origin/ensembl/vep does the same for origin annotate.
-import {isPlaceholder, numbersOfAlts} from './records.js';
+import {isPlaceholder, numbersOfAlts, splitAlts} from './records.js';
 import {altOf, inputOf} from './results.js';
 
 /**
@@ -87,7 +87,7 @@ function hidesOtherImpact(results, entry, row) {
 }
 
 /** @type {(list: string, number: number) => string} itemOf keeps one item of a list that has one for each allele. */
-const itemOf = (list, number) => list.split(',')[number - 1] ?? list;
+const itemOf = (list, number) => splitAlts(list)[number - 1] ?? list;
 
 /**
  * cellsBeside returns the cells of a pick by their titles.
@@ -105,7 +105,7 @@ export function cellsBeside(results, entry, {row, number}) {
 
   if (number) {
     cells.ALLELE_NUM = String(number);
-    cells.INPUT = cells.INPUT.replace(/\S+,\S+$/, (alts) => itemOf(alts, number));
+    cells.INPUT = cells.INPUT.replace(/\S+[,/]\S+$/, (alts) => itemOf(alts, number));
 
     const lifted = results.liftedFrom
       ? results.fields.filter((/** @type {string} */ name) => name.endsWith('_variant'))

@@ -1,4 +1,5 @@
 // Gives each variant of a batch its results, also one that was not sent.
+import {onOneLine} from '../files/rows.js';
 import {isOfOtherAssembly} from './assembly.js';
 import {isIn} from './verdict.js';
 
@@ -23,7 +24,9 @@ export async function completed(batch, variants, header) {
     }
 
     if (isOfOtherAssembly(variant, header)) {
-      const error = `Not sent: the row is of ${variant.assembly}, and only ${header.keptAssembly} is annotated`;
+      const error =
+        `Not sent: the row is of ${variant.assembly}, and only ${header.keptAssembly} is annotated. ` +
+        `If all rows are lifted already, rename the column '${onOneLine(variant.assemblyTitle)}'`;
       return [{...refusal, error}];
     }
 

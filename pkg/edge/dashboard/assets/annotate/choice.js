@@ -1,7 +1,7 @@
 // Takes the chosen cells out of a table's row. Only outgoing.js decides what is sent of them.
 import {cellOf, clean, widthOf} from '../files/rows.js';
 import {dateCause, looksLikeDate} from '../files/spreadsheet.js';
-import {assemblyInCell} from './assembly.js';
+import {assembliesIn, assemblyInCell} from './assembly.js';
 import {knownID} from './line.js';
 import {allele, fromLine, mostExactName, outgoing, rankOf, ranks, wholeVariant, withheld} from './outgoing.js';
 import {alleleColumnsOf, isAssemblyTitle} from './titles.js';
@@ -50,7 +50,11 @@ export class Choice {
     this.width = header ? header.cells.length + Number(layout.hasRowNames) : layout.width;
     this.alleleColumns = alleleColumnsOf(titles);
     this.filterColumn = titles.indexOf('FILTER');
-    this.assemblyColumn = titles.findIndex(isAssemblyTitle);
+
+    // Beside pos_hg38, a column of assemblies tells from which one each row was lifted.
+    const places = 'variant' in this.at ? ['variant'] : ['pos', 'end', 'chr'];
+    const isStated = places.some((role) => assembliesIn(titles[this.at[role]]).length === 1);
+    this.assemblyColumn = isStated ? -1 : titles.findIndex(isAssemblyTitle);
   }
 
   /** needed returns the roles without which the chosen ones state no variant. */
@@ -99,7 +103,11 @@ export class Choice {
     variant.line = row.number;
     if (this.filterColumn >= 0) variant.filter = cellOf(row, this.filterColumn);
     if (variant.isWithheld) return variant;
-    if (this.assemblyColumn >= 0) variant.assembly = assemblyInCell(cellOf(row, this.assemblyColumn));
+
+    if (this.assemblyColumn >= 0) {
+      variant.assembly = assemblyInCell(cellOf(row, this.assemblyColumn));
+      variant.assemblyTitle = this.table.titles[this.assemblyColumn];
+    }
 
     const isID = chosen.variant && !/[: ]/.test(variant.sent) && rankOf(variant.sent) <= ranks.id;
     if (isID) variant.alleles = this.#allelesBesideID(row);

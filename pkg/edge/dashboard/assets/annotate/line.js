@@ -16,6 +16,7 @@ import {cutLine, trim} from '../files/rows.js';
  * @property {string} [filter] a record's FILTER
  * @property {string} [alleles] those beside an ID
  * @property {string} [assembly] the one that its row names
+ * @property {string} [assemblyTitle] the title of that column
  * @property {string} [hint] is added to an error
  */
 

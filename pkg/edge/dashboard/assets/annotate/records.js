@@ -13,6 +13,13 @@ const vcfTitles = /^#?CHROM POS ID REF ALT \S+ \S+ INFO(?: |$)/i;
 export const isPlaceholder = (alt) => /^<(?:NON_REF|\*|X)>$/.test(alt);
 
 /**
+ * splitAlts returns the alleles of the column ALT. A slash separates them too, except in a symbol such as <DUP/INS>.
+ * @type {(column: string) => string[]}
+ */
+export const splitAlts = (column) =>
+  column.split(',').flatMap((item) => (/[<[\]]/.test(item) ? item : item.split('/')));
+
+/**
  * numbersOfAlts returns the numbers, from 1, of the alleles that state a change.
  * @type {(ref: string, alts: string[]) => number[]}
  */
@@ -55,7 +62,7 @@ function leadOf(cell, record) {
     if (usualCall.test(item)) return Infinity;
 
     // A single number is that of an allele, unless it is as large as an age or a record's number.
-    return /^\d+$/.test(item) && Number(item) <= record[altColumn].split(',').length ? 1 : -1;
+    return /^\d+$/.test(item) && Number(item) <= splitAlts(record[altColumn]).length ? 1 : -1;
   }
   return !numericKey.test(format) || /^[-+]?[\d.][\d.,]*(?:e[-+]?\d+)?$/i.test(item) ? 1 : -1;
 }

@@ -6,7 +6,7 @@ import {addedTitles, fileOf, ownFileOf, titleRowsOf} from '../files/saved-table.
 import {count} from '../shared/base.js';
 import {cellsBeside, fieldsBeside, picksOfAlleles} from './appended.js';
 import {fixedColumns} from './line.js';
-import {altColumn, areOfVCF, findSamples, numbersOfAlts, Records, refColumn} from './records.js';
+import {altColumn, areOfVCF, findSamples, numbersOfAlts, Records, refColumn, splitAlts} from './records.js';
 import {inputOf} from './results.js';
 import {isIn} from './verdict.js';
 
@@ -153,7 +153,7 @@ export async function appendedFile(results, options) {
     if (!records) return [resultOfPick(reading, entry, worst)];
 
     const ref = cells[refColumn]?.trim() ?? '';
-    const alts = (cells[altColumn]?.trim() ?? '').split(',');
+    const alts = splitAlts(cells[altColumn]?.trim() ?? '');
     const result = resultOf[worst.row];
     let picks = result && !result.error ? picksOfAlleles(results, entry, ref, alts) : [];
 

@@ -76,7 +76,7 @@ function roleBeforeVCF(title) {
 export const isAssemblyTitle = (title) => RegExp(vocabulary.assembly).test(wordOf(title));
 
 /**
- * A plain title, such as pos, takes its role before one such as pos_mm10 can. One that ends in VCF wins over both.
+ * A plain title, such as pos, takes its role before one such as pos_mm10 can. A set that ends in VCF wins over both.
  * @type {(titles: string[]) => Columns}
  */
 export function columnsOf(titles) {
@@ -86,10 +86,12 @@ export function columnsOf(titles) {
   const columns = plain.variant ? plain : {...by(roleOf), ...plain};
   const preferred = by(roleBeforeVCF);
 
-  // The end belongs to the other position, which has no anchor base.
-  if (preferred.pos) delete columns.end;
+  // VCF places an indel at its anchor base, so its columns give another variant if they are mixed with others.
+  if (preferred.pos && preferred.ref && preferred.alt) {
+    delete columns.end;
+    Object.assign(columns, preferred);
+  }
 
-  Object.assign(columns, preferred);
   delete columns[''];
   return columns;
 }

@@ -27,7 +27,7 @@ func tableCases(t testing.TB) (cases []tableCase) {
 func variantsOfTable(text string) ([]string, error) { return chosenVariants(text, "") }
 
 func chosenVariants(text, choice string) ([]string, error) {
-	var options TableOptions
+	options := TableOptions{Assembly: "GRCh38"}
 	if err := options.Choose(choice); err != nil {
 		return nil, err
 	}
