@@ -16,6 +16,7 @@ func TestOnlyKnownNotationsAreSentWithoutAQuestion(t *testing.T) {
 		"YAL001C_mRNA:c.10A>G", "７－43810－C－A",
 		"NM_000484.4(APP):c.2149G>A (p.Val717Ile)", "NM_000484.4 (APP):c.2149G>A (V717I)", "APP exon 17 c.2149 G > A",
 		"NM_000484.4:c.100+1G>A p.?", "BRAF p.Val600_Lys601delinsGlu", "EGFR p.E746_A750delELREA", "7:43,810 C>A (hg38)",
+		"chr7:g.43810C>A (GRCh38.p14)", "chr7:43810 C>A (b38)",
 		"NM_004006.2:c.(4071+1_4072-1)_(5154+1_5155-1)del", "NM_1.2:c.[4G>A;7del]", "7-43810-C-A 7-43811-C-A",
 		"APP:NM_000484:exon17:c.G2149A:p.V717I", "NM_1.2:c.5dup (p.Arg97ProfsTer23)",
 	}

@@ -154,6 +154,9 @@ func TestSecondTables(t *testing.T) {
 		// A known title in the chosen column, a title of persons in any, or only words below an empty row.
 		"Gene,lfc\nACT1,1.5\nName,Ward\nMiller,B\n":                   "ACT1",
 		"lfc,Gene\n1.5,ACT1\nDOB,Ward\nMay,Miller\n":                  "ACT1",
+		"Gene,lfc\nACT1,1.5\n\nDonor,BMI\nMiller,22\n":                "ACT1",
+		"Gene,lfc\nACT1,1.5\n\nSubject,Visit 1\nMiller,22\n":          "ACT1",
+		"Gene,lfc\nACT1,1.5\nKindred,Name\nMiller,Ann\n":              "ACT1",
 		"ORF,Gene\nYFL039C,ACT1\nYML085C,TUB1\n\ntA(UGC)A,tA(UGC)A\n": "YFL039C YML085C",
 
 		// The first row begins no second table, though it resembles titles.
@@ -185,6 +188,16 @@ func TestAnswersAboutSecondTables(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
+	}
+}
+
+// A column of values such as "proband" costs one answer, and that opens no table of persons below.
+func TestOneAnswerForARepeatedValue(t *testing.T) {
+	const text = "Gene,Found in\nACT1,mother\nHO,proband\nSUA7,proband\nproband,Ward\nMiller,B\n"
+
+	got := runTablesScript[string](t, `readIDs(input[0], '', {sameTable: [3]}).ids.join(' ')`, []string{text})
+	if want := "ACT1 HO SUA7"; got != want {
+		t.Errorf("the page sends %q, want %q", got, want)
 	}
 }
 

@@ -24,7 +24,7 @@ const onlyPlace = RegExp(
   'i',
 );
 
-const assemblyName = / \(?(?:hg\d\d|GRC[hm]\d\d)\)?(?= |$)/gi;
+const assemblyName = / \(?(?:hg\d\d|b3[678]|GRC[hm]\d\d(?:\.p\d\d?)?)\)?(?= |$)/gi;
 const aminoAcid = 'Ala|Arg|Asn|Asp|Cys|Gln|Glu|Gly|His|Ile|Leu|Lys|Met|Phe|Pro|Sec|Ser|Thr|Trp|Tyr|Val|Xaa|Ter';
 const hgvsWords = RegExp(`${aminoAcid}|del|ins|dup|inv|con|ext|fs|stop`, 'gi');
 const accession = /\b(?:[A-Z]{2}_\d|ENS[A-Z]*\d|LRG_)/;

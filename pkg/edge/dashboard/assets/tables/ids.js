@@ -144,7 +144,10 @@ function idOf(cell) {
   return looksLikeDate(id) ? id.replace(/[, ]+/g, '-') : id;
 }
 
-/** @typedef {(titles: Row, firstRow: number) => void} Suspect notes that a second table may begin */
+/**
+ * @typedef {(titles: Row, firstRow: number) => boolean} Suspect notes that a second table may begin, unless the visitor
+ * has called the row data, which it reports
+ */
 
 /**
  * Each answer holds for one row. Whoever agrees to a further group of genes has not agreed to the patients below.
@@ -152,8 +155,10 @@ function idOf(cell) {
  */
 function suspecter(reading, {sameTable = []}) {
   return (titles, firstRow) => {
-    if (reading.laterTitles || sameTable.includes(titles.number)) return;
-    Object.assign(reading, {laterTitles: titles, laterRow: firstRow});
+    if (sameTable.includes(titles.number)) return true;
+
+    if (!reading.laterTitles) Object.assign(reading, {laterTitles: titles, laterRow: firstRow});
+    return false;
   };
 }
 
@@ -185,6 +190,8 @@ function columnReader(reading, suspect) {
   const repeatsTitles = repeatFinder(table);
   let captionRow = Infinity; // of the single cells above the next row
   let lastWide = table.rows[0]?.number; // the last row of several cells
+  /** @type {Row[]} */
+  const values = [];
 
   return (row, emptyRow) => {
     const {number, cells} = row;
@@ -194,8 +201,10 @@ function columnReader(reading, suspect) {
     // The first row begins the first table, even if its titles were not recognised.
     const isFirst = !table.header && number === table.rows[0]?.number;
     const isRepeat = repeatsTitles(row);
-    if (!isFirst && !isRepeat && mayBeTitles(row, column, emptyRow > lastWide))
-      suspect(row, Math.min(captionRow, number));
+    if (!isFirst && !isRepeat && mayBeTitles(row, column, emptyRow > lastWide, values)) {
+      const isData = suspect(row, Math.min(captionRow, number));
+      if (isData) values.push(row);
+    }
 
     if (width > 1) lastWide = number;
     captionRow = width === 1 && !isCode(cellOf(row, 0)) ? Math.min(captionRow, number) : Infinity;

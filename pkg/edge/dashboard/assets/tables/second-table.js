@@ -9,7 +9,9 @@ import {isColumnName} from '../shared/heading.js';
  * @import {Table} from '../files/table.js'
  */
 
-const personalTitle = /^(?:patient|proband|sample|(?:sur|last|first).?name|mrn|dob|born|age|sex|diagnosis)(?:.?id)?$/i;
+const person = 'patient|proband|sample|subject|participant|individual|donor|family';
+const detail = '(?:(?:sur|last|first).?)?name|mrn|dob|born|age|sex|diagnosis';
+const personalTitle = RegExp(`^(?:${person}|${detail})(?:.?id)?$`, 'i');
 
 /** mayBeSymbol reports whether a cell is in capitals, or has a digit. @param {string} cell */
 const mayBeSymbol = (cell) => /\d/.test(cell) || (/\p{Lu}/u.test(cell) && !/\p{Ll}/u.test(cell));
@@ -26,13 +28,15 @@ export function repeatFinder({header, layout: {separator}}) {
 
 /**
  * mayBeTitles reports whether the visitor must be asked about a row. column is the chosen one, from 1. followsGap tells
- * that no row of several cells stands between this one and an empty row above.
- * @type {(row: Row, column: number, followsGap: boolean) => boolean}
+ * that no row of several cells stands between this one and an empty row above. values are the rows that the visitor has
+ * called data, so a word such as "proband" in the same column is no title.
+ * @type {(row: Row, column: number, followsGap: boolean, values: Row[]) => boolean}
  */
-export function mayBeTitles(row, column, followsGap) {
+export function mayBeTitles(row, column, followsGap, values) {
   if (widthOf(row) < 2 || row.cells.some((cell) => isNumber(cell.trim()))) return false;
 
   const cells = row.cells.map((_, i) => cellOf(row, i));
-  if (isColumnName(cells[column - 1] ?? '') || cells.some((cell) => personalTitle.test(cell))) return true;
+  const namesPersons = cells.some((cell, i) => personalTitle.test(cell) && !values.some((v) => cellOf(v, i) === cell));
+  if (isColumnName(cells[column - 1] ?? '') || namesPersons) return true;
   return followsGap && !cells.some(mayBeSymbol);
 }
