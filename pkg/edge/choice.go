@@ -20,11 +20,11 @@ import (
 //
 // The region's name has three roles on this way. It is a wish until the canonical host stores it. There it is the
 // choice. What a region's host gets from there is a copy, by which its pages tell why the user is there. A wish deletes
-// the copy of the host that it starts from. The copies of other hosts stay, so they tell only what the user once chose.
+// the copy of the host that it starts from. The copy of another host stays until the canonical host leads there again.
 //
 // A choice ends after 30 days, or at the next wish. An empty name asks for automatic routing: it takes the same way,
-// and deletes the cookies. A navigation to the canonical host can end the choice too: redirect=force deletes the
-// cookie, and redirect=no overwrites it.
+// and leaves an empty choice for as long as old copies can last. A navigation to the canonical host can end the choice
+// too: redirect=force deletes the cookie, and redirect=no overwrites it.
 
 // Query parameters of pages. On other paths they belong to the API.
 const (
@@ -39,6 +39,8 @@ type choiceQuery struct {
 	copied  region.Name // the value of copyParam
 	hasCopy bool
 	rest    string
+
+	followsChoice bool // the request's cookie holds an earlier one
 }
 
 func parseChoice(query string) choiceQuery {
@@ -75,6 +77,7 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, ex *exchang
 	if !q.hasWish && !q.hasCopy {
 		return false
 	}
+	q.followsChoice = hasChosen(r)
 
 	h := w.Header()
 	h["Cache-Control"] = dp.responder.fixed.private
@@ -118,7 +121,13 @@ func (dp *dispatcher) chooseOnCanonicalHost(h http.Header, ex *exchange, q choic
 	if !q.hasWish {
 		return sameHost
 	}
-	setChoiceCookie(h, q.wish)
+
+	// Regions' hosts may still have copies of earlier choices. An empty choice makes the next redirect there replace them.
+	if q.wish == "" && q.followsChoice {
+		setRoutingCookie(h, toRegion, choiceMaxAge)
+	} else {
+		setChoiceCookie(h, q.wish)
+	}
 
 	// Nearest is the chosen region if that can serve, and otherwise the best one that can. There may be none.
 	nearest, exists := ex.snapshot.Map.Region(ex.decision.Nearest)
@@ -179,13 +188,12 @@ func (dp *dispatcher) redirectQuery(r *http.Request, ex *exchange) string {
 		return ex.query
 	}
 
-	_, inCookie := readRoutingCookie(r)
-	if inCookie == "" {
+	if !hasChosen(r) {
 		return ex.query
 	}
 
-	// ex.chosen is the choice that routing has used. It equals inCookie, except that routing ignores the cookie under
-	// redirect=force. The copy is then empty, which makes the region's host delete its cookie too.
+	// ex.chosen is the choice that routing has used. It is empty after a return to automatic routing, and under
+	// redirect=force, which makes the region's host delete its cookie.
 	return withParam(ex.query, copyParam, string(ex.chosen))
 }
 

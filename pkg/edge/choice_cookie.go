@@ -16,6 +16,7 @@ import (
 //	value    host       lasts    means
 //	to-asia  canonical  30 days  the user has chosen the region asia
 //	to-asia  regional   30 days  the same, as a copy for that host's pages
+//	to-      canonical  30 days  the user has returned to automatic routing
 //	no       both       a day    do not redirect; redirect=no sets it, in place of any other value
 //
 // It is never part of a cache key. It is removed from a forwarded request unless its path is a page's, because another
@@ -49,6 +50,17 @@ func readRoutingCookie(r *http.Request) (forbidsRedirects bool, chosen region.Na
 		return false, region.Name(name)
 	}
 	return false, ""
+}
+
+// hasChosen reports whether the routing cookie holds a choice, even an empty one.
+func hasChosen(r *http.Request) bool {
+	c, err := r.Cookie(routingCookie)
+	if err != nil {
+		return false
+	}
+
+	name, isChoice := strings.CutPrefix(c.Value, toRegion)
+	return isChoice && isSafeRegionName(name)
 }
 
 // isSafeRegionName reports whether name is empty or can be a region's name. It is then safe in a cookie and in a URL.

@@ -66,7 +66,7 @@ func TestChoice(t *testing.T) {
 			{"rest.test", "/thing/x", "rest.test/thing/x", "to-europe", "", "to-europe"}, // served by europe's edge
 			{"rest.test", "/network?mirror-region=asia", "asia.test/network", "to-asia", "to-asia", "to-europe"},
 			{"rest.test", "/thing/x?a=1", "asia.test/thing/x?a=1", "to-asia", "to-asia", "to-europe"},
-			{"europe.test", "/network?mirror-region=", "asia.test/network", "", "", ""},
+			{"europe.test", "/network?mirror-region=", "asia.test/network", "to-", "", ""},
 			{"rest.test", "/?redirect=no", "rest.test/?redirect=no", "no", "", ""},
 			{"rest.test", "/", "rest.test/", "no", "", ""},
 			{"rest.test", "/?redirect=force", "asia.test/", "", "", ""},

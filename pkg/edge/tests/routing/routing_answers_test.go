@@ -41,6 +41,10 @@ func TestRoutingCookiesAndLocations(t *testing.T) {
 			{"europe.test/?mirror-other=1", "", "navigate", 200, "", ""},
 			{"rest.test/?mirror-chosen=asia", "", "navigate", 303, "/", ""},
 			{"rest.test/", "to-asia", "navigate", 307, "http://asia.test/?mirror-chosen=asia", ""},
+
+			// After a return to automatic routing, a redirect ends the region's copy of an earlier choice.
+			{"rest.test/?mirror-region=", "to-asia", "navigate", 303, "http://asia.test/?mirror-chosen=", "to-" + month},
+			{"rest.test/", "to-", "navigate", 307, "http://asia.test/?mirror-chosen=", ""},
 			{"rest.test/", "to-Asia", "navigate", 307, "http://asia.test/", ""},
 			{"rest.test/?redirect=no", "", "navigate", 200, "", "no" + day},
 			{"rest.test/?redirect=no", "", "cors", 200, "", ""},
