@@ -26,6 +26,11 @@ The rows of real traffic are the default. The origin program answers a mix of re
 genomes. All servers share one core and take turns. Each body is compared with the origin's, and the
 headers of each response must show the kind of hit or miss that the row is about.
 
+The mix is for yeast and human chromosome 22: 65% lookups, 15% sequences, 10% overlaps and 10% /vep.
+The median response has 0.3 kB. The client has 16 connections, and accepts gzip. Each ratio is the
+median of the rounds' ratios. The row "replay" sends 12,000 requests to an empty cache. Of those, 2%
+are batches, and 30% of the others respell a URL.
+
 The other rows measure protocols and headers with made-up bodies. Each server runs alone on one
 core. The load generator (wrk, h2load or a built-in one) and the origin share another. Each round
 measures every server once, in rotating order. Hits must not reach the origin, misses must, and
@@ -35,6 +40,10 @@ serves a constant response.
 
 The report shows medians and ranges. The load generator saturates before the fastest servers do, so
 servers are compared by CPU time per request.
+
+In "bench api", four connections ask, and MariaDB shares a core with the load generator. A request
+counts only if the peer gives the same answer. The manual's peer is Ensembl's Perl server under
+Starman, with four warmed-up workers. VEP is not measured.
 
 All servers use loopback and a temporary directory in memory. They are stopped at exit, on Ctrl-C
 and after -limit.

@@ -24,6 +24,9 @@ const description = `This benchmark measures what a network without clients cost
 Each node is a region of its own, and all share one origin with the sample. The command runs in a
 new network namespace, so the loopback device counts each of their packets once, and nothing else.
 
+On loopback, the links between nodes are not encrypted. The time for a killed region to leave
+routing is the median of up to four kills.
+
 Traffic includes the IP headers, and memory is the resident set. The row for 100 nodes extrapolates
 each node's traffic along a straight line through the last two sizes.
 

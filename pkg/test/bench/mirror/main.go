@@ -22,6 +22,9 @@ Many jobs look up different IDs, at the mirror alone and then through an edge. T
 ends, all processes are killed and started again, and the jobs run once more. The command checks
 each body, and fails unless all conditions hold. Everything runs on loopback.
 
+The stand-in allows 15 requests a second, and fails 2% of them. Its delay is an assumption: 100 ms,
+and 1 ms for each ID of a POST.
+
 The benchmark needs memcached, for the mirror behind an edge.`
 
 type options struct {

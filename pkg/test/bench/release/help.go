@@ -12,6 +12,9 @@ const help = `Usage: make bench-release BENCH='FLAGS'
 This measures the origin on generated data of a release's size, and prints Markdown. A wrong answer fails its row. A
 missed goal only shows in the last table.
 
+The human genome is loaded beside 300 small species. Each round of the row convert starts a new process. The manual's
+figures of the rows endpoints and sorted are for 500,000 transcripts and 1.8 million links to cross-references.
+
 The rows first-answer and whole-genome measure elapsed time on all cores, so they need an idle machine:
 
   make bench-release BENCH='-rows first-answer,whole-genome -baseline DIR -scale 0.1 -dir KEEP'
@@ -39,7 +42,8 @@ whole-genome first times one "origin load" of the whole core from disk. If -requ
 folder in -dir. It then asks the mart for transcripts, their lengths, exons, RefSeq IDs and GO terms, of all genes and
 of lists of 50. It also asks /table for all transcripts, and lets eight clients ask at once. Both programs serve the
 folder that the baseline has loaded. They take turns, and each round starts a new process. Times are medians of the
-rounds. Memory is the highest peak, without mapped files.
+rounds. Memory is the highest peak, without mapped files. The queries of RefSeq IDs and GO terms keep their links in
+memory, within --memory.
 
 Flags:
 `

@@ -15,8 +15,27 @@ import (
 	"time"
 )
 
+const distanceHelp = `run TestDistance, the benchmark of a distant client.
+
+The hosts are network namespaces, so TCP (with BBR) and TLS are real. Each link carries 100 Mbit/s, and its bytes
+include IP headers and the edge's health checks. Batches have 200 items, and clients accept gzip. Each cache already
+has connections to the origin, but each job must open its own. The edge has a disk tier. Without -repeats, the
+lookups, the genes and the download run once, and the other jobs three or five times.
+
+nginx 1.22 keeps its connections open, stores a POST by its body, keeps a 404 for ten minutes, and fetches slices of
+256 kB for tabix, which is its best size. A download has no slices, because each would cost a round trip. The genomes
+and variants are real. The file for tabix repeats those variants on 20 chromosomes, with made-up genotypes.
+
+On the path that loses packets, the edge asks the origin's own port for an export, and the other ways ask an nginx.
+The way "edge" fetches a download on one connection, as a plain HTTP cache. In "two-regions", the second region
+fetches the file, and sends it over the long link with BBR. origin load asks for eight ranges at once, and took 82.1 s
+at a site that serves no ranges.
+
+Runs with loss vary widely. With CUBIC, the export of 3 MB took 1.8 to 14.6 s. The first download took 6.1 to 9.9 s
+through one edge, and 5.9 to 11.9 s with aria2.`
+
 var (
-	measureDistance = flag.Bool("distance", false, "run TestDistance, the benchmark of a distant client")
+	measureDistance = flag.Bool("distance", false, distanceHelp)
 
 	jobPattern = flag.String("jobs", ".*", "with -distance: regular expression of whole names of jobs: "+
 		"connections, lookups, vep, genes, page, biomart, cdna, tabix, download, "+
@@ -96,15 +115,7 @@ type cost struct {
 }
 
 // TestDistance measures what a client far from the origin waits for. A missed goal is printed, and is no failure.
-//
-// The hosts are network namespaces, so TCP (with BBR) and TLS are real. Each link carries 100 Mbit/s, and its bytes
-// include IP headers and the edge's health checks. Batches have 200 items, and clients accept gzip. Each cache already
-// has connections to the origin, but each job must open its own. The edge has a disk tier. Without -repeats, the
-// lookups, the genes and the download run once, and the other jobs three or five times.
-//
-// nginx 1.22 keeps its connections open, stores a POST by its body, keeps a 404 for ten minutes, and fetches slices of
-// 256 kB for tabix, which is its best size. A download has no slices, because each would cost a round trip. The genomes
-// and variants are real. The file for tabix repeats those variants on 20 chromosomes, with made-up genotypes.
+// [distanceHelp] has the method.
 //
 // An edge splits each new batch of genes, and stores each gene. That work is noticeable only with a replica, where no
 // long round trip hides it. It keeps a replica's genes in memory, and writes a file for each gene from the origin.
