@@ -16,11 +16,11 @@ import (
 func TestManualLoadsDbSNP(t *testing.T) {
 	skipCostly(t)
 
-	page, err := os.ReadFile("../../docs/genomes.md")
+	page, err := os.ReadFile("../../docs/data.md")
 	must(t, err)
-	block := regexp.MustCompile("(?s)### rsIDs without Ensembl\n.*?```text\n(.*?)origin run (.*?) -- ").FindSubmatch(page)
+	block := regexp.MustCompile("(?s)## Known variants\n.*?```text\n(.*?)origin run (.*?) -- ").FindSubmatch(page)
 	if block == nil {
-		t.Fatal("docs/genomes.md has no commands for dbSNP")
+		t.Fatal("docs/data.md has no commands for dbSNP")
 	}
 
 	root := t.TempDir()
@@ -28,11 +28,9 @@ func TestManualLoadsDbSNP(t *testing.T) {
 	d := newDownloadRig(t, root)
 	t.Chdir(t.TempDir())
 
+	loads := "origin load --from " + d.from + "/ --release 115 --species human --kinds core --skip-tracks --db data/\n" +
+		"mv GCF_000001405.40.gz data/\n" + string(block[1])
 	writeDbSNP(d, "GCF_000001405.40.gz")
-	loads := strings.NewReplacer("https://ftp.ensembl.org/pub", d.from, "116", "115").Replace(string(block[1]))
-	if strings.Contains(loads, "https:") {
-		t.Fatalf("the commands name a site that has no stand-in:\n%s", loads)
-	}
 
 	shell := exec.Command("sh", "-ec", loads)
 	shell.Env = d.env

@@ -64,7 +64,7 @@ func TestEmptyFolder(t *testing.T) {
 	})
 	t.Run("demo options", func(t *testing.T) { folder{t, t.TempDir(), bin}.checkDemoOptions() })
 	t.Run("backup", func(t *testing.T) { folder{t, t.TempDir(), bin}.checkBackups(root, texts["docs/operate.md"]) })
-	t.Run("rollout", func(t *testing.T) { folder{t, t.TempDir(), bin}.checkRollout(texts["docs/replicas.md"]) })
+	t.Run("rollout", func(t *testing.T) { folder{t, t.TempDir(), bin}.checkRollout(texts) })
 }
 
 // checkDemoOptions adds a region to a demo with an upstream. It then restarts that edge and closes its terminal.

@@ -97,7 +97,7 @@ var shellMarks = []struct{ mark, pages *regexp.Regexp }{
 		regexp.MustCompile(`^docs/(tutorial-local|tutorial-mirror|tutorial-genome|recipes|files|mirror)\.md$`)},
 	{regexp.MustCompile(`^sh download$`), regexp.MustCompile(`^README\.md$`)},
 	{regexp.MustCompile(`^sh (eventually )?on `), regexp.MustCompile(`^docs/(tutorial|https)\.md$`)},
-	{regexp.MustCompile(`^sh rollout$`), regexp.MustCompile(`^docs/replicas\.md$`)},
+	{regexp.MustCompile(`^sh rollout$`), regexp.MustCompile(`^docs/(replicas|data)\.md$`)},
 	{regexp.MustCompile(`^sh backup$`), regexp.MustCompile(`^docs/operate\.md$`)},
 	{regexp.MustCompile(`^sh kubernetes$`), regexp.MustCompile(`^docs/deploy\.md$`)},
 }

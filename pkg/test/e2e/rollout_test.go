@@ -16,7 +16,7 @@ const (
 	europeReplicaPort, asiaReplicaPort, africaReplicaPort = 8002, 8003, 8004
 )
 
-// A rolloutPage runs the blocks of docs/replicas.md.
+// A rolloutPage runs the blocks of docs/replicas.md, and the update of ClinVar in docs/data.md.
 type rolloutPage struct {
 	folder
 	all     []block
@@ -25,8 +25,11 @@ type rolloutPage struct {
 
 // checkRollout follows docs/replicas.md. Europe has the leading origin and a replica, and Asia only a copy that is
 // pulled by hand.
-func (f folder) checkRollout(text string) {
-	p := &rolloutPage{folder: f, all: blocks("docs/replicas.md", text)}
+func (f folder) checkRollout(texts map[string]string) {
+	p := &rolloutPage{folder: f}
+	for _, page := range []string{"docs/replicas.md", "docs/data.md"} {
+		p.all = append(p.all, blocks(page, texts[page])...)
+	}
 	for i, b := range p.all {
 		if b.language == "sh rollout" {
 			p.waiting = append(p.waiting, i)
@@ -88,7 +91,7 @@ func (f folder) checkRollout(text string) {
 	f.expectGene("oldA", europePort)
 
 	for _, i := range p.waiting {
-		f.Errorf("this block of docs/replicas.md did not run: %s", p.all[i].text)
+		f.Errorf("this block of %s did not run: %s", p.all[i].page, p.all[i].text)
 	}
 }
 
@@ -98,7 +101,7 @@ func (p *rolloutPage) updateClinVar() {
 		`#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n`
 
 	write := func(date, records string) {
-		p.run(fmt.Sprintf(`printf '%s%s' | gzip >clinvar_%s.vcf.gz`, header, records, date))
+		p.run(fmt.Sprintf(`printf '%s%s' | gzip >data/clinvar_%s.vcf.gz`, header, records, date))
 	}
 	write("20261201", `chr1\t4\t1\tG\tT\t.\t.\tCLNSIG=Benign\nchr1\t7\t2\tA\tT\t.\t.\tCLNSIG=Pathogenic\n`)
 	write("20270101", `chr1\t4\t1\tG\tT\t.\t.\tCLNSIG=Likely_benign\n`)
@@ -111,11 +114,13 @@ func (p *rolloutPage) updateClinVar() {
 		}
 	}
 
-	p.run(`origin load --variants clinvar_20261201.vcf.gz --replace-older --db data/
+	p.run(`origin load --variants data/clinvar_20261201.vcf.gz --replace-older --db data/
 		origin publish --db data/ --key-file publish.key`)
 	expectOnly("benign pathogenic")
 
-	p.follow("--replace-older")
+	p.runBlockAt(p.take("--replace-older"), strings.NewReplacer("human", "my_species").Replace)
+	p.expect("origin publish --db data/ --dry-run", "after:  release 1, 1 gene, variants from clinvar_20270101.vcf.gz")
+	p.follow("origin publish")
 	expectOnly("likely_benign")
 
 	p.run("origin data rollback --db data/ --key-file publish.key")
@@ -147,7 +152,7 @@ func (p *rolloutPage) take(words string) (index int) {
 
 	at := slices.IndexFunc(p.waiting, func(i int) bool { return strings.Contains(p.all[i].text, words) })
 	if at < 0 {
-		p.Fatalf("docs/replicas.md has no further block with %q", words)
+		p.Fatalf("the pages have no further block with %q", words)
 	}
 
 	index = p.waiting[at]

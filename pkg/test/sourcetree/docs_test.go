@@ -35,12 +35,14 @@ var (
 )
 
 // guidePages matches the paths of the guide, without their extension.
-const guidePages = `docs/(tutorial.*|run|recipes|regions|operate)`
+const guidePages = `docs/(tutorial.*|data|run|recipes|regions|operate)`
 
-// upgradeIndex lists the pages in upgradeFolder, of which each released version has one.
+// upgradeIndex lists the pages in upgradeFolder. The latest releases have a page each, and all older ones share one.
 const (
 	upgradeIndex  = "docs/upgrade.md"
 	upgradeFolder = "docs/upgrade"
+
+	releasesWithOwnPage = 2
 )
 
 // howToShorten follows the rule under "Write the manual" in CONTRIBUTING.md.
@@ -85,7 +87,7 @@ func TestDocsLinkCheckFindsFaults(t *testing.T) {
 		"guide/b.md":     {},
 		"docs/README.md": {},
 		"main.go": {Data: []byte("// docs/README.md\n// docs/deploy.md#install\n" +
-			"// docs/upgrade/from-0.1.0.md")},
+			"// docs/upgrade/from-0.12.0.md")},
 	}).brokenLinks()
 
 	want := []string{
@@ -93,7 +95,7 @@ func TestDocsLinkCheckFindsFaults(t *testing.T) {
 		"guide/a.md:9: no.png: no such file",
 		"guide/a.md:9: b.md#twice: no such heading",
 		"main.go:2: docs/deploy.md#install: no such file",
-		"main.go:3: docs/upgrade/from-0.1.0.md: no such file",
+		"main.go:3: docs/upgrade/from-0.12.0.md: no such file",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -121,15 +123,20 @@ func checkUpgradePages(t *testing.T, files tree) {
 	released := regexp.MustCompile(`(?m)^(\d\S*) [0-9a-f]{40}$`)
 
 	releases := released.FindAllStringSubmatch(readPage(t, "pkg/util/cli/releases.txt"), -1)
-	if len(releases) == 0 {
-		t.Fatal("pkg/util/cli/releases.txt lists no release")
+	if len(releases) < releasesWithOwnPage {
+		t.Fatalf("pkg/util/cli/releases.txt lists %d releases", len(releases))
 	}
+	latest := releases[len(releases)-releasesWithOwnPage:]
 
-	for _, release := range releases {
-		page := upgradeFolder + "/from-" + release[1] + ".md"
-		if files.texts[page] == "" {
-			t.Errorf("%s is missing; RELEASING.md tells how to begin it", page)
-		}
+	want := []string{upgradeFolder + "/before-" + latest[0][1] + ".md"}
+	for _, release := range latest {
+		want = append(want, upgradeFolder+"/from-"+release[1]+".md")
+	}
+	slices.Sort(want)
+
+	got := slices.DeleteFunc(files.pages(), func(page string) bool { return path.Dir(page) != upgradeFolder })
+	if !slices.Equal(got, want) {
+		t.Errorf("the pages on upgrades are %q, want %q; RELEASING.md tells how to begin and merge them", got, want)
 	}
 }
 

@@ -38,5 +38,5 @@ func wayRound(client string) string {
 	case "R", "":
 		return general + "; " + forR
 	}
-	return general + " (docs/clients.md)"
+	return general + " (docs/run-rules.md#clients-that-need-care)"
 }
