@@ -57,6 +57,66 @@ func TestRecordsPassTheSameGate(t *testing.T) {
 	})
 }
 
+func TestCodesForSeveralBases(t *testing.T) {
+	const titles = "#CHROM\tPOS\tID\tREF\tALT\n7\t1\t.\tA\tC\n"
+
+	var cases [][2]string
+	add := func(alleles, want string) {
+		cases = append(cases, [2]string{titles + "7\t2\t.\t" + strings.ReplaceAll(alleles, " ", "\t"),
+			"7 1 . A C . . .|" + want})
+	}
+	for _, annotated := range []string{
+		"R RA", "YA Y", "R RA,RTT,*", "R <DEL>", "R R[7:9[", "R ]7:9]R", "R R.", "R .R", "C R,*", "C R,<NON_REF>",
+	} {
+		add(annotated, "7 2 . "+annotated+" . . .")
+	}
+	for _, refused := range []string{
+		"R A", "M M", "M MARY", "MARY M", "DAN A", "DAN <DEL>", "M A.", "M [Lee]", "M *", "R RA,Lee", "A M/W",
+	} {
+		add(refused, "!")
+	}
+	checkSent(t, cases)
+}
+
+// Titles and records may each be typed with spaces, or pasted with another separator.
+func TestRecordsWithMixedSeparators(t *testing.T) {
+	lines := []string{
+		"#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT S1", "7 1 . C A", "7 2 . C A,R . . . GT 0/1", "7 3 . C T . . . GT 1/1",
+	}
+
+	var cases [][2]string
+	var texts []string
+	for _, marks := range []string{"\t \t\t", "\t\t\t ", " \t\t\t", "  \t\t", ";;\t ", "\t   "} {
+		text := ""
+		for i, line := range lines {
+			text += strings.ReplaceAll(line, " ", marks[i:i+1]) + "\n"
+		}
+		texts = append(texts, "##fileformat=VCFv4.2\n"+text)
+		cases = append(cases, [2]string{texts[len(texts)-1], "7 1 . C A . . .|7 2 . C A,R . . .|7 3 . C T . . ."})
+	}
+	checkSent(t, cases)
+
+	const save = `async (text) => (await savedTables(echoed(await inputOf(new Blob([text])))))[0]`
+	for i, table := range onAnnotate[string](t, save, texts) {
+		for _, line := range lines {
+			if !strings.Contains("\n"+table, "\n"+strings.ReplaceAll(line, " ", "\t")+"\t") {
+				t.Errorf("%q is saved as\n%s\nwant a cell for each word of %q", texts[i], table, line)
+			}
+		}
+	}
+
+	// The pasted records keep their notes whole.
+	const note = "7\t2\t.\tC\tT\t.\t.\t.\t\"seen\nMiller 1984 A C\"\n"
+	const sent = "7 1 . C A . . .|7 2 . C T . . ."
+	checkSent(t, [][2]string{
+		{"#CHROM\tPOS\tID\tREF\tALT\n7 1 . C A\n" + note, sent},
+		{"#CHROM POS ID REF ALT\n7\t1\t.\tC\tA\n" + note, sent},
+
+		// Below the titles, words between spaces are no record.
+		{"#CHROM\tPOS\tID\tREF\tALT\n7\t1\t.\tC\tA\nMiller 1984 ward A M", "7 1 . C A . . .|!"},
+	})
+}
+
 // A column after FORMAT is a sample, unless its cells are plainly no calls.
 func TestSamplesAmongOwnColumns(t *testing.T) {
 	const titles = "#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT S1 Note Age S2 Born Unused\n"

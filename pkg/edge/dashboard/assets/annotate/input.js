@@ -183,24 +183,33 @@ export class ListInput extends Input {
     }
   }
 
+  /**
+   * belowTitles returns a row whose cells stand under VCF's titles, even if the record has another separator.
+   * @type {(row: Row) => Row}
+   */
+  belowTitles(row) {
+    const isInPlace = !this.header.columns || this.#ownRecord(row.cells.slice(0, fixedColumns.length));
+    return isInPlace ? row : {...row, cells: this.recordOf(row) ?? row.cells};
+  }
+
   /** commentIn returns the text of a comment, or ''. @param {Row} row */
   commentIn(row) {
     return commentOf(lineOf(row));
   }
 
   /**
-   * recordOf returns the cells of a VCF record, or null for another row.
-   * @type {(row: Row) => string[] | null}
+   * recordOf returns the cells of a VCF record, or null for another row. The caller may need only limit of them.
+   * @type {(row: Row, limit?: number) => string[] | null}
    */
-  recordOf(row) {
+  recordOf(row, limit) {
     if (this.laterTitles.has(row.number)) return null;
 
     // A line that was typed below a file may have another separator.
-    return this.#ownRecord(row) ?? recordCells(lineOf(row));
+    return this.#ownRecord(row.cells) ?? recordCells(lineOf(row), limit, Boolean(this.header.columns));
   }
 
-  /** @param {Row} row */
-  #ownRecord({cells}) {
+  /** @param {string[]} cells */
+  #ownRecord(cells) {
     return recordIn(cells, this.layout.separator, Boolean(this.header.columns));
   }
 
@@ -256,7 +265,7 @@ export class ListInput extends Input {
 
   /** @type {(row: Row, line: string) => void} */
   #addRow(row, line) {
-    const record = this.#ownRecord(row);
+    const record = this.recordOf(row, fixedColumns.length);
     const variant = record ? fromRecord(record) : fromLine(line);
     if (variant) variant.line = row.number;
     if (variant && this.#later && looseCells(line).length >= this.#later.width)

@@ -112,12 +112,13 @@ function looksLikeRecord(cells) {
 }
 
 /**
- * recordCells returns up to limit columns of a VCF record, or null for another line.
- * @type {(line: string, limit?: number) => string[] | null}
+ * recordCells is like recordIn for up to limit columns of a line, whose separator it finds. Titles vouch only for
+ * a line with tabs, because any sentence has spaces and commas.
+ * @type {(line: string, limit?: number, hasTitles?: boolean) => string[] | null}
  */
-export function recordCells(line, limit) {
-  const cells = findCells(line, position, limit);
-  return cells && looksLikeRecord(cells) ? cells : null;
+export function recordCells(line, limit, hasTitles = false) {
+  const cut = findCut(line, position, limit);
+  return cut ? recordIn(cut.cells, cut.separator, hasTitles && cut.separator === '\t') : null;
 }
 
 /**

@@ -5,6 +5,7 @@
 import {onOneLine} from '../files/rows.js';
 import {fixedColumns, hasOtherCells, recordCells, resemblesVariant, variantOf} from './line.js';
 import {isOnlyVariant} from './notation.js';
+import {isPlaceholder} from './records.js';
 
 /** @import {Variant} from './line.js' */
 
@@ -264,8 +265,19 @@ function extentOf(info, alt) {
  * Some callers write a code for several bases, as in C>R or C>CAYT. A name such as MARY has only such letters too.
  * @type {(alt: string, ref: string) => boolean}
  */
-const hasAmbiguityCodes = (alt, ref) =>
-  alt.split(',').every((one) => /^[ACGTNBDHKMRSVWY]+$/.test(one) && (one.length === 1 || one[0] === ref[0]));
+const hasAmbiguityCodes = (alt, ref) => /^[ACGTNBDHKMRSVWY]+$/.test(alt) && (alt.length === 1 || alt[0] === ref[0]);
+
+/**
+ * A genome may have such a code too. The server takes it only as the anchor base, as in R>RA, YA>Y and R><DEL>.
+ * @type {(alt: string, ref: string) => boolean}
+ */
+function hasCodeAsAnchor(alt, ref) {
+  if (!/^[BDHKMRSVWY][ACGTN]*$/.test(ref) || !isAlt(alt.replace(ref[0], ''))) return false;
+
+  const isStructural = ref.length === 1 && /[<[\]]/.test(alt);
+  const isIndel = alt.replace(/^\./, '')[0] === ref[0] && alt.length !== ref.length;
+  return isStructural || isIndel;
+}
 
 /**
  * fromRecord returns what is sent of a VCF record, or null if it has no alternative allele.
@@ -306,8 +318,14 @@ function refusalOfRecord(chosen) {
   if (!sequenceName.test(chr)) return noChromosome(chosen);
   if (!isNumber(pos)) return noPosition(chosen, pos);
   if (!ref || !alt) return lacksAllele(chosen);
-  if (!refAllele.test(ref)) return noAllele(chosen, ref);
-  return isAlt(alt) || hasAmbiguityCodes(alt, ref) ? undefined : noAllele(chosen, alt);
+  if (refAllele.test(ref) && isAlt(alt)) return undefined;
+
+  // Only commas count here, because codes around a slash are more likely a note, such as M/W.
+  const alts = alt.split(',').filter((one) => one !== '*' && !isPlaceholder(one));
+  if (refAllele.test(ref)) {
+    return alts.every((one) => isAlt(one) || hasAmbiguityCodes(one, ref)) ? undefined : noAllele(chosen, alt);
+  }
+  return alts.length > 0 && alts.every((one) => hasCodeAsAnchor(one, ref)) ? undefined : noAllele(chosen, ref);
 }
 
 /**

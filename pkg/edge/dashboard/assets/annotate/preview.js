@@ -193,11 +193,15 @@ function isVCF(list, sample) {
  * layoutOfList returns how the rows of VCF or of a list are cut. Records may have notes beside them, as any table has.
  * @type {(list: ListInput, sample: Sample, quotesAreText?: boolean) => Layout}
  */
-function layoutOfList({header, variants: [first]}, sample, quotesAreText) {
-  // Typed titles may stand above pasted records, so the records tell the separator.
-  const record = first ? sample.lines[first.line - 1] : '';
+function layoutOfList({header, variants}, sample, quotesAreText) {
+  const records = variants.slice(0, judgedLines).map(({line}) => sample.lines[line - 1]);
+  const [record = ''] = records;
   const titles = header.columns ? header.titles : '';
-  const separator = findSeparator(record) ?? findSeparator(titles, /^POS$/i);
+  const ofTitles = findSeparator(titles, /^POS$/i);
+
+  // Titles or a first record may be typed above pasted records. Nobody types tabs, so these are the pasted ones.
+  const arePasted = ofTitles === '\t' && records.some((line) => findSeparator(line) === ofTitles);
+  const separator = arePasted ? ofTitles : (findSeparator(record) ?? ofTitles);
 
   if (sample.sheet && (sample.sheet.width > 1 || !separator)) return {separator: '\t'};
   if (!separator) return eachLine;

@@ -68,7 +68,7 @@ async function ownRows(input) {
   const own = titles ? cutLine(titles, separator) : [];
 
   function readingOf(row) {
-    if (!input.commentIn(row)) return {row, kind: 'variant'};
+    if (!input.commentIn(row)) return {row: input.belowTitles(row), kind: 'variant'};
 
     const repeatsTitles = row.cells.join() === own.join();
     return {row, kind: !repeatsTitles && row.cells.length === own.length ? 'comment' : 'remark'};
