@@ -43,6 +43,8 @@ func TestAnnotateSelection(t *testing.T) {
 		{"a mild allele", "A,T", alleles, "", "", "missense_variant t0 t1"},
 		{"a named allele", "A,T", alleles, "7-100-C-T", "", "splice_region_variant t1"},
 		{"a named insertion", "CA,CT", alleles, "7-100-C-CA", "", "missense_variant t0"},
+		{"an allele after a slash", "A/T", alleles, "7-100-C-T", "", "splice_region_variant t1"},
+		{"an insertion before a slash", "CA/CT", alleles, "7:100:C:CA", "", "missense_variant t0"},
 		{"a position", "A,T", alleles, "7:100", "", "missense_variant t0 t1"},
 	}
 	encoded, err := json.Marshal(cases)
@@ -55,6 +57,25 @@ func TestAnnotateSelection(t *testing.T) {
 		if got[i] != c.Want {
 			t.Errorf("%s: got %q, want %q", c.Name, got[i], c.Want)
 		}
+	}
+}
+
+// An upstream server does not judge REF, so the page does. The genome has T.
+func TestSwappedAllelesAmongSeveral(t *testing.T) {
+	sent := []string{"7\t100\t.\tC\tA,T\t.\t.\t.", "7\t100\t.\tC\tA/T\t.\t.\t.", "7\t100\tC\tA/T"}
+
+	swapped := runTablesScript[int](t, `(async () => {
+		const textContent = JSON.stringify({routes: {sequence_region_post: 'POST /sequence/region/{species}'}, suffixes: []});
+		globalThis.document = {addEventListener() {}, getElementById: () => ({textContent})};
+		globalThis.fetch = async () => Response.json([{query: '7:100..100', seq: 'T'}]);
+
+		const {batches} = await import('../assets/annotate/upstream.js');
+		const {verdict} = await batches('human', 'upstream', 200).judge(input.map((sent) => ({sent})), {counting: {}});
+		return verdict.chromosomes.swapped;
+	})()`, sent)
+
+	if swapped != len(sent) {
+		t.Errorf("%d of %q count as swapped, want all", swapped, sent)
 	}
 }
 

@@ -1,5 +1,6 @@
 // An ID names all alleles of a site. This module keeps those that the ID's row has, without sending them.
 // row_alleles.go of pkg/origin/ensembl/vep/input has the same rules, and their reasons.
+import {splitAlts} from './records.js';
 import {altOf} from './results.js';
 
 const complement = {A: 'T', C: 'G', G: 'C', T: 'A'};
@@ -79,7 +80,7 @@ export function keepRowAlleles(result, {sent, alleles}) {
   const hasBases = /^[A-Z,-]+$/.test(alt); // a structural variant has none
   if (result.error || !hasBases) return result;
 
-  const alts = alt.split(',');
+  const alts = splitAlts(alt);
   const known = withoutAnchor([ref, ...alts]);
   const found = match(known, alleles);
   if (found.fault) return {error: `'${sent}' was not annotated: ${found.fault}`};

@@ -1,5 +1,6 @@
 // Finds the rows of the results that the text of the filter names: genes, transcripts, IDs and places.
 import {readPlace} from '../shared/place.js';
+import {splitAlts} from './records.js';
 import {altOf} from './results.js';
 
 /** @import {Place} from '../shared/place.js' */
@@ -39,7 +40,7 @@ function hasPlace(place, {sequence, start}, ref, alt) {
   if (first > place.end || first + Math.max(ref.length - 1, 0) < place.start) return false;
   if (plainSequence(sequence) !== place.sequence) return false;
 
-  const hasAlt = !place.alt || alt.toUpperCase().split(',').includes(place.alt);
+  const hasAlt = !place.alt || splitAlts(alt.toUpperCase()).includes(place.alt);
   return !place.ref || (first === place.start && ref.toUpperCase() === place.ref && hasAlt);
 }
 
@@ -76,9 +77,10 @@ export function search(results, text) {
     if (!matches(alts)) continue;
 
     // The text may name one of several alleles.
-    const hasSeveral = !error && alts.includes(',');
+    const alleles = splitAlts(alts);
+    const hasSeveral = !error && alleles.length > 1;
     for (let row = firstRow; row < endRow; row++) {
-      found[row] = Number(!hasSeveral || matches(altOf(ref, alts.split(','), alleleOf(row))));
+      found[row] = Number(!hasSeveral || matches(altOf(ref, alleles, alleleOf(row))));
     }
   }
   return (row) => found[row] === 1 || isNamed[featureOf[row].index];

@@ -1,6 +1,7 @@
 // Shows the rows of an annotated file in the table of consequences.js.
 import {standalone} from './colons.js';
 import {hasFailed} from './line.js';
+import {splitAlts} from './records.js';
 import {altOf, inputOf, rolesIn} from './results.js';
 import {pageLink} from '../shared/api.js';
 import {count, el} from '../shared/base.js';
@@ -15,7 +16,7 @@ const inWords = (codes) => [...new Set(codes.split(','))].join(', ').replaceAll(
 // nameOf returns CHROM-POS-REF-ALT for one allele of a result.
 function nameOf(result, allele) {
   const [sequence, start, , ref, alt] = result.site.split('\t');
-  return result.error || !alt ? inputOf(result) : [sequence, start, ref, altOf(ref, alt.split(','), allele)].join('-');
+  return result.error || !alt ? inputOf(result) : [sequence, start, ref, altOf(ref, splitAlts(alt), allele)].join('-');
 }
 
 // lineOf returns a row with the field names of /vep's JSON, which the columns read.

@@ -3,6 +3,7 @@ import {request, withMANE} from '../shared/api.js';
 import {colonName, dashed} from './colons.js';
 import {exchange, idPattern, mostSent, options} from './exchange.js';
 import {fields, resultOf} from './json.js';
+import {splitAlts} from './records.js';
 import {findingOf} from './score.js';
 import {partOf, parts, spread} from './verdict.js';
 
@@ -94,9 +95,9 @@ async function withoutColons(species, variants, counting, signal) {
 // These match a sequence, a position, REF and ALT: in VCF, in a g. name, and between any other separators.
 // They skip structural variants, whose anchor base may be wrong on any assembly.
 const sitePatterns = [
-  /^(\S+)\t(\d+)\t[^\t]*\t([ACGT])\w*\t([\w*-]+(?:,\S+)?)(?:\s|$)/i,
+  /^(\S+)\t(\d+)\t[^\t]*\t([ACGT])\w*\t([\w*-]+(?:[,/]\S+)?)(?:\s|$)/i,
   /^([\w.]+):g\.(\d+)([ACGT])>([ACGT])$/,
-  /^([\w.]+)[-_:\s](\d+)[-_:\s]([ACGT])[ACGT]*[-_:\s>/]([ACGT,]+)$/i,
+  /^([\w.]+)[-_:\s](\d+)[-_:\s]([ACGT])[ACGT]*[-_:\s>/]([ACGT,/]+)$/i,
 ];
 
 /** @type {(variant: Variant, counting: Counting) => string} textOf places a name that withoutColons has left. */
@@ -123,7 +124,7 @@ async function compare(species, texts, signal) {
     if (!/^[ACGT]$/.test(found)) continue; // an N of the genome contradicts nothing
 
     if (found === ref.toUpperCase()) counts.fits++;
-    else if (alt.toUpperCase().split(',').includes(found)) counts.swapped++;
+    else if (splitAlts(alt.toUpperCase()).includes(found)) counts.swapped++;
     else counts.neither++;
   }
   return findingOf(counts);
