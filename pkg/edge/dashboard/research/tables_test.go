@@ -134,6 +134,23 @@ func TestFirstRow(t *testing.T) {
 	}
 }
 
+// A few notes make a list a table, so they are not looked up. Stray tabs around the IDs do not.
+func TestFewNotesWithoutTitles(t *testing.T) {
+	tests := map[string]string{
+		"PMC1\tcheck this\nNRT1\nGSH1\nTIM13\n":   "column 1: PMC1|NRT1|GSH1|TIM13",
+		"PMC1\nNRT1\nGSH1\nTIM13\t\tcheck this\n": "column 1: PMC1|NRT1|GSH1|TIM13",
+		"PMC1\t\n\tNRT1\nGSH1\nTIM13\nFEX2\n":     "column 0: PMC1|NRT1|GSH1|TIM13|FEX2",
+	}
+
+	texts := slices.Sorted(maps.Keys(tests))
+	const read = `input.map((text) => readIDs(text)).map(({column, ids}) => 'column ' + column + ': ' + ids.join('|'))`
+	for i, got := range runTablesScript[[]string](t, read, texts) {
+		if want := tests[texts[i]]; got != want {
+			t.Errorf("%q: the page reads %q, want %q", texts[i], got, want)
+		}
+	}
+}
+
 // Only the IDs above a second table are sent unasked. Rows without a number, or below a gap, are no such table.
 func TestSecondTables(t *testing.T) {
 	tests := map[string]string{

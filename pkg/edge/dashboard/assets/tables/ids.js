@@ -7,7 +7,7 @@ import {isMarked, isRemark, tableOf} from '../files/table.js';
 import {isCode, isWord} from '../files/values.js';
 import {proposeColumn} from './column.js';
 import {mayBeTitles, repeatFinder} from './second-table.js';
-import {mayBeTable, vocabulary} from './titles.js';
+import {hasSeveralValues, mayBeTable, vocabulary} from './titles.js';
 
 /** @import {Sample} from '../files/file.js' */
 /** @import {Layout, Row} from '../files/rows.js' */
@@ -123,7 +123,7 @@ function findTable(sample, chosen) {
   function accepts(table) {
     // Bars join the parts of one name: sp|P15056|BRAF
     if (!table.header && (table.rows.length === 1 || table.layout.separator === '|')) return false;
-    return mayBeTable(table) && table.rows.some(({cells}) => cells.filter(trim).length > 1);
+    return mayBeTable(table) && table.rows.some(hasSeveralValues);
   }
   return {table: tableOf(sample, proposeLayout(sample, {...vocabulary, accepts}, chosen)), isList: true};
 }

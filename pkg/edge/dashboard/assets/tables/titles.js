@@ -1,6 +1,6 @@
 // Tells a table of IDs from a list, and its titles from its values. In the examples, a slash ends a line.
 import {hasDividedTitles, isDivided} from '../files/layout.js';
-import {cellOf} from '../files/rows.js';
+import {cellOf, trim} from '../files/rows.js';
 import {areMost, countsUp, isInteger, isNumber, isWords} from '../files/values.js';
 import {judgedColumns, numbersIn, range, valuesOf} from '../files/values.js';
 import {isColumnName} from '../shared/heading.js';
@@ -37,6 +37,9 @@ function rowsWithFamilyNumbers({rows, layout: {separator}}) {
   return rows.filter((row) => row.cells.length < 20 && isDivided(row) && !row.isQuoted && isWhole(row)).length;
 }
 
+/** @type {(row: import('../files/rows.js').Row) => boolean} */
+export const hasSeveralValues = ({cells}) => cells.filter(trim).length > 1;
+
 /**
  * mayBeTable reports whether the separator divides enough rows to offer their columns.
  * @type {(table: Table) => boolean}
@@ -51,8 +54,8 @@ export function mayBeTable(table) {
   if (!hasDividedTitles(table) && rowsWithFamilyNumbers(table) === rows.filter(isDivided).length) return false;
   if (areMost(rows, isDivided)) return true;
 
-  // Most rows may lack their further cells. A tab needs little proof: BRAF⇥120 / KRAS / TP53
-  if (layout.separator === '\t') return hasDividedTitles(table) || Boolean(numbersIn(valuesOf(rows, 1)));
+  // Most rows may lack their further cells. No name has a tab within it: BRAF⇥check this / KRAS / TP53
+  if (layout.separator === '\t') return hasDividedTitles(table) || rows.some(hasSeveralValues);
 
   // A comma needs a usual title: gene,count / BRAF,120 / KRAS / TP53
   return ',;'.includes(layout.separator) && hasDividedTitles(table) && header.cells.some(isColumnName);
