@@ -3,10 +3,12 @@ package snippet
 // Languages returns all supported languages in display order.
 func Languages() []Language {
 	return []Language{
-		{"curl", "curl", Shell, `curl «url» \
+		// Linux limits an argument to 128 KiB, but not that of printf, which is part of the shell.
+		{"curl", "curl", Shell, `‹post|printf %s «body» |
+  ›curl «url» \
   -H «field»‹post| \
   -H «contentField» \
-  --data-raw «body»›`},
+  --data-binary @-›`},
 
 		{"wget", "wget", Shell, `wget -nv -O - --content-on-error --header=«field»‹post| \
   --header=«contentField» \

@@ -163,6 +163,27 @@ func TestPrograms(t *testing.T) {
 	})
 }
 
+// The body may be longer than any argument of a program.
+func TestCurlSendsALongBody(t *testing.T) {
+	if _, err := exec.LookPath("curl"); err != nil {
+		t.Skip(err)
+	}
+
+	body := strings.Repeat(awkward, 5000)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		got, err := io.ReadAll(r.Body)
+		if err == nil && string(got) == body {
+			io.WriteString(w, "intact")
+		}
+	}))
+	defer server.Close()
+
+	out, err := execute(t, Languages()[0], Request{Method: "POST", URL: server.URL, Accept: apispec.JSON, Body: body})
+	if err != nil || !strings.Contains(string(out), "intact") {
+		t.Errorf("a body of %d bytes: %v, printed %.300s", len(body), err, out)
+	}
+}
+
 // Every program prints the API's error message.
 func TestRefused(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
