@@ -100,8 +100,11 @@ export function sentence(headers, asked) {
     if (near.fwd === 'uri-miss') return `${put(`From ${upstream}`, time)}.${kept}${other}`;
 
     const again = near.fwd === 'stale' && near['fwd-status'] === '304' ? ' The copy was still valid.' : '';
+
+    // A drained region passes the page on too, so the page may not know which region it asks. The header does.
+    const sender = source && asked ? near.cache : here;
     return (
-      `${here} ${why[near.fwd] ?? 'had no cached copy'} and contacted ${upstream}` +
+      `${sender} ${why[near.fwd] ?? 'had no cached copy'} and contacted ${upstream}` +
       `${time ? `${source ? '; that took' : ', which took'} ${ms(dur)}` : ''}.${again}${kept}${other}`
     );
   }
