@@ -25,7 +25,7 @@ func TestPicker(t *testing.T) {
 			"Automatic now Europe", "", nil},
 		"redirected": {func(v *status.Visit) { v.Decision.Nearest = "europe" }, "Automatic now Europe", "", []string{stay}},
 		"by the region's own name": {func(*status.Visit) {}, "Europe Hinxton",
-			"You opened this region's own address. Asia Pacific is faster from Tokyo.", []string{toAsia, stay}},
+			"You are at this region's own address. Asia Pacific is faster from Tokyo.", []string{toAsia, stay}},
 		"stayed": {func(v *status.Visit) { v.Canonical = true }, "Europe Hinxton", "", []string{toAsia, choose}},
 		"chosen": {func(v *status.Visit) { v.Chosen = "europe" }, "Europe Hinxton", "You chose this region.", nil},
 		"chosen, elsewhere": {func(v *status.Visit) { v.Chosen = "asia" }, "Asia Pacific Singapore",

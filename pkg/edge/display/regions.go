@@ -102,8 +102,8 @@ func YourRegion(v *status.Visit) Reason {
 		text = "No other region is available."
 	case d.Nearest != v.Report.Region && v.Canonical:
 		text = "The network's address led you to this region. " + explainOther(v)
-	case d.Nearest != v.Report.Region:
-		text = "You opened this region's own address. " + explainOther(v)
+	case d.Nearest != v.Report.Region: // the visitor has opened the address, or was redirected before routing changed
+		text = "You are at this region's own address. " + explainOther(v)
 	default:
 		return explainRouting(v)
 	}

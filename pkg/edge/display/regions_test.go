@@ -45,7 +45,7 @@ func TestYourRegion(t *testing.T) {
 		fastest = "You seem to be in Tokyo, Japan. This is the fastest region from there."
 		working = "You seem to be in Tokyo, Japan. This is the fastest working region from there."
 		ruled   = "The operators send Japan to this region."
-		opened  = "You opened this region's own address. "
+		opened  = "You are at this region's own address. "
 	)
 
 	for i, c := range []struct {
