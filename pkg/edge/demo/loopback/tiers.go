@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -12,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/cache/store/memcached"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/util/pageframe"
@@ -19,6 +19,9 @@ import (
 )
 
 const tiersPath = "/cache"
+
+// frozenAfter is the silence after which a process that has taken a connection counts as frozen.
+const frozenAfter = 3 * time.Second
 
 const installMemcached = "Install memcached for the last step (apt install memcached, or brew install memcached)."
 
@@ -94,7 +97,7 @@ func (d *demo) showTiers(ctx context.Context, report *tiersReport) error {
 		return nil
 	}
 
-	if err := d.reachMemcached(p.region); err != nil {
+	if err := d.reachMemcached(ctx, p.region); err != nil {
 		return err
 	}
 	return d.withoutMemory(ctx, p, func() error {
@@ -106,19 +109,23 @@ func (d *demo) showTiers(ctx context.Context, report *tiersReport) error {
 	})
 }
 
-// reachMemcached returns an error if a region's memcached takes no connection.
-func (d *demo) reachMemcached(region string) error {
+// reachMemcached returns an error unless a region's memcached responds. A frozen one still takes connections.
+func (d *demo) reachMemcached(ctx context.Context, region string) error {
 	socket, err := d.socket(region)
 	if err != nil {
 		return err
 	}
 
-	conn, err := net.Dial("unix", socket)
+	tier, err := memcached.New(memcached.Config{Servers: []string{socket}, Timeout: frozenAfter})
 	if err != nil {
+		return err
+	}
+
+	if _, err := tier.Usage(ctx); err != nil {
 		return fmt.Errorf("the memcached of %s is down, so there is no step 3; start it with %s", region,
 			shellLine("memcached", memcachedFlags(socket)...))
 	}
-	return conn.Close()
+	return nil
 }
 
 // cachingRegion returns a region that serves requests itself. A drained one passes them on, so its caches stay empty.
@@ -129,7 +136,7 @@ func (d *demo) cachingRegion(ctx context.Context) (place, error) {
 
 	for _, p := range regions {
 		// A frozen edge accepts the connection, and never responds.
-		brief, cancel := context.WithTimeout(ctx, 3*time.Second)
+		brief, cancel := context.WithTimeout(ctx, frozenAfter)
 		page, err := d.ask(brief, p, "/-/network?part=live")
 		cancel()
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"unicode/utf8"
 
@@ -171,6 +172,14 @@ func (u tour) seeTiers() {
 	}
 
 	u.review("demo-cache")
+
+	u.expect(`status of 502`)
+	u.c.n.Signal("memcached europe", syscall.SIGSTOP)
+	u.visit(u.printed(`memcached:\s+(http\S+)`))
+	u.c.n.Signal("memcached europe", syscall.SIGCONT)
+	u.shows("body", "the memcached of europe is down")
+	u.review("demo-cache-frozen")
+
 	u.click("#back")
 	u.shows("h1", "Look up genes")
 }
