@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp/kb"
 )
 
@@ -108,6 +109,32 @@ func checkOverviewFollows(p *page) {
 	if reloaded := eval[string](p, picture); followed != reloaded || followed == first {
 		p.Errorf("the picture went from %q to %q, and a reload gives %q", first, followed, reloaded)
 	}
+}
+
+// checkPictureChooses clicks the name of a transcript in the picture, and then chooses another with the keys.
+func checkPictureChooses(p *page) {
+	const names = `[...document.querySelectorAll('#overview svg text')].filter((e) => /^BRAF-/.test(e.textContent))`
+	nameAt := func(row int) string {
+		return eval[string](p, fmt.Sprintf(`%s.at(%d).textContent.match(/^BRAF-\d+/)[0]`, names, row))
+	}
+	isChosen := func(name string) {
+		p.Helper()
+		p.until(name+" is drawn first, and the picture has the focus", names+`[0]?.textContent.startsWith(`+quote(name)+`) &&
+			document.querySelector('#overview .picture[aria-busy=false]')?.contains(document.activeElement)`)
+		p.until("the address and the menu of sequences follow", `location.search.includes('transcript=ENST') &&
+			document.querySelector('#sequences select').selectedOptions[0].text.startsWith(`+quote(name)+`)`)
+	}
+
+	second := nameAt(1)
+	eval[string](p, names+`[1].id = 'second'`)
+	at := p.middle("#second")
+	send(p, input.DispatchMouseEvent, input.DispatchMouseEventParams{Type: "mouseMoved", X: at[0], Y: at[1]})
+	p.press(at[0], at[1])
+	isChosen(second)
+
+	last := nameAt(-1)
+	p.keys(kb.End + kb.Enter)
+	isChosen(last)
 }
 
 // limitedRounds lists the page's calls by round, and never answers those after the round that the address names. A

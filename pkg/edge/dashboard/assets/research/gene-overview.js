@@ -25,17 +25,18 @@ export function firstCalls(species, geneID, transcriptID) {
 
 /**
  * genePanels returns the panels overview and variants, and follow, which makes them show another transcript. variants
- * is null if the species has none.
+ * is null if the species has none. onPick gets the ID of a transcript that the reader clicks in the picture.
  */
-export function genePanels(gene, chosen) {
+export function genePanels(gene, chosen, onPick) {
   const overview = panel({id: 'overview', title: 'Overview', lazy: true, load: (p) => shown.draw(p)});
   const listing = {id: 'variants', title: 'Variants', lazy: true, load: (p) => shown.showVariants(p)};
   const variants = lacks(gene.species, 'variation') ? null : panel(listing);
-  let shown = new Overview(gene, chosen, overview, variants);
+  let shown = new Overview(gene, chosen, {overview, variants, onPick});
 
   function follow(transcript) {
     shown.isReplaced = true;
-    shown = new Overview(gene, transcript, overview, variants);
+    shown = new Overview(gene, transcript, {overview, variants, onPick});
+    shown.takesFocus = overview.body.contains(document.activeElement);
     overview.outdate();
     variants?.outdate();
   }
@@ -45,6 +46,7 @@ export function genePanels(gene, chosen) {
 // An Overview fills the two panels for one choice of a transcript.
 class Overview {
   isReplaced = false;
+  takesFocus = false; // the picture that it replaces had the focus
 
   #pending; // the promise of the variants, once they are asked for
   #listing;
@@ -58,8 +60,8 @@ class Overview {
   #more = button('', () => this.#toggleMore(), {class: 'link', hidden: true, 'data-more': true});
   #remark = el('span', {role: 'status'});
 
-  constructor(gene, chosen, overview, variants) {
-    Object.assign(this, {gene, chosen, overview, variants});
+  constructor(gene, chosen, {overview, variants, onPick}) {
+    Object.assign(this, {gene, chosen, overview, variants, onPick});
     this.call = listingCall(gene.species, gene.id, chosen?.id);
     this.drawn = gene.crossesOrigin ? [] : fromLookup(gene.response).filter((f) => f.type === 'transcript');
 
@@ -116,6 +118,8 @@ class Overview {
     const followAddress = () => location.hash === '#tracks' && this.#choose(1);
     addEventListener('hashchange', followAddress, {signal: p.signal});
     await followAddress();
+
+    if (this.takesFocus) setTimeout(() => this.#figure.frame.focus()); // the panel has yet to insert it
     return element;
   }
 
@@ -131,7 +135,7 @@ class Overview {
       this.#more.hidden = hidden === 0;
       this.#more.textContent = this.#short.showsAll ? 'Show fewer' : `Show ${count(hidden, 'more transcript')}`;
     };
-    return new ShortIntrons(gene, transcripts, {linkOf: (v) => variantLink(gene, v), onDraw});
+    return new ShortIntrons(gene, transcripts, {linkOf: (v) => variantLink(gene, v), onDraw, onPick: this.onPick});
   }
 
   async #trueScale() {

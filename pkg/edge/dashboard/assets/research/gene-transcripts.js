@@ -74,8 +74,8 @@ function offerProtein(gene, transcript, isChosen) {
 }
 
 /**
- * transcriptPanels returns the panels Transcripts and Sequences. chosen is the transcript that the address names, and
- * onChoose gets each one that the reader chooses later.
+ * transcriptPanels returns the panels Transcripts and Sequences, and pick, which chooses a transcript by its ID. chosen
+ * is the transcript that the address names, and onChoose gets each one that the reader chooses later.
  */
 export function transcriptPanels(gene, chosen, onChoose) {
   const first = chosen ?? gene.transcripts[0];
@@ -90,7 +90,9 @@ export function transcriptPanels(gene, chosen, onChoose) {
     if (list.signal) list.run(); // it has loaded with the previous choice
     onChoose(chosen);
   }
-  return [list, sequencesPanel(gene, first, choose)];
+
+  const {sequences, pick} = sequencesPanel(gene, first, choose);
+  return {panels: [list, sequences], pick};
 }
 
 // transcriptsPanel lists a gene's transcripts. The one that selected() returns comes first.
@@ -167,5 +169,11 @@ function sequencesPanel(gene, first, onChoose) {
 
   const sequences = panel({id: 'sequences', title: 'Sequences', lazy: true, load});
   sequences.body.before(el('p', {class: 'choices'}, transcripts, types));
-  return sequences;
+
+  function pick(id) {
+    transcripts.control.selectedIndex = gene.transcripts.findIndex((t) => t.id === id);
+    onChoose(readChoice().transcript);
+    sequences.outdate();
+  }
+  return {sequences, pick};
 }

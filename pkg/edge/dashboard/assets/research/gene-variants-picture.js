@@ -27,8 +27,11 @@ export class ShortIntrons {
   showsAll = false;
   #heights = new Map(); // a lane with variants never shrinks, so that the picture keeps still while it moves
 
-  /** linkOf returns a variant's page. onDraw gets the number of transcripts that only showsAll draws. */
-  constructor(gene, [main, ...others], {linkOf, onDraw}) {
+  /**
+   * linkOf returns a variant's page. onDraw gets the number of transcripts that only showsAll draws, and onPick the ID
+   * of one that the reader has clicked.
+   */
+  constructor(gene, [main, ...others], {linkOf, onDraw, onPick}) {
     this.title = `${gene.name} from 5′ to 3′, with short introns`;
     this.main = main;
     this.transcripts = [main, ...others.sort(byInterest)];
@@ -36,6 +39,7 @@ export class ShortIntrons {
     this.axis = new Axis(gene, main, this.transcripts);
     this.linkOf = linkOf;
     this.onDraw = onDraw;
+    this.onPick = onPick;
   }
 
   /** expectVariants makes room for the lanes. */
@@ -56,7 +60,7 @@ export class ShortIntrons {
     this.moves = navigation(bounds, bounds, () => redraw());
 
     const {zoomButtons, panButtons, gestures} = this.moves;
-    const action = 'opens a variant, or zooms to another item';
+    const action = 'opens a variant, chooses a transcript, or zooms to another item';
     const draw = (sheet) => this.#draw(sheet);
     return {...gestures, controls: [panButtons, zoomButtons], isPlain: true, action, draw};
   }
@@ -192,20 +196,26 @@ export class ShortIntrons {
       return {span, left, width};
     };
 
-    const mark = (drawn, name, about) => {
+    const markExon = (drawn, name, about) => {
       const options = {key: name, label: () => [name, about], act: () => this.moves.zoomTo(drawn.span)};
       sheet.mark(drawn.left, y - tall / 2, drawn.width, tall, () => `${name}, ${about}`, options);
     };
 
-    const line = draw(t, 1, 0);
+    draw(t, 1, 0);
     const exons = [...t.exons].sort((a, b) => (a.start - b.start) * (t.strand || 1));
     exons.forEach((exon, i) => {
       const drawn = draw(exon, this.isCoding ? 6 : 10, 1);
-      if (drawn && isMain) mark(drawn, `Exon ${i + 1} of ${exons.length}`, range(exon.start, exon.end));
+      if (drawn && isMain) markExon(drawn, `Exon ${i + 1} of ${exons.length}`, range(exon.start, exon.end));
     });
 
     for (const part of t.coding) draw(part, tall, 1);
-    if (line && !isMain) mark(line, t.name, facts(t.biotype, count(exons.length, 'exon')));
+    if (isMain) return;
+
+    // The name and the length choose the transcript too.
+    const about = facts(t.biotype, count(exons.length, 'exon'));
+    const options = {key: t.name, label: () => [t.name, about], act: () => this.onPick(t.id), action: 'chooses it'};
+    const [top, width] = [sheet.y - rowHeight, sheet.width - 2 * view.edge];
+    sheet.mark(view.edge, top, width, rowHeight, () => `${t.name}, ${about}`, options);
   }
 }
 

@@ -67,10 +67,10 @@ const transcriptNamed = ({transcripts}, name) =>
   transcripts.find((t) => t.id === name) ?? transcripts.find((t) => t.isNamed(name));
 
 function showTabs(gene, chosen) {
-  const {overview, variants, follow} = genePanels(gene, chosen);
-  const ofTranscripts = gene.summaryOnly ? [absentTranscripts(gene)] : transcriptPanels(gene, chosen, follow);
+  const {overview, variants, follow} = genePanels(gene, chosen, (id) => transcripts.pick(id));
+  const transcripts = gene.summaryOnly ? {panels: [absentTranscripts(gene)]} : transcriptPanels(gene, chosen, follow);
 
-  const panels = [overview, variants, ...ofTranscripts, ...relatedPanels(gene)];
+  const panels = [overview, variants, ...transcripts.panels, ...relatedPanels(gene)];
   addTabs(panels.filter(Boolean), variants ? [] : ['variants']);
 }
 
