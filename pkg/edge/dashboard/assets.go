@@ -119,10 +119,10 @@ func importsOf(name string, script []byte) (names []string) {
 	return names
 }
 
-// imports returns all modules that the scripts import, directly or not. A page preloads them, so that the browser needs
-// no round trip for each level of imports.
-func (a *assets) imports(scripts []string) []string {
-	all := slices.Clone(scripts)
+// imports returns all modules that the scripts import, directly or not, and those that they run later. A page preloads
+// them, so that the browser needs no round trip for each level of imports.
+func (a *assets) imports(scripts, later []string) []string {
+	all := slices.Concat(scripts, later)
 
 	for i := 0; i < len(all); i++ {
 		script, found := a.files[all[i]]

@@ -138,11 +138,12 @@ type layout struct {
 	Class    string   // of the body
 	Styles   []string // style sheets after base.css
 	Scripts  []string
-	Status   int    // 0 means 200
-	Alone    bool   // this listener serves no other page, so the navigation is hidden
-	Prefix   string // selects the dataset on this host; see status.Visit
-	Base     string // path of the pages below Prefix; see display.BasePath
-	Sample   bool   // the API serves sample data
+	Later    []string // modules that load with the page, and run on demand
+	Status   int      // 0 means 200
+	Alone    bool     // this listener serves no other page, so the navigation is hidden
+	Prefix   string   // selects the dataset on this host; see status.Visit
+	Base     string   // path of the pages below Prefix; see display.BasePath
+	Sample   bool     // the API serves sample data
 	Report   *status.Report
 	Datasets *datasetMenu
 	Picker   *picker

@@ -3,6 +3,7 @@ package dashboard
 import (
 	"cmp"
 	"net/http"
+	"slices"
 
 	"mirrornet/pkg/edge/dashboard/explorer"
 	"mirrornet/pkg/edge/dashboard/network"
@@ -112,9 +113,11 @@ func newLayout(v *status.Visit, query apispec.Values) layout {
 	return l
 }
 
+const searchBoxScript = "shared/find-box.js"
+
 func (l *layout) addSearchBox() {
 	l.Styles = append(l.Styles, "research.css")
-	l.Scripts = append(l.Scripts, "shared/find-box.js")
+	l.Scripts = append(l.Scripts, searchBoxScript)
 }
 
 // addMenus adds the menus of regions and datasets, and the data for the search box. See newPicker for path and query.
@@ -125,6 +128,11 @@ func (l *layout) addMenus(v *status.Visit, path, query string) {
 	if l.Research != nil {
 		data := l.Research.ScriptData()
 		l.ScriptData = &data
+
+		// A browser never repeats a failed import, so the box would stay dead after its first use in an outage.
+		if !slices.Contains(l.Scripts, searchBoxScript) {
+			l.Later = []string{searchBoxScript}
+		}
 	}
 }
 
@@ -166,7 +174,7 @@ func (p *Pages) serveNetwork(w http.ResponseWriter, r *http.Request, v status.Vi
 		l.addMenus(&v, "/network", "")
 	}
 	if view.Live {
-		l.ScriptData = nil
+		l.ScriptData, l.Later = nil, nil
 	}
 	p.serve(w, r, p.network, l)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp/kb"
 
 	"mirrornet/pkg/test/e2e"
@@ -48,7 +49,7 @@ func TestPagesLoad(t *testing.T) {
 	p.importRemaining("*/*.js", loaded)
 }
 
-// suggestGene uses the search box. The pages API and Network load its script on demand.
+// suggestGene uses the search box. The pages API and Network run its script on demand.
 func suggestGene(p *page) {
 	p.focusOn("#find")
 	p.keys("BRA")
@@ -58,12 +59,19 @@ func suggestGene(p *page) {
 func readGene(p *page) {
 	p.says("#overview svg", "Missense or in-frame")
 	checkProtein(p)
+
+	p.click("#tab-overview")
+	checkPictureChooses(p)
 }
 
 func annotateFile(p *page) {
 	p.shows("#destination", "This server")
 	annotatePage{page: p}.drop("one.vcf", vcfColumns+"\n7\t43810\t.\tC\tA\t.\t.\t.\n")
 	p.shows("#table", "missense")
+
+	annotatePage{page: p}.drop("slash.vcf", vcfColumns+"\n7\t43810\t.\tC\tA/T\t.\t.\t.\n")
+	p.until("each row names one allele", `/7-43810-C-T/.test(document.querySelector('#table').textContent) &&
+		!document.querySelector('#table').textContent.includes('A/T')`)
 	annotateOwnTable(p)
 }
 
@@ -95,11 +103,28 @@ func sendLookup(p *page) {
 }
 
 func readNetwork(p *page) {
-	suggestGene(p)
+	checkSearchAfterOutage(p)
 	p.keys(kb.Escape)
 
 	live(p)
 	p.shows("h1", "All 3 regions are working")
+}
+
+// checkSearchAfterOutage first uses the search box while the page's region cannot be reached.
+func checkSearchAfterOutage(p *page) {
+	cutOff := func(patterns ...*network.BlockPattern) {
+		send(p, network.SetBlockedURLs, network.SetBlockedURLsParams{URLPatterns: patterns})
+	}
+
+	p.expect(blocked...)
+	cutOff(&network.BlockPattern{URLPattern: "http://*:*/*", Block: true})
+	p.focusOn("#find")
+	p.keys("BR")
+	p.until("the box says why it has no suggestions", `document.querySelector('#find-status.shown')?.textContent`)
+
+	cutOff()
+	p.keys("A")
+	p.shows("#find-list", "BRAF")
 }
 
 // loadWithScripts visits a page, waits for its scripts and panels, and adds the scripts' names to loaded.

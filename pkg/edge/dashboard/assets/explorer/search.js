@@ -1,7 +1,7 @@
 // Search and keyboard navigation for the endpoint list.
 import {$, count} from '../shared/base.js';
 
-// The header's search box gets its script only when it is used.
+// The header's search box runs its script only when it is used, because that may ask the API for the species.
 $('find')?.addEventListener('focus', () => import('../shared/find-box.js'));
 
 const input = $('search');

@@ -9,7 +9,7 @@ if ($('ask')) offerRouting();
 if ($('drain')) import('./operate.js');
 if ($('purge')) import('./purge.js');
 
-// The header's search box gets its script only when it is used.
+// The header's search box runs its script only when it is used, because that may ask the API for the species.
 $('find')?.addEventListener('focus', () => import('../shared/find-box.js'));
 
 follow(refresh);
