@@ -144,7 +144,7 @@ func TestDocumentation(t *testing.T) {
 		s = strings.ReplaceAll(s, "bin/origin", filepath.Join(n.Bin, "origin"))
 
 		files := []string{"regions", "log", "demo-city.mmdb", "ensembl.sqlite", "genomes/", "data/", "scores.yaml",
-			"source/", "replica/", "publish.", "edge-asia.pid", "state/"}
+			"edge-asia.pid", "state/"}
 		for _, name := range files {
 			s = strings.ReplaceAll(s, "run/"+name, n.Dir+"/"+name) // keeps the slash of a data folder
 		}
@@ -195,6 +195,10 @@ func TestDocumentation(t *testing.T) {
 					t.Fatal(err)
 				}
 				shell(where, "bin/edge check --config "+file)
+				continue
+			}
+			// Only the demo's folder is the test's own. Any other file would land in the source tree.
+			if !strings.HasPrefix(name, "run/") {
 				continue
 			}
 			if err := os.WriteFile(here(name), []byte(here(b.text)), 0o644); err != nil {
