@@ -41,7 +41,7 @@ var serveGroups = []flaggroup.Group{
 		Flags: "gossip-advertise gossip-allow gossip-label gossip-leave-at-stop invite-listen advertise-ca-file " +
 			"operator-key-file operator-public-key-file listen-bbr"},
 	{Title: "Tune the cache", Flags: "cache-max-object cache-ignore-query cache-purge-from cache-spill cache-shield " +
-		"cache-refuse-incomplete-files"},
+		"cache-shield-detour cache-warm-time cache-refuse-incomplete-files"},
 	{Title: "Set timeouts",
 		Flags: "timeouts-connect timeouts-answer timeouts-unsafe-answer timeouts-body timeouts-send timeouts-takeover"},
 	{Title: "Send traces", Flags: "tracing-endpoint tracing-sample-ratio tracing-headers-file tracing-trusted"},
@@ -49,9 +49,7 @@ var serveGroups = []flaggroup.Group{
 
 // developersFlags exist to measure one mechanism, or to rule it out as the cause of a fault. The help omits them, and
 // the man page has them.
-var developersFlags = []string{
-	"fast-path", "limits-take-turns", "cache-shield-detour", "cache-warm-time", "cache-warm-bandwidth",
-}
+var developersFlags = []string{"fast-path", "limits-take-turns", "cache-warm-bandwidth"}
 
 func serveCommand() *cobra.Command {
 	c := &cobra.Command{Use: "serve", Short: "Run a node", Args: cli.NoArgs, PreRun: settings.UseLocalFile,
