@@ -10,6 +10,11 @@
 #   PROVE_LOGS=DIR                   keeps what the services logged there
 #   PROVE_DUMPS=DIR                  Ensembl dumps for compose.db.yaml; default: those in shared/ beside the repository
 #
+# It checks that three regions answer, cache and redirect with nothing configured, and that no request to other regions
+# fails when an edge, an origin or memcached does. It then follows README.md: a fourth region, a drain, an upgrade from
+# the latest release with a rollback, a replica, and real dumps. It also tries certificates from a test CA, HTTP/2,
+# HTTP/3, reloads, logs, traces and the PROXY protocol. It takes about ten minutes, and leaves nothing behind.
+#
 # The engine runs in namespaces of its own (mounts, processes, network), with its data in a temporary folder:
 # it cannot meet an engine, a firewall or a port of this machine, and the kernel ends all of it with this script.
 # The base images that the Dockerfiles name are made from Debian packages and the installed Go.

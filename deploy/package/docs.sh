@@ -20,7 +20,7 @@ copy_page() {
 # The rest of deploy/compose is left out: it may hold an operator's keys, and it needs the source.
 files=$(find README.md ARCHITECTURE.md CONTRIBUTING.md RELEASING.md SECURITY.md LICENSE docs regions \
   pkg/README.md pkg/PROTOCOL.md pkg/origin/ensembl/README.md pkg/genome/genomedb/README.md pkg/transport/fastpath/README.md pkg/protocol/region/README.md \
-  deploy/compose/README.md \
+  pkg/test/kit/vepfault/README.md deploy/compose/README.md \
   deploy/kubernetes deploy/monitoring deploy/package/systemd \
   -type f ! -name '.*' ! -name '*_test.*' ! -name '*.key' ! -name '*.token')
 

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// Example is a row of the tables in docs/ensembl-differences.md. VEP and Ours hold the values that their cells quote.
+// Example is a row of the tables in docs/ensembl-differences.md or in this package's README.md. VEP and Ours hold the
+// values that their cells quote.
 type Example struct {
 	Input     string
 	VEP, Ours []string
@@ -37,8 +38,14 @@ func Examples(page string) (all []Example) {
 	return all
 }
 
-// Documented returns the examples of the manual. root is the repository's folder.
-func Documented(root string) ([]Example, error) {
-	page, err := os.ReadFile(filepath.Join(root, "docs/ensembl-differences.md"))
-	return Examples(string(page)), err
+// Documented returns the usual examples, which the manual has, and the rare ones. root is the repository's folder.
+func Documented(root string) (all []Example, err error) {
+	for _, name := range []string{"docs/ensembl-differences.md", "pkg/test/kit/vepfault/README.md"} {
+		page, err := os.ReadFile(filepath.Join(root, name))
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, Examples(string(page))...)
+	}
+	return all, nil
 }
