@@ -105,7 +105,9 @@ func Load(ctx context.Context, in io.Reader, out io.Writer, connect Connect) err
 	}
 
 	signal.Ignore(syscall.SIGPIPE) // it saves its work even if the run is killed
-	memlimit.TuneTableLoad()
+	stopGoverning := memlimit.GovernTableLoad()
+	defer stopGoverning()
+
 	l.patience.Raise(l.Waited)
 	l.patience.NoteSent(l.SentHost)
 	l.transport = connect(l.Mirrors)

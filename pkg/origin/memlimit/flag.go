@@ -2,10 +2,8 @@ package memlimit
 
 import (
 	"cmp"
-	"context"
 	"os"
 	"runtime/debug"
-	"sync"
 
 	"github.com/spf13/pflag"
 
@@ -64,16 +62,9 @@ func (limit Flag) Govern() (g *Governor, stop func()) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(collectorPercent)
 	}
+
 	g = New(limit.Bytes())
-
-	ctx, cancel := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	running.Go(func() { g.Run(ctx) })
-
-	return g, func() {
-		cancel()
-		running.Wait()
-	}
+	return g, g.start()
 }
 
 // Publish registers the metrics that tell whether --memory is enough.
@@ -95,30 +86,4 @@ func (g *Governor) Publish(metrics *observe.Metrics) {
 			}
 			return 0
 		})
-}
-
-// loadCaches is the budget of the caches during a load. It reads a genome in order to prepare the gene models.
-const loadCaches = 32 << 20
-
-// loadMemory is the heap size near which the load of a genome collects garbage more often. It is no hard limit.
-const loadMemory = 800 << 20
-
-// TuneGenomeLoad lets a load trade memory for speed up to loadMemory, unless GOGC or GOMEMLIMIT is set.
-func TuneGenomeLoad() {
-	memory.SetBudget(loadCaches)
-	if os.Getenv("GOGC") == "" && os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetGCPercent(collectorPercent)
-		debug.SetMemoryLimit(loadMemory)
-	}
-}
-
-// tableMemory is like loadMemory for dumps and conversions, whose sort buffers have a fixed size.
-const tableMemory = 256 << 20
-
-// TuneTableLoad keeps the garbage of a load from multiplying its buffers, unless GOMEMLIMIT is set.
-func TuneTableLoad() {
-	memory.SetBudget(loadCaches)
-	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(tableMemory)
-	}
 }

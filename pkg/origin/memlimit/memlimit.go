@@ -8,6 +8,9 @@
 //
 // The collector always has room above the live heap. If the live heap alone reaches the limit, the process exceeds the
 // limit instead of collecting without a pause.
+//
+// A load has no limit of its own, because it needs what its input needs. Its collector's limit follows the live heap,
+// as far as its container allows.
 package memlimit
 
 import (
@@ -15,6 +18,7 @@ import (
 	"math"
 	"runtime"
 	"runtime/debug"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -37,13 +41,13 @@ const interval = time.Second
 
 // Governor applies a limit to the process.
 type Governor struct {
-	limit int64
-	short atomic.Bool
+	divide func(held usage, caches int64) shares // caches is their current budget
+	short  atomic.Bool
 }
 
 // New returns a Governor for a limit in bytes, and applies the limit. Run adapts it to the process's needs.
 func New(limit int64) *Governor {
-	g := &Governor{limit: limit}
+	g := &Governor{divide: func(held usage, caches int64) shares { return divide(limit, held, caches) }}
 	g.apply(shares{collector: limit, caches: limit / 2})
 	return g
 }
@@ -66,12 +70,29 @@ func (g *Governor) Run(ctx context.Context) {
 			collected = nextCollection()
 			held = measure()
 		case <-ticker.C:
-			held.outside = measure().outside // the live heap is known only after a collection
+			now := measure()
+			held.outside, held.managed = now.outside, now.managed // the live heap is known only after a collection
 		}
 
-		_, caches := memory.Usage()
-		g.apply(divide(g.limit, held, caches))
+		g.adapt(held)
 	}
+}
+
+// start runs the Governor until stop is called.
+func (g *Governor) start() (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { g.Run(ctx) })
+
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+func (g *Governor) adapt(held usage) {
+	_, caches := memory.Usage()
+	g.apply(g.divide(held, caches))
 }
 
 // nextCollection returns a channel that is closed after the next garbage collection.

@@ -14,6 +14,7 @@ type usage struct {
 	cached  int64 // the part of live that the caches account for
 	runtime int64 // stacks, the runtime's tables, and gaps between objects
 	outside int64 // anonymous memory that Go does not manage, which is mostly SQLite's
+	managed int64 // the resident memory that Go manages, with its garbage
 }
 
 func measure() usage {
@@ -36,7 +37,7 @@ func measure() usage {
 	managed := total - released
 	cached, _ := memory.Usage()
 	outside := max(anonymousMemory()-managed, 0)
-	return usage{live: live, cached: cached, runtime: managed - free - objects, outside: outside}
+	return usage{live: live, cached: cached, runtime: managed - free - objects, outside: outside, managed: managed}
 }
 
 // anonymousMemory returns the process's resident memory without mapped files. It returns 0 on systems other than Linux.

@@ -115,7 +115,9 @@ func (g *genomeFlags) addToLoaded(c *cobra.Command, shared load.Config, disk dis
 
 // runAddition adds the files, and prints the progress and the notes.
 func runAddition(c *cobra.Command, config load.AddConfig) (load.AddReport, error) {
-	memlimit.TuneGenomeLoad()
+	stopGoverning := memlimit.GovernGenomeLoad()
+	defer stopGoverning()
+
 	p := display.NewProgress(c.ErrOrStderr())
 	config.Progress = p.Show
 

@@ -201,7 +201,9 @@ func (g *genomeFlags) load(c *cobra.Command, shared load.Config, disk diskFlags,
 		}
 	}
 
-	memlimit.TuneGenomeLoad()
+	stopGoverning := memlimit.GovernGenomeLoad()
+	defer stopGoverning()
+
 	p := display.NewProgress(c.ErrOrStderr())
 	config.Progress = p.Show
 

@@ -49,7 +49,9 @@ func (g *genomeFlags) loadDumpsAndAdd(c *cobra.Command, cfg load.Config, disk di
 	cfg.CheckDisk = func(estimate load.Disk) error { return disk.check(c.ErrOrStderr(), cfg.DB, estimate) }
 	cfg.CheckDatabases = g.checkDumpsTakeFiles
 
-	memlimit.TuneTableLoad()
+	stopGoverning := memlimit.GovernTableLoad()
+	defer stopGoverning()
+
 	dumps, err := load.Run(c.Context(), cfg)
 	p.End()
 	if err != nil {

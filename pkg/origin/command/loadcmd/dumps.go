@@ -143,7 +143,8 @@ func RunTables(c *cobra.Command, db, output string, run func(*display.Progress) 
 // runTables is RunTables for a run that prints its first notes itself, and counts them in shown.
 func runTables(c *cobra.Command, db, output string, shown *int,
 	run func(*display.Progress) (load.Report, error)) error {
-	memlimit.TuneTableLoad()
+	stopGoverning := memlimit.GovernTableLoad()
+	defer stopGoverning()
 
 	p := display.NewProgress(c.ErrOrStderr())
 	report, err := run(p)
