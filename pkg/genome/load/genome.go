@@ -103,10 +103,21 @@ func Genome(ctx context.Context, c GenomeConfig) (report GenomeReport, err error
 	}
 	defer func() { err = errors.Join(err, g.discard()) }()
 
-	if err := g.run(ctx); err != nil {
+	databases, err := g.writeDatabases(ctx)
+	if err != nil {
 		return report, err
 	}
-	return g.report(), nil
+
+	// The rest makes much garbage, and each collection would scan all genes.
+	written := g.report()
+	g.annotation, g.dna = nil, nil
+	g.core = coredb.Database{}
+
+	if err := g.finishDatabases(ctx, databases); err != nil {
+		return report, err
+	}
+	written.Notes = append(written.Notes, g.notes...)
+	return written, nil
 }
 
 func (c GenomeConfig) check() error {
@@ -173,56 +184,61 @@ func (g *genomeLoader) lockForGenome(ctx context.Context) error {
 	return nil
 }
 
-func (g *genomeLoader) run(ctx context.Context) error {
+// writeDatabases writes all tables that need the input. It returns the databases, the core database first.
+func (g *genomeLoader) writeDatabases(ctx context.Context) ([]Loaded, error) {
 	if err := g.startCore(ctx); err != nil {
-		return err
+		return nil, err
 	}
 
 	if err := g.readAnnotationAndDNA(ctx); err != nil {
-		return err
+		return nil, err
 	}
 	if err := g.readDescriptions(ctx, g.annotation.Genes); err != nil {
-		return err
+		return nil, err
 	}
 
 	g.takeReleaseFromNames()
 	if err := g.buildGeneSet(ctx); err != nil {
-		return err
+		return nil, err
 	}
 	if err := g.compareProteins(ctx); err != nil {
-		return err
+		return nil, err
 	}
 
 	chains, err := g.writeChains(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	homologies, err := g.writeHomologies(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	variation, err := g.writeVariants(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	species := g.core.Identity.Name
 	core := genomedb.Entry{Name: species + "_core", Owner: species, Kind: "core", SchemaVersion: coredb.SchemaVersion}
 	if err := g.writeCore(ctx, core.Name); err != nil {
-		return err
+		return nil, err
 	}
+	return slices.Concat([]Loaded{{Entry: core}}, variation, chains, homologies), nil
+}
 
+// finishDatabases adds what follows from the tables, and puts the result in the target's place.
+func (g *genomeLoader) finishDatabases(ctx context.Context, databases []Loaded) error {
 	if g.compact {
-		if err := g.seal(ctx, g.partial, core, nil); err != nil {
+		if err := g.seal(ctx, g.partial, databases[0].Entry, nil); err != nil {
 			return err
 		}
 		return g.commit(ctx)
 	}
 
 	g.step("the schema and statistics")
-	return g.partial.finish(ctx, slices.Concat([]Loaded{{Entry: core}}, variation, chains, homologies), g.note)
+	return g.partial.finish(ctx, databases, g.note)
 }
 
 // startCore starts the file of the core database. A single file also gets the variants.

@@ -70,6 +70,7 @@ type ProteinCheck struct {
 	Unknown   int      `json:"unknown"`   // the publisher's proteins that the annotation lacks
 }
 
+// report returns the report without the loader's own notes, to which the last steps add.
 func (g *genomeLoader) report() GenomeReport {
 	set := g.core.Set
 	r := GenomeReport{
@@ -109,7 +110,7 @@ func (g *genomeLoader) report() GenomeReport {
 		r.Transcripts += len(gene.Transcripts)
 	}
 
-	r.Notes = append(g.mismatchWarnings(r), slices.Concat(set.Notes, g.notes)...)
+	r.Notes = append(g.mismatchWarnings(r), set.Notes...)
 	return r
 }
 

@@ -2,6 +2,7 @@ package load
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"io/fs"
 	"os"
@@ -56,10 +57,16 @@ func (l *loader) writeGeneModels(ctx context.Context, core *genomedb.Database, p
 	if err := db.exec(ctx, "BEGIN"); err != nil {
 		return 0, err
 	}
+
+	inserts := map[string]*sql.Stmt{}
 	for _, table := range modelTables {
 		if err := db.exec(ctx, "CREATE TABLE "+table+genestore.Columns); err != nil {
 			return 0, err
 		}
+		if inserts[table], err = db.conn.PrepareContext(ctx, "INSERT INTO "+table+" VALUES (?, ?)"); err != nil {
+			return 0, err
+		}
+		defer inserts[table].Close()
 	}
 
 	var genes float64
@@ -71,7 +78,10 @@ func (l *loader) writeGeneModels(ctx context.Context, core *genomedb.Database, p
 			rows++
 			l.effort.share = min(float64(rows)/genes, 1)
 			l.reportProgress(0, l.done)
-			return db.exec(ctx, "INSERT INTO "+table+" VALUES (?, ?)", id, record)
+
+			// Prepare watches the context. The driver would start a goroutine for each row to do so.
+			_, err := inserts[table].Exec(id, record)
+			return err
 		},
 		Skipped: func(err error) { faults = append(faults, err) },
 	})

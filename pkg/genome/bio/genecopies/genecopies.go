@@ -17,10 +17,10 @@ const (
 	Alternative // a haplotype or a patch, which is no part of the reference
 )
 
-// alternative matches the names that UCSC and the Genome Reference Consortium give haplotypes and patches. A name such
-// as chr1_hap1 is a chromosome of a diploid assembly.
-var alternative = regexp.MustCompile(`_(alt|fix|PATCH)$|^chr\d+_(apd|cox|dbb|mann|mcf|qbl|ssto|ctg\d)_hap\d$|` +
-	`^(CHR_)?(HS|MM)CHR[\dXY]\w*$|^CHR_[HM]G\d`)
+// haplotype matches the names that UCSC and the Genome Reference Consortium give haplotypes and patches, but for those
+// that their suffix marks. A name such as chr1_hap1 is a chromosome of a diploid assembly.
+var haplotype = regexp.MustCompile(`^(chr\d+_(apd|cox|dbb|mann|mcf|qbl|ssto|ctg\d)_hap\d$|` +
+	`(CHR_)?(HS|MM)CHR[\dXY]\w*$|CHR_[HM]G\d)`)
 
 // RankOf returns the rank of the sequence with a name.
 func RankOf(sequence string) Rank {
@@ -32,7 +32,8 @@ func RankOf(sequence string) Rank {
 	case strings.HasPrefix(sequence, "chrUn"), strings.HasSuffix(sequence, "_random"),
 		strings.Contains(sequence, "_RANDOM"), strings.Contains(sequence, "_UNLOCALIZED"):
 		return Unplaced
-	case alternative.MatchString(sequence):
+	case strings.HasSuffix(sequence, "_alt"), strings.HasSuffix(sequence, "_fix"), strings.HasSuffix(sequence, "_PATCH"),
+		haplotype.MatchString(sequence):
 		return Alternative
 	}
 	return Primary

@@ -50,6 +50,15 @@ func (s *Sorter) Add(key, data []byte) error {
 	if len(s.arena)+need > math.MaxUint32 {
 		return fmt.Errorf("an entry of %d bytes is too large", need)
 	}
+
+	// append would grow the buffers by a quarter at a time, and leave four times their size as garbage.
+	if len(s.arena)+need > cap(s.arena) {
+		s.arena = grown(s.arena, max(len(s.arena)+need, min(2*len(s.arena), s.budget)))
+	}
+	if len(s.refs) == cap(s.refs) {
+		s.refs = grown(s.refs, max(2*len(s.refs), 1))
+	}
+
 	r := ref{prefix: prefix(key), at: uint32(len(s.arena)), key: uint32(len(key))}
 	s.arena = append(s.arena, key...)
 	s.arena = binary.AppendUvarint(s.arena, uint64(len(data)))
@@ -57,6 +66,9 @@ func (s *Sorter) Add(key, data []byte) error {
 	s.refs = append(s.refs, r)
 	return nil
 }
+
+// grown returns a copy of a buffer with the given capacity.
+func grown[T any](buffer []T, capacity int) []T { return append(make([]T, 0, capacity), buffer...) }
 
 func prefix(key []byte) uint64 {
 	if len(key) >= 8 {

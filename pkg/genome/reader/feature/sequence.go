@@ -3,6 +3,7 @@ package feature
 import (
 	"bytes"
 	"context"
+	"slices"
 
 	"mirrornet/pkg/genome/bio"
 	"mirrornet/pkg/genome/reader/assembly"
@@ -52,15 +53,15 @@ func (r *Reader) SequencesOf(bases func(context.Context, assembly.Slice) ([]byte
 // Spliced returns the transcript's spliced sequence with its edits applied. If softMask is true, untranslated bases are
 // in lower case.
 func (s *Sequences) Spliced(ctx context.Context, t *Transcript, softMask bool) ([]byte, error) {
-	var out []byte
-	for _, x := range t.Exons {
-		seq, err := s.source.Bases(ctx, x.At)
-		if err != nil {
+	exons := make([][]byte, len(t.Exons))
+	for i, x := range t.Exons {
+		var err error
+		if exons[i], err = s.source.Bases(ctx, x.At); err != nil {
 			return nil, err
 		}
-		out = append(out, seq...)
 	}
 
+	out := slices.Concat(exons...)
 	if softMask {
 		maskUTR(t, out)
 	}
