@@ -55,12 +55,14 @@ func (a *Assembly) readDNA(ctx context.Context, to []byte, s Slice, letters lett
 	r := dnaRead{db: a.db, sequence: s.On.ID, offset: max(s.Start, 1) - 1, rest: to, letters: letters}
 
 	var err error
-	switch a.dna {
-	case wholeSequences:
+	switch {
+	case a.dna == wholeSequences:
 		err = r.fromWholeSequence(ctx)
-	case textPieces:
+	case a.dna == textPieces:
 		err = r.fromTextPieces(ctx)
-	case packedPieces:
+	case max(s.On.Length, s.End) <= genomedb.DNAPiece:
+		err = r.fromBlock(ctx)
+	default:
 		err = r.fromPackedPieces(ctx)
 	}
 	if err != nil {
@@ -132,11 +134,21 @@ func (r *dnaRead) fromTextPieces(ctx context.Context) error {
 		})
 }
 
-// pieceKey is the cache key of a packed piece.
+// pieceKey is the cache key of a packed piece, or of a [block] of them.
 type pieceKey struct {
 	db    *genomedb.Database
-	place int64
+	place int64 // for a block, its first seq_region_id
+	holds content
 }
+
+// content is the type of a value in recentPieces.
+type content uint8
+
+const (
+	aPiece content = iota
+	aBlock
+	readsOfBlock
+)
 
 // recentPieces serves short reads near earlier ones, such as the exons of a gene. It is small because a piece is cheap
 // to read again, and a pass over a genome must not evict other data.
@@ -150,7 +162,7 @@ func newPiecesOf(_ context.Context, db *genomedb.Database) (piecesOf, error) {
 }
 
 func (p piecesOf) add(place int64, piece *packeddna.Piece) {
-	recentPieces.Add(pieceKey{p.db, place}, piece, piece.Size())
+	recentPieces.Add(pieceKey{p.db, place, aPiece}, piece, piece.Size())
 }
 
 func (p piecesOf) Clear() {
@@ -163,7 +175,7 @@ const maxCachedRead = 2 * genomedb.DNAPiece
 func (r *dnaRead) fromPackedPieces(ctx context.Context) error {
 	place, last := r.places()
 	for ; place <= last; place++ {
-		cached, ok := recentPieces.Lookup(pieceKey{r.db, place})
+		cached, ok := recentPieces.Lookup(pieceKey{r.db, place, aPiece})
 		if !ok {
 			return r.queryPackedPieces(ctx, place, last)
 		}

@@ -10,6 +10,9 @@
 // database, because they are small and every request needs them. Sequences and their assembly rows are cached on first
 // use, within the memory budget. So are the packed bases of short reads. Mappers are never cached.
 //
+// A draft genome must not cost several queries for each scaffold. So all sequences are read at once when many were asked
+// for, and the bases of short sequences are read in blocks.
+//
 // Bases are copied to their positions, and the rest is N. Overlapping or missing assembly rows therefore cannot shift
 // later bases.
 //

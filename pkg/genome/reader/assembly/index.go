@@ -18,6 +18,7 @@ type sequenceIndex struct {
 
 	byID   *memory.LRU[sequenceKey] // of *Sequence
 	byName *memory.LRU[nameKey]     // of *Sequence, which is nil for an unknown name
+	table  *genomedb.WholeTable[allSequences]
 }
 
 // sequenceKey is the cache key of a sequence. A sequence points to a coordinate system of one Assembly, and [New] can
@@ -28,14 +29,23 @@ type sequenceKey struct {
 }
 
 func newSequenceIndex(db *genomedb.Database, systems *coordSystems, circular map[int64]bool) *sequenceIndex {
-	return &sequenceIndex{db: db, systems: systems, circular: circular,
+	ix := &sequenceIndex{db: db, systems: systems, circular: circular,
 		byID: genomedb.CacheOf[sequenceKey](db), byName: genomedb.CacheOf[nameKey](db)}
+
+	ix.table = &genomedb.WholeTable[allSequences]{DB: db, Count: `SELECT COUNT(*) FROM {seq_region}`,
+		RowSize: listedSize, Read: ix.readAll}
+	return ix
 }
 
 func (ix *sequenceIndex) withID(ctx context.Context, id int64) (*Sequence, error) {
 	cached, ok := ix.byID.Lookup(sequenceKey{ix, id})
 	if ok {
 		return cached.(*Sequence), nil
+	}
+
+	listed := ix.table.Get(ctx).withID(id)
+	if listed != nil {
+		return listed, nil
 	}
 
 	s := &Sequence{ID: id}

@@ -31,6 +31,11 @@ func (ix *sequenceIndex) named(ctx context.Context, name string, system *CoordSy
 		return cached.(*Sequence), nil
 	}
 
+	listed := ix.table.Get(ctx).named(name, system)
+	if listed != nil {
+		return listed, nil
+	}
+
 	s, err := ix.find(ctx, name, system)
 	if err != nil {
 		return nil, err
@@ -109,7 +114,9 @@ func spellings(name string) []string {
 
 // sameName compares names, ignoring ASCII case. Unlike MariaDB's collation, it does not ignore accents or trailing
 // spaces.
-func sameName(a, b string) bool { return sqltext.FoldASCII(a) == sqltext.FoldASCII(b) }
+func sameName(a, b string) bool {
+	return strings.EqualFold(a, b) && sqltext.FoldASCII(a) == sqltext.FoldASCII(b) // the first test copies nothing
+}
 
 // hit is a sequence and the name or synonym by which it was found.
 type hit struct {

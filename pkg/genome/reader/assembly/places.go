@@ -64,6 +64,12 @@ func (p *Place) Range() (sequence, from, to, longest int64, ok bool) {
 	return p.sequence, p.from, p.to, p.longest, p.longest > 0 && !p.circular
 }
 
+// Covers reports whether the place is all of a linear sequence, and needs no mapping.
+func (p *Place) Covers(s *Sequence) bool {
+	plain := !p.circular && !p.borrowed && !p.Maps()
+	return plain && p.sequence == s.ID && p.from == 1 && p.to == s.Length
+}
+
 // Linear reports whether the place's sequence is not circular.
 func (p *Place) Linear() bool { return !p.circular }
 

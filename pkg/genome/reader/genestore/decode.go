@@ -8,7 +8,7 @@ import (
 	"mirrornet/pkg/genome/reader/annotation"
 )
 
-// geneDecoder reads the records of encodeGene. It reuses its buffers from gene to gene.
+// geneDecoder reads the records of a geneEncoder. It reuses its buffers from gene to gene.
 type geneDecoder struct {
 	decoder
 	exons   []storedExon

@@ -1,6 +1,7 @@
 package genestore
 
 import (
+	"hash/crc32"
 	"strings"
 
 	"mirrornet/pkg/genome/bio"
@@ -15,33 +16,44 @@ import (
 // has it, which saves one query of the DNA for each exon. A protein is stored as its differences from the
 // translation of its CDS.
 
-// encodeGene returns a gene's record without its checksum.
-func encodeGene(g *Gene) []byte {
-	var models, references, domains encoder
-	encodeModels(&models, g)
+// geneEncoder writes the records of genes. It reuses its buffers from gene to gene.
+type geneEncoder struct {
+	models, references, domains encoder
+	exons                       exonTable
+	record                      []byte
+}
+
+// encode returns a gene's record without its checksum.
+func (e *geneEncoder) encode(g *Gene) []byte {
+	models, references := e.models.reset(), e.references.reset()
+	domains := e.domains.reset()
+
+	encodeModels(models, g, e.exons.reset())
 
 	for i := range g.Transcripts {
 		t := &g.Transcripts[i]
 
 		references.text(t.CCDS)
 		for _, accessions := range accessionLists(t) {
-			encodeList(&references, *accessions, references.text)
+			encodeList(references, *accessions, references.text)
 		}
 
-		encodeList(&domains, t.Domains, func(d annotation.Domain) {
+		encodeList(domains, t.Domains, func(d annotation.Domain) {
 			domains.interval(d.Range)
 			domains.text(d.Program)
 			domains.text(d.ID)
 		})
 	}
-	return domains.appendSection(references.appendSection(models.appendSection(nil)))
+
+	e.record = domains.appendSection(references.appendSection(models.appendSection(e.record[:0])))
+	return append(make([]byte, 0, len(e.record)+crc32.Size), e.record...)
 }
 
 func accessionLists(t *annotation.Transcript) [5]*[]string {
 	return [...]*[]string{&t.RefSeq, &t.SwissProt, &t.TrEMBL, &t.UniParc, &t.Isoform}
 }
 
-func encodeModels(e *encoder, g *Gene) {
+func encodeModels(e *encoder, g *Gene, exons *exonTable) {
 	e.signed(g.Key)
 	e.text(g.GeneID)
 	e.number(g.GeneVersion)
@@ -56,7 +68,6 @@ func encodeModels(e *encoder, g *Gene) {
 		encodeList(e, o.Parts, e.interval)
 	})
 
-	exons := exonTable{positions: map[exon]int{}}
 	used := make([][]int, len(g.Transcripts))
 	for i, t := range g.Transcripts {
 		used[i] = exons.add(t.Transcript)
@@ -79,6 +90,17 @@ type exon struct {
 type exonTable struct {
 	list      []exon
 	positions map[exon]int
+}
+
+// reset empties the table, and returns it.
+func (table *exonTable) reset() *exonTable {
+	if table.positions == nil {
+		table.positions = map[exon]int{}
+	}
+
+	clear(table.positions)
+	table.list = table.list[:0]
+	return table
 }
 
 // add adds a transcript's exons and returns their positions in the table.

@@ -31,6 +31,7 @@ type Index struct {
 	extents  []extent
 	rows     []*geneRow // parallel to extents; nil for stored models
 	firstRow int64      // the ID in GeneTable of gene number 0
+	lastRow  int64      // the last ID in GeneTable, or 0 if it is unknown
 }
 
 // extent is the interval of a gene.
@@ -59,9 +60,22 @@ func (ix *Index) Size() int64 {
 	return int64(int(unsafe.Sizeof(*ix)) + cap(ix.extents)*int(unsafe.Sizeof(extent{})) + len(ix.rows)*row)
 }
 
-// ID identifies a gene among those of its sequence, in all indexes that list it.
+// Stored reports whether the genes have stored models.
+func (ix *Index) Stored() bool { return ix.rows == nil }
+
+// Reach returns the numbers of the genes that can be read, from first to before end. They may go beyond the index's own
+// genes to those of the neighbouring sequences, so that a reader can read ahead on short ones.
+func (ix *Index) Reach() (first, end int) {
+	if ix.lastRow == 0 {
+		return 0, ix.Len()
+	}
+	return int(1 - ix.firstRow), int(ix.lastRow - ix.firstRow + 1)
+}
+
+// ID identifies a gene among those of its sequence, in all indexes that list it. The ID of a stored gene is unique in
+// its database.
 func (ix *Index) ID(number int) int64 {
-	if ix.rows != nil {
+	if !ix.Stored() {
 		return ix.rows[number].key
 	}
 	return ix.firstRow + int64(number)
@@ -80,7 +94,7 @@ func (ix *Index) AppendOverlapping(numbers []int, start, end int64) []int {
 
 // Genes reads the genes with the given ascending numbers. The result is parallel to numbers.
 func (r *Reader) Genes(ctx context.Context, ix *Index, numbers []int, details Details) ([]*Gene, error) {
-	if ix.rows == nil {
+	if ix.Stored() {
 		return r.storedGenes(ctx, ix, numbers, details)
 	}
 
@@ -105,21 +119,33 @@ func (r *Reader) StoredIndex(ctx context.Context, on *assembly.Sequence) (*Index
 	if err != nil {
 		return nil, err
 	}
+
+	ix, err := r.parseIndex(on.ID, record)
+	if ix != nil {
+		ix.At = wholeOf(on)
+	}
+	return ix, err
+}
+
+// parseIndex returns the index in a row of IndexTable, without its interval. It returns nil for another [Version].
+func (r *Reader) parseIndex(id int64, record []byte) (*Index, error) {
 	if len(record) > 0 && record[0] != Version {
 		return nil, nil
 	}
 
-	body, err := unseal(on.ID, record)
+	body, err := unseal(id, record)
 	if err != nil {
-		return nil, r.damaged(IndexTable, on.ID, err)
+		return nil, r.damaged(IndexTable, id, err)
 	}
 	ix, err := decodeIndex(body)
 	if err != nil {
-		return nil, r.damaged(IndexTable, on.ID, err)
+		return nil, r.damaged(IndexTable, id, err)
 	}
-
-	ix.At = assembly.Slice{On: on, Start: 1, End: on.Length, Strand: 1}
 	return ix, nil
+}
+
+func wholeOf(on *assembly.Sequence) assembly.Slice {
+	return assembly.Slice{On: on, Start: 1, End: on.Length, Strand: 1}
 }
 
 // storedGenes decodes genes. It runs one query for each run of consecutive numbers.

@@ -23,8 +23,12 @@ type Output struct {
 	Skipped func(error)
 }
 
-// prepareBatch is the number of genes that Prepare reads at once.
-const prepareBatch = 64
+const (
+	// prepareBatch is the number of genes that Prepare reads at once.
+	prepareBatch = 128
+	// Short sequences are prepared in groups, which share their queries. A longer one is a group by itself.
+	groupSequences, groupBases = 2048, 16 << 20
+)
 
 // Prepare makes the records of a core database. The same tables always give the same records.
 //
@@ -44,12 +48,26 @@ func Prepare(ctx context.Context, core *genomedb.Database, out Output) error {
 		return p.skip(ctx, err)
 	}
 
+	var group []assembly.Slice
+	var bases int64
 	for _, id := range sequences {
-		if err := p.skip(ctx, p.sequence(ctx, id)); err != nil {
+		whole, wanted, err := p.sequence(ctx, id)
+		if err := p.skip(ctx, err); err != nil {
 			return err
 		}
+		if !wanted {
+			continue
+		}
+
+		if len(group) == groupSequences || bases+whole.Length() > groupBases {
+			if err := p.writeOrSkip(ctx, group); err != nil {
+				return err
+			}
+			group, bases = nil, 0
+		}
+		group, bases = append(group, whole), bases+whole.Length()
 	}
-	return nil
+	return p.writeOrSkip(ctx, group)
 }
 
 // preparer holds the state of one call of Prepare.
@@ -79,53 +97,67 @@ func (p *preparer) write(table string, id int64, body []byte) error {
 	return p.writeErr
 }
 
-func (p *preparer) sequencesWithGenes(ctx context.Context) (ids []int64, err error) {
-	if !p.DB.HasColumn("gene", "seq_region_id") {
-		return nil, nil
-	}
-
-	err = p.DB.Each(ctx, `SELECT DISTINCT seq_region_id FROM {gene} ORDER BY seq_region_id`, nil,
-		func(scan func(...any) error) error {
-			var id int64
-			err := scan(&id)
-			ids = append(ids, id)
-			return err
-		})
-	return ids, err
-}
-
-// sequence writes the genes of a sequence, and then its index.
-func (p *preparer) sequence(ctx context.Context, id int64) error {
+// sequence returns all of a sequence, and whether it gets an index.
+func (p *preparer) sequence(ctx context.Context, id int64) (whole assembly.Slice, wanted bool, _ error) {
 	on, err := p.Assembly.Sequence(ctx, id)
 	if errors.Is(err, assembly.ErrNoSequence) { // no request can name it
+		return whole, false, nil
+	}
+	if err != nil {
+		return whole, false, err
+	}
+
+	whole = wholeOf(on)
+	borrows, err := p.mostlyBorrowed(ctx, whole)
+	return whole, err == nil && !borrows, err
+}
+
+// writeOrSkip writes the sequences of a group that have no fault. It returns an error if the work must end.
+func (p *preparer) writeOrSkip(ctx context.Context, group []assembly.Slice) error {
+	err := p.writeGroup(ctx, group)
+	if err == nil {
 		return nil
 	}
+	if len(group) == 1 {
+		return p.skip(ctx, fmt.Errorf("sequence %s: %w", group[0].On.Name, err))
+	}
+	if err := p.skip(ctx, nil); err != nil {
+		return err
+	}
+
+	// One faulty sequence must not cost the others their indexes. No index names the genes that are written already.
+	for alone := range slices.Chunk(group, 1) {
+		if err := p.writeOrSkip(ctx, alone); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeGroup writes the genes of some sequences, and then their indexes.
+func (p *preparer) writeGroup(ctx context.Context, group []assembly.Slice) error {
+	indexes, err := p.queryIndexes(ctx, group)
 	if err != nil {
 		return err
 	}
 
-	whole := assembly.Slice{On: on, Start: 1, End: on.Length, Strand: 1}
-	borrows, err := p.mostlyBorrowed(ctx, whole)
-	if borrows || err != nil {
+	var rows []*geneRow
+	for _, ix := range indexes {
+		ix.firstRow = p.rows + int64(len(rows)) + 1
+		rows = append(rows, ix.rows...)
+	}
+
+	batches := slices.Collect(slices.Chunk(rows, prepareBatch))
+	if err := workahead.Each(ctx, batches, p.encodeGenes, p.writeGenes); err != nil {
 		return err
 	}
 
-	// The intervals are those of QueryIndex, so that both find the same genes.
-	found := map[int64]*geneRow{}
-	for position := int64(1); position <= on.Length; position += 1 << indexBits {
-		if err := p.findGenes(ctx, IndexInterval(on, position), found); err != nil {
-			return fmt.Errorf("sequence %s: %w", on.Name, err)
+	for _, ix := range indexes {
+		if err := p.write(IndexTable, ix.At.On.ID, encodeIndex(ix)); err != nil {
+			return err
 		}
 	}
-
-	ix := indexOf(whole, found)
-	ix.firstRow = p.rows + 1
-
-	batches := slices.Collect(slices.Chunk(ix.rows, prepareBatch))
-	if err := workahead.Each(ctx, batches, p.encodeGenes, p.writeGenes); err != nil {
-		return fmt.Errorf("sequence %s: %w", on.Name, err)
-	}
-	return p.write(IndexTable, on.ID, encodeIndex(ix))
+	return nil
 }
 
 func (p *preparer) mostlyBorrowed(ctx context.Context, whole assembly.Slice) (bool, error) {
@@ -147,9 +179,10 @@ func (p *preparer) encodeGenes(ctx context.Context, rows []*geneRow) ([][]byte, 
 		return nil, err
 	}
 
+	var e geneEncoder
 	records := make([][]byte, len(genes))
 	for i, g := range genes {
-		records[i] = encodeGene(g)
+		records[i] = e.encode(g)
 	}
 	return records, nil
 }

@@ -31,7 +31,9 @@ func (r *Reader) queryGenes(ctx context.Context, rows []*geneRow, details Detail
 	var distinct []*feature.Gene
 	for i, row := range rows {
 		genes[i] = &Gene{Key: row.key, Gene: row.Gene}
-		if !slices.Contains(rows[:i], row) {
+
+		// A gene recurs on the other side of an origin, and on a sequence that borrows its bases.
+		if !slices.ContainsFunc(distinct, func(g *feature.Gene) bool { return g.ID == row.key }) {
 			distinct = append(distinct, &feature.Gene{ID: row.key})
 		}
 	}

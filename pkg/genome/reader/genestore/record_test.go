@@ -91,11 +91,12 @@ func randomModel(r *rand.Rand, id string, exons []exon) *effect.Transcript {
 
 func TestGeneRoundTrip(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
+	var e geneEncoder
 	var d geneDecoder
 
 	for i := range int64(300) {
 		want := randomGene(t, r)
-		record := seal(i, encodeGene(want))
+		record := seal(i, e.encode(want))
 
 		got, err := d.decodeSealed(i, record, allDetails)
 		clear(record) // the database reuses its buffer
@@ -107,7 +108,7 @@ func TestGeneRoundTrip(t *testing.T) {
 
 func TestDamageIsDetected(t *testing.T) {
 	const id = 7
-	record := seal(id, encodeGene(randomGene(t, rand.New(rand.NewPCG(3, 4)))))
+	record := seal(id, new(geneEncoder).encode(randomGene(t, rand.New(rand.NewPCG(3, 4)))))
 	var d geneDecoder
 
 	if _, err := d.decodeSealed(id+1, record, allDetails); err == nil {
@@ -160,7 +161,7 @@ func TestIndexFindsOverlaps(t *testing.T) {
 func FuzzRecords(f *testing.F) {
 	r := rand.New(rand.NewPCG(7, 8))
 	for range 10 {
-		f.Add(encodeGene(randomGene(f, r)))
+		f.Add(new(geneEncoder).encode(randomGene(f, r)))
 	}
 	f.Add(encodeIndex(&Index{extents: []extent{{start: 1, end: 9}, {start: 5, end: 6}}}))
 
@@ -175,7 +176,7 @@ func FuzzRecords(f *testing.F) {
 			return
 		}
 
-		second, err := d.decode(encodeGene(first), allDetails)
+		second, err := d.decode(new(geneEncoder).encode(first), allDetails)
 		if err != nil || !reflect.DeepEqual(first, second) {
 			t.Errorf("%+v became %+v, %v", first, second, err)
 		}

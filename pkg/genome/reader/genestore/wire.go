@@ -37,6 +37,14 @@ type encoder struct {
 	data      []byte
 	texts     []string
 	positions map[string]int
+	head      []byte // a buffer of appendSection
+}
+
+// reset empties the encoder, and returns it.
+func (e *encoder) reset() *encoder {
+	e.data, e.texts = e.data[:0], e.texts[:0]
+	clear(e.positions)
+	return e
 }
 
 func (e *encoder) signed(n int64) { e.data = binary.AppendVarint(e.data, n) }
@@ -79,15 +87,18 @@ func encodeList[T any](e *encoder, list []T, element func(T)) {
 
 // appendSection appends what e holds, after its length: all letters of the texts, the lengths of the texts, the data.
 func (e *encoder) appendSection(record []byte) []byte {
-	var letters []byte
+	letters := 0
 	for _, text := range e.texts {
-		letters = append(letters, text...)
+		letters += len(text)
 	}
 
-	var head encoder
-	head.count(len(letters))
-	head.data = append(head.data, letters...)
+	head := encoder{data: e.head[:0]}
+	head.count(letters)
+	for _, text := range e.texts {
+		head.data = append(head.data, text...)
+	}
 	encodeList(&head, e.texts, func(text string) { head.count(len(text)) })
+	e.head = head.data
 
 	record = binary.AppendUvarint(record, uint64(len(head.data)+len(e.data)))
 	return append(append(record, head.data...), e.data...)

@@ -37,6 +37,14 @@ var neverPlanned = []string{
 	"SELECT DISTINCT object_id FROM {phenotype_feature}",
 	// holdings.AssemblyVersions is released, but /info/assembly also lists the assemblies of chain files.
 	"SELECT version FROM {coord_system} WHERE version <> ''",
+	// Only a pass over many scaffolds runs these. They read a whole table or a list of keys, and are cached.
+	"SELECT COUNT(*) FROM {gene_model_index}",
+	"SELECT id, record FROM {gene_model_index}",
+	"SELECT COUNT(*) FROM {gene}",
+	"SELECT DISTINCT seq_region_id FROM {gene} ORDER BY seq_region_id",
+	"SELECT place, packed FROM {dna} WHERE place IN (%s)",
+	// The loader runs this for the gene models of scaffolds.
+	"x.seq_region_end >= 1 AND x.seq_region_id IN (%s)",
 	// The loader runs these for a folder's manifest.
 	"FROM {seq_region} WHERE name IS NOT NULL",
 	"FROM {seq_region_synonym} WHERE synonym IS NOT NULL",

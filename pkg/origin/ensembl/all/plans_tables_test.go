@@ -89,6 +89,10 @@ var allowedScans = []allowedScan{
 	// A whole table lists every gene. The list is cached.
 	{query: `x.gene_id FROM \{gene\} x$`},
 
+	// genomedb.WholeTable reads the sequences when single queries have cost as much. The list is cached.
+	{query: `^SELECT COUNT\(\*\) FROM \{seq_region\}$`},
+	{query: `FROM \{seq_region\} WHERE name IS NOT NULL ORDER BY seq_region_id$`},
+
 	// The list of LRGs is cached.
 	{query: `^SELECT gene_id FROM \{gene\} WHERE source = \? OR biotype = \?$`},
 

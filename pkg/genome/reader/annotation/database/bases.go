@@ -33,7 +33,7 @@ func (s *Source) bases(ctx context.Context, on *assembly.Sequence, start, end in
 		if err != nil {
 			return "", err
 		}
-		if p.at.Start <= start && end <= p.at.End {
+		if p.at.Start <= start && end < p.at.Start+int64(len(p.value)) {
 			return p.value[start-p.at.Start : end-p.at.Start+1], nil
 		}
 
@@ -49,7 +49,18 @@ func (s *Source) bases(ctx context.Context, on *assembly.Sequence, start, end in
 	return b.String(), nil
 }
 
+// unknownBases has the length of a cached interval.
+var unknownBases = strings.Repeat("N", 1<<bits[bases])
+
+// loadBases reads an interval. At the end of a sequence, N fills the last cached interval. Callers ask for whole ones,
+// and each call on a short scaffold would otherwise need a copy.
 func (s *shared) loadBases(ctx context.Context, at assembly.Slice) (string, int64, error) {
-	text, err := s.assembly.AppendUpper(ctx, nil, at)
+	padding := ""
+	if used := at.End % int64(len(unknownBases)); used > 0 {
+		padding = unknownBases[used:]
+	}
+
+	text, err := s.assembly.AppendUpper(ctx, make([]byte, 0, at.Length()+int64(len(padding))), at)
+	text = append(text, padding...)
 	return unsafe.String(unsafe.SliceData(text), len(text)), int64(cap(text)), err // nothing else refers to text
 }

@@ -3,6 +3,7 @@ package database
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"mirrornet/pkg/genome/genomedb"
@@ -27,7 +28,10 @@ type gene struct {
 
 // keyOf returns the cache key of a gene of an index.
 func (set geneSet) keyOf(ix *genestore.Index, number int) key {
-	k := key{db: set.db, kind: plainGenes, sequence: ix.At.On.ID, number: ix.ID(number), details: set.details}
+	k := key{db: set.db, kind: plainGenes, number: ix.ID(number), details: set.details, stored: ix.Stored()}
+	if !k.stored {
+		k.sequence = ix.At.On.ID
+	}
 	if set.merged {
 		k.kind = mergedGenes
 	}
@@ -76,15 +80,9 @@ func (s *shared) geneReader(db *genomedb.Database) *genestore.Reader {
 // geneIndex returns an index that covers a position. It prefers the stored one.
 func (s *shared) geneIndex(ctx context.Context, db *genomedb.Database, on *assembly.Sequence,
 	position int64) (*genestore.Index, error) {
-	stored, err := s.parts.Get(ctx, key{db: db, kind: storedIndexes, sequence: on.ID},
-		func(ctx context.Context) (any, int64, error) {
-			return sizedIndex(s.geneReader(db).StoredIndex(ctx, on))
-		})
-	if err != nil {
-		return nil, err
-	}
-	if ix := stored.(*genestore.Index); ix != nil {
-		return ix, nil
+	stored, err := s.storedIndex(ctx, db, on)
+	if stored != nil || err != nil {
+		return stored, err
 	}
 
 	start := genestore.IndexInterval(on, position).Start
@@ -96,6 +94,28 @@ func (s *shared) geneIndex(ctx context.Context, db *genomedb.Database, on *assem
 		return nil, err
 	}
 	return queried.(*genestore.Index), nil
+}
+
+// storedIndex returns the stored index of a sequence, or nil.
+func (s *shared) storedIndex(ctx context.Context, db *genomedb.Database, on *assembly.Sequence) (*genestore.Index,
+	error) {
+	k := key{db: db, kind: storedIndexes, sequence: on.ID}
+	if cached, ok := s.parts.Lookup(k); ok {
+		return cached.(*genestore.Index), nil
+	}
+
+	listed, known := s.geneReader(db).ListedIndex(ctx, on)
+	if known {
+		return listed, nil
+	}
+
+	read, err := s.parts.Get(ctx, k, func(ctx context.Context) (any, int64, error) {
+		return sizedIndex(s.geneReader(db).StoredIndex(ctx, on))
+	})
+	if err != nil {
+		return nil, err
+	}
+	return read.(*genestore.Index), nil
 }
 
 func sizedIndex(ix *genestore.Index, err error) (*genestore.Index, int64, error) {
@@ -154,8 +174,10 @@ type geneBatch struct {
 // planBatch chooses the genes to read with the first wanted one: the other wanted ones, and some after them if the
 // source advances in order. The longer it has done so, the further it reads ahead.
 func (s *Source) planBatch(set geneSet, ix *genestore.Index, wanted []int) geneBatch {
+	first, end := ix.Reach()
+
 	inOrder := false
-	for number := max(wanted[0]-1-maxSkipped, 0); number < wanted[0]; number++ {
+	for number := max(wanted[0]-1-maxSkipped, first); number < wanted[0]; number++ {
 		inOrder = inOrder || s.recent.genes.has(set.keyOf(ix, number))
 	}
 
@@ -163,7 +185,7 @@ func (s *Source) planBatch(set geneSet, ix *genestore.Index, wanted []int) geneB
 	readInOrder := int(s.recent.genes.readInOrder.Load())
 	if inOrder {
 		next := candidates[len(candidates)-1] + 1
-		for number := next; number < min(next+readInOrder/4, ix.Len()) && len(candidates) < maxBatch; number++ {
+		for number := next; number < min(next+readInOrder/4, end) && len(candidates) < maxBatch; number++ {
 			candidates = append(candidates, number)
 		}
 	}
@@ -187,9 +209,16 @@ func (s *Source) planBatch(set geneSet, ix *genestore.Index, wanted []int) geneB
 func (s *Source) readBatch(ctx context.Context, b geneBatch) (*gene, error) {
 	details := genestore.Details{References: b.set.details.References, Domains: b.set.details.Domains}
 	models, err := s.geneReader(b.set.db).Genes(ctx, b.index, b.numbers, details)
+
+	// A faulty gene that is only read ahead must not fail this request.
+	if err != nil && len(b.numbers) > 1 && !errors.Is(err, genomedb.ErrUnavailable) {
+		b.numbers = b.numbers[:1]
+		return s.readBatch(ctx, b)
+	}
 	if err != nil {
 		return nil, err
 	}
+
 	genes, err := s.describe(ctx, b.set, models)
 	if err != nil {
 		return nil, err

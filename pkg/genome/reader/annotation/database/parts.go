@@ -40,6 +40,7 @@ type key struct {
 	text     string
 	kind     kind
 	details  Details // of a gene
+	stored   bool    // number is the row of a stored gene, and sequence is not set
 }
 
 // part is the data of an interval.
@@ -95,7 +96,14 @@ func (r *partReader[T]) partAt(ctx context.Context, on *assembly.Sequence, posit
 	inOrder := false
 	for i := range r.recent {
 		p := r.recent[i].Load()
-		if p == nil || p.at.On.ID != on.ID || position < p.at.Start {
+		if p == nil {
+			continue
+		}
+		if p.at.On.ID != on.ID {
+			inOrder = inOrder || r.isNextScaffold(p.at.On, on)
+			continue
+		}
+		if position < p.at.Start {
 			continue
 		}
 		if position <= p.at.End {
@@ -123,6 +131,12 @@ func (r *partReader[T]) partAt(ctx context.Context, on *assembly.Sequence, posit
 
 	r.recent[r.reads.Add(1)%uint32(len(r.recent))].Store(p)
 	return p, nil
+}
+
+// isNextScaffold reports whether a sequence fits in one cached interval, and comes soon after a recent sequence.
+func (r *partReader[T]) isNextScaffold(recent, on *assembly.Sequence) bool {
+	distance := on.ID - recent.ID
+	return on.Length <= 1<<bits[r.kind] && distance > 0 && distance <= 1<<orderBits
 }
 
 // cached returns the short interval around a position from the cache. It loads the interval on a miss.
@@ -153,6 +167,7 @@ func (r *partReader[T]) readAhead(ctx context.Context, on *assembly.Sequence, po
 	}
 
 	switch {
+	case at.Length() == on.Length: // a short sequence tells nothing about longer intervals
 	case size < readAheadBytes && length < maxReadAheadBits:
 		r.growth.Store(growth + 1)
 	case size > 4*readAheadBytes && growth > 0:
