@@ -27,7 +27,7 @@ bench-origin: build ## the origin over SQLite and MariaDB, and its loads (PEER=U
 bench-release: ## the origin on generated data of a release's size; needs about 45 GB
 bench-vep: ## consequences of variants, beside bcftools csq and SnpEff
 bench-dense: ## annotation with files like dbSNP, gnomAD and CADD, beside bcftools annotate
-bench-genome: ## loading GFF3 and GTF, beside gffread
+bench-genome: ## loading GFF3 and GTF, and annotating on scaffolds, beside gffread and bcftools
 bench-mirror: ## 200 jobs through a mirror, beside asking its server directly
 bench-idle: ## a node's bytes, CPU and memory without clients, at 3, 10 and 30 nodes; 6 minutes
 

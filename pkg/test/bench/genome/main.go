@@ -26,19 +26,29 @@ Both programs read the same uncompressed files, because gffread reads no compres
 finds an index or the output of an earlier round. They run alternately, and the median round of each
 counts.
 
+The row "scaffolds" loads a draft genome with one transcript on each scaffold. The row "annotate" has
+four times as many scaffolds, with a variant on each, and compares "origin annotate" with "bcftools
+csq -l". The origin's load does not count there, and bcftools has the index of the FASTA file.
+
 The row "variants" measures "origin load --variants", which has no peer.
 
-The benchmark needs gffread and 10 GB of disk. It also loads VCF files.`
+The benchmark needs gffread, bcftools and 15 GB of disk.`
 
 // options are the flags.
 type options struct {
-	origin, from, keep  string
-	rows                string
-	transcripts, rounds int
+	origin, from, keep             string
+	rows                           string
+	transcripts, scaffolds, rounds int
 }
 
 // input names the files of one genome.
-type input struct{ name, annotation, fasta string }
+type input struct {
+	name, annotation, fasta string
+	vcf                     string // only of a draft genome
+}
+
+// allRows are the values of -rows.
+const allRows = "yeast,human-chr22,generated,scaffolds,annotate,variants"
 
 // realAnnotations names the annotation file in each folder of -from.
 var realAnnotations = map[string]string{"yeast": "ensembl115.gtf.gz", "human-chr22": "ensembl111.gtf.gz"}
@@ -48,9 +58,10 @@ func main() {
 	flag.StringVar(&o.origin, "origin", "bin/origin", "path of the origin binary")
 	flag.StringVar(&o.from, "from", "../shared/genomes", "folder of the real genomes; a missing one is skipped")
 	flag.StringVar(&o.keep, "keep", "", "keep the input files in this `folder`, and reuse those that it has")
-	flag.StringVar(&o.rows, "rows", "yeast,human-chr22,generated,variants", "comma-separated rows to measure")
-	flag.IntVar(&o.transcripts, "transcripts", 500_000,
+	flag.StringVar(&o.rows, "rows", allRows, "comma-separated rows to measure")
+	flag.IntVar(&o.transcripts, "transcripts", 670_000,
 		"transcripts of the generated genome; each takes 6,000 bases and about 20 kB of disk space")
+	flag.IntVar(&o.scaffolds, "scaffolds", 5000, "scaffolds of the draft genome")
 	flag.IntVar(&o.rounds, "rounds", 3, "runs of each program on each genome")
 	harness.Describe(flag.CommandLine, description)
 	flag.Parse()
@@ -59,8 +70,8 @@ func main() {
 }
 
 func bench(ctx context.Context, o options, out io.Writer) error {
-	if o.transcripts < 1 || o.rounds < 1 {
-		return errors.New("-transcripts and -rounds must be at least 1")
+	if o.transcripts < 1 || o.scaffolds < 1 || o.rounds < 1 {
+		return errors.New("-transcripts, -scaffolds and -rounds must be at least 1")
 	}
 	if err := harness.Need("gffread", "gffread"); err != nil {
 		return err
@@ -81,7 +92,10 @@ func bench(ctx context.Context, o options, out io.Writer) error {
 
 	for row := range strings.SplitSeq(o.rows, ",") {
 		genome, measure := row, compare
-		if row == "variants" {
+		switch row {
+		case "annotate":
+			measure = compareAnnotation
+		case "variants":
 			genome, measure = "yeast", measureVariants
 		}
 
@@ -103,10 +117,17 @@ func bench(ctx context.Context, o options, out io.Writer) error {
 
 // prepare writes the uncompressed files of a row to dir.
 func prepare(ctx context.Context, o options, row, dir string) (input, error) {
-	if row == "generated" {
+	switch row {
+	case "scaffolds":
+		return prepareDraft(ctx, o.scaffolds, dir)
+
+	case "annotate":
+		return prepareDraft(ctx, 4*o.scaffolds, dir)
+
+	case "generated":
 		base := filepath.Join(dir, fmt.Sprint("generated-", o.transcripts))
 		name := fmt.Sprintf("%d transcripts on %d Mb", o.transcripts, o.transcripts*generated.BasesPerTranscript/1e6)
-		in := input{name, base + ".gff3", base + ".fa"}
+		in := input{name: name, annotation: base + ".gff3", fasta: base + ".fa"}
 		if exists(in.annotation) && exists(in.fasta) {
 			return in, nil
 		}
@@ -116,10 +137,10 @@ func prepare(ctx context.Context, o options, row, dir string) (input, error) {
 
 	annotation, known := realAnnotations[row]
 	if !known {
-		return input{}, fmt.Errorf("-rows %q: write yeast, human-chr22, generated or variants", row)
+		return input{}, fmt.Errorf("-rows %q: write some of %s", row, allRows)
 	}
 
-	in := input{row, filepath.Join(dir, row+".gtf"), filepath.Join(dir, row+".fa")}
+	in := input{name: row, annotation: filepath.Join(dir, row+".gtf"), fasta: filepath.Join(dir, row+".fa")}
 	if err := harness.Gunzip(filepath.Join(o.from, row, annotation), in.annotation); err != nil {
 		return in, err
 	}

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"text/tabwriter"
 
 	"mirrornet/pkg/test/kit/testproc"
@@ -35,9 +36,12 @@ func (r runs) median() run {
 func load(o options, in input, more ...string) func(dir string) []string {
 	return func(dir string) []string {
 		return append([]string{o.origin, "load", "--annotation", in.annotation, "--fasta", in.fasta,
-			"--species", "bench_genome", "--assembly", "bench1", "--db", filepath.Join(dir, "data") + "/"}, more...)
+			"--species", "bench_genome", "--assembly", "bench1", "--db", dataIn(dir)}, more...)
 	}
 }
+
+// dataIn returns the data folder that a load writes in dir.
+func dataIn(dir string) string { return filepath.Join(dir, "data") + "/" }
 
 // compare measures both programs on one genome, and prints a table.
 func compare(ctx context.Context, o options, in input, out io.Writer) error {
@@ -47,6 +51,7 @@ func compare(ctx context.Context, o options, in input, out io.Writer) error {
 			return []string{"gffread", "-g", in.fasta,
 				"-w", filepath.Join(dir, "cdna.fa"), "-y", filepath.Join(dir, "pep.fa"), in.annotation}
 		})
+		os.Remove(in.fasta + ".fai") // gffread must not find it in the next round
 		if err != nil {
 			return err
 		}
@@ -57,14 +62,19 @@ func compare(ctx context.Context, o options, in input, out io.Writer) error {
 		}
 	}
 
-	origin, gffread := originRuns.median(), gffreadRuns.median()
+	return printTable(out, in.name, "origin load --annotation", originRuns.median(), "gffread -w -y", gffreadRuns.median())
+}
+
+// printTable prints the runs of two commands, and their ratios.
+func printTable(out io.Writer, title, originCommand string, origin run, peerCommand string, peer run) error {
+	peerName, _, _ := strings.Cut(peerCommand, " ")
 
 	t := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintf(t, "%s\tseconds\tCPU seconds\tpeak MiB\t\n", in.name)
-	origin.print(t, "origin load --annotation")
-	gffread.print(t, "gffread -w -y")
-	fmt.Fprintf(t, "origin / gffread\t%.2f\t%.2f\t%.2f\t\n\n", origin.Wall.Seconds()/gffread.Wall.Seconds(),
-		origin.CPU.Seconds()/gffread.CPU.Seconds(), float64(origin.PeakKiB)/float64(gffread.PeakKiB))
+	fmt.Fprintf(t, "%s\tseconds\tCPU seconds\tpeak MiB\t\n", title)
+	origin.print(t, originCommand)
+	peer.print(t, peerCommand)
+	fmt.Fprintf(t, "origin / %s\t%.2f\t%.2f\t%.2f\t\n\n", peerName, origin.Wall.Seconds()/peer.Wall.Seconds(),
+		origin.CPU.Seconds()/peer.CPU.Seconds(), float64(origin.PeakKiB)/float64(peer.PeakKiB))
 	return t.Flush()
 }
 
@@ -79,7 +89,6 @@ func (r *runs) measure(ctx context.Context, in input, command func(dir string) [
 		return err
 	}
 	defer os.RemoveAll(dir)
-	defer os.Remove(in.fasta + ".fai")
 
 	usage, _, err := testproc.Run(ctx, testproc.Command{Args: command(dir)})
 	if err != nil {

@@ -23,9 +23,11 @@ const (
 // generator writes a genome gene by gene.
 type generator struct {
 	gff, fasta *bufio.Writer
+	vcf        *bufio.Writer // may be nil
 	random     *rand.Rand
 
-	chromosome, offset        int // where the next locus begins
+	sequence                  string // where the next locus begins
+	offset                    int
 	genes, transcripts, exons int // the last IDs in use
 }
 
@@ -42,36 +44,64 @@ type locus struct {
 
 // Write writes a GFF3 file in Ensembl's style and its FASTA. The same size gives the same bytes.
 func Write(ctx context.Context, gffPath, fastaPath string, transcripts int) error {
-	return harness.Create(gffPath, func(gff *bufio.Writer) error {
-		return harness.Create(fastaPath, func(fasta *bufio.Writer) error {
-			g := generator{gff: gff, fasta: fasta, random: rand.New(rand.NewPCG(1, 2))}
-			return g.write(ctx, transcripts)
+	return create(gffPath, fastaPath, func(g *generator) error { return g.writeChromosomes(ctx, transcripts) })
+}
+
+// WriteDraft is like Write for a draft genome with one transcript on each scaffold. The VCF file gets a substitution in
+// each transcript.
+func WriteDraft(ctx context.Context, gffPath, fastaPath, vcfPath string, scaffolds int) error {
+	return harness.Create(vcfPath, func(vcf *bufio.Writer) error {
+		return create(gffPath, fastaPath, func(g *generator) error {
+			g.vcf = vcf
+			return g.writeScaffolds(ctx, scaffolds)
 		})
 	})
 }
 
-func (g *generator) write(ctx context.Context, transcripts int) error {
-	g.gff.WriteString("##gff-version 3\n#!genome-build Generated bench1\n#!genome-version bench1\n")
+func create(gffPath, fastaPath string, write func(*generator) error) error {
+	return harness.Create(gffPath, func(gff *bufio.Writer) error {
+		return harness.Create(fastaPath, func(fasta *bufio.Writer) error {
+			gff.WriteString("##gff-version 3\n#!genome-build Generated bench1\n#!genome-version bench1\n")
+			return write(&generator{gff: gff, fasta: fasta, random: rand.New(rand.NewPCG(1, 2))})
+		})
+	})
+}
 
-	for left := chromosomes; g.transcripts < transcripts && ctx.Err() == nil; left-- {
-		share := 2 * (transcripts - g.transcripts) / (left + 1) // the lengths fall evenly
-		g.writeChromosome(max(share, 1))
+func (g *generator) writeScaffolds(ctx context.Context, scaffolds int) error {
+	g.vcf.WriteString("##fileformat=VCFv4.2\n")
+	for i := range scaffolds {
+		fmt.Fprintf(g.vcf, "##contig=<ID=scaffold_%d>\n", i+1)
+	}
+	g.vcf.WriteString("#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n")
+
+	for i := 0; i < scaffolds && ctx.Err() == nil; i++ {
+		g.writeSequence("scaffold", fmt.Sprint("scaffold_", i+1), 1)
 	}
 	return ctx.Err()
 }
 
-func (g *generator) writeChromosome(transcripts int) {
-	g.chromosome++
-	g.offset = 0
+func (g *generator) writeChromosomes(ctx context.Context, transcripts int) error {
+	for left := chromosomes; g.transcripts < transcripts && ctx.Err() == nil; left-- {
+		share := 2 * (transcripts - g.transcripts) / (left + 1) // the lengths fall evenly
+		g.writeSequence("chromosome", fmt.Sprint(chromosomes-left+1), max(share, 1))
+	}
+	return ctx.Err()
+}
+
+func (g *generator) writeSequence(kind, name string, transcripts int) {
+	g.sequence, g.offset = name, 0
 
 	length := transcripts * BasesPerTranscript
-	fmt.Fprintf(g.fasta, ">%d unmasked:chromosome bench1:%[1]d:1:%d:1\n", g.chromosome, length)
-	fmt.Fprintf(g.gff, "%d\tbench1\tchromosome\t1\t%d\t.\t.\t.\tID=chromosome:%[1]d\n###\n", g.chromosome, length)
+	fmt.Fprintf(g.fasta, ">%s unmasked:%s bench1:%[1]s:1:%[3]d:1\n", name, kind, length)
+	fmt.Fprintf(g.gff, "%s\tbench1\t%s\t1\t%d\t.\t.\t.\tID=%[2]s:%[1]s\n###\n", name, kind, length)
 
 	for transcripts > 0 {
 		n := min(transcripts, 1+g.random.IntN(2*transcriptsPerGene-1))
 		l := g.newLocus(n * BasesPerTranscript)
 		g.writeGene(l, n)
+		if g.vcf != nil {
+			g.writeVariant(l)
+		}
 		g.writeBases(l)
 		transcripts -= n
 	}
@@ -213,11 +243,22 @@ func (g *generator) beginRow(l *locus, kind string, s span, phase byte) {
 		s = span{len(l.bases) - s.to, len(l.bases) - s.from}
 	}
 
-	fmt.Fprintf(g.gff, "%d\thavana\t%s\t%d\t%d\t.\t%c\t%c\t",
-		g.chromosome, kind, g.offset+s.from+1, g.offset+s.to, strand, phase)
+	fmt.Fprintf(g.gff, "%s\thavana\t%s\t%d\t%d\t.\t%c\t%c\t",
+		g.sequence, kind, g.offset+s.from+1, g.offset+s.to, strand, phase)
 }
 
 var complement = [256]byte{'A': 'T', 'C': 'G', 'G': 'C', 'T': 'A'}
+
+// writeVariant writes a substitution in a gene's first exon. It lies in the CDS if the gene has one.
+func (g *generator) writeVariant(l *locus) {
+	at := l.exons[0].from + 45
+	ref := l.bases[at]
+	if l.reverse {
+		at, ref = len(l.bases)-1-at, complement[ref]
+	}
+
+	fmt.Fprintf(g.vcf, "%s\t%d\t.\t%c\t%c\t.\t.\t.\n", g.sequence, g.offset+at+1, ref, complement[ref])
+}
 
 func (g *generator) writeBases(l *locus) {
 	if l.reverse {
