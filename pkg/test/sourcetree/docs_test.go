@@ -70,7 +70,7 @@ func TestDocs(t *testing.T) {
 	t.Run("the index lists every page", func(t *testing.T) { checkIndex(t, files) })
 	t.Run("each release has its upgrade steps", func(t *testing.T) { checkUpgradePages(t, files) })
 	t.Run("pages describe the present", func(t *testing.T) { checkWording(t, files) })
-	t.Run("the README and the guide are short", func(t *testing.T) { checkWords(t, files) })
+	t.Run("the README and the manual are short", func(t *testing.T) { checkWords(t, files) })
 	t.Run("the guide names no version", func(t *testing.T) { checkVersions(t, files) })
 	t.Run("lines are short", func(t *testing.T) { checkLines(t, files) })
 }
@@ -175,9 +175,9 @@ func checkVersions(t *testing.T, files tree) {
 
 func checkWords(t *testing.T, files tree) {
 	for pages, most := range map[string]int{
-		`README`:     1_300,
-		guidePages:   12_000,
-		`docs/[^/]*`: 56_000,
+		`README`:   1_300,
+		guidePages: 12_000,
+		`docs/.*`:  59_900,
 	} {
 		counted := regexp.MustCompile(`^` + pages + `\.md$`)
 

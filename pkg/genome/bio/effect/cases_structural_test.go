@@ -123,7 +123,7 @@ func TestRulesOfBreakends(t *testing.T) {
 	}
 }
 
-// Splice terms follow from the changed bases, as docs/ensembl-differences.md says.
+// Splice terms follow from the changed bases, as pkg/test/kit/vepfault/README.md says.
 func TestRulesOfInversionsWhoseEndsPair(t *testing.T) {
 	withBases8To12 := func(bases string) drawing { return draw("ATG GCT", intron[:7]+bases+intron[7:]+"ccccc", "TAA") }
 
