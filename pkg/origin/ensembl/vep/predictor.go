@@ -116,6 +116,7 @@ func predictionOf(ctx context.Context, an *annotate.Annotator, v *variant.Varian
 	r := &an.Result
 	p := Prediction{Input: r.Input, Sequence: r.Sequence, Start: r.Start, End: r.End, Alleles: r.Alleles}
 	for _, known := range r.Known {
+		known.SetFrequencies()
 		p.Frequencies = append(p.Frequencies, known.Frequencies)
 	}
 

@@ -32,6 +32,9 @@ type Annotator struct {
 	termSets  map[effect.Terms]*result.TermSet
 	accession string // see findAccession
 
+	known []result.Colocated // storage for Result.Known
+	keys  []string           // see frequencyKeys
+
 	scoreStates []scoreState // one for each of Plugins.Scores
 
 	neighbours neighbours

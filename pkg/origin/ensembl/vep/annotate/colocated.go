@@ -93,15 +93,18 @@ func MatchKnown(ctx context.Context, data *source.Data, v *variant.Variant, geno
 		}
 
 		// A name is listed again only for another allele. A VCF file may have a line for each.
-		var fresh []sharedAllele
-		for _, s := range match(edits, k) {
+		shared := match(edits, k)
+		fresh := shared[:0]
+		for _, s := range shared {
 			earlier, isListed := listed[pair{k.Name, s.Index}]
 			if isListed {
 				list[earlier].merge(k, s)
 				continue
 			}
 
-			listed[pair{k.Name, s.Index}] = len(list)
+			if i < len(found)-1 { // most variants have one record, and then need no map
+				listed[pair{k.Name, s.Index}] = len(list)
+			}
 			fresh = append(fresh, s)
 		}
 		if len(fresh) > 0 {
@@ -186,32 +189,33 @@ func match(edits []alleleedit.Edit, k *annotation.Known) (shared []sharedAllele)
 	return slices.CompactFunc(shared, func(a, b sharedAllele) bool { return a.Index == b.Index })
 }
 
-// knownVariants returns the field colocated_variants.
+// knownVariants returns the field colocated_variants. It is valid until the next call.
 func (an *Annotator) knownVariants(ctx context.Context, v *variant.Variant, genome *source.Window) (
-	list []result.Colocated, err error) {
+	[]result.Colocated, error) {
 	matches, err := MatchKnown(ctx, an.Data, v, genome, an.Options.Failed)
 	if len(matches) == 0 {
 		return nil, err
 	}
 
-	keys := frequencyKeys(v)
-	list = make([]result.Colocated, 0, len(matches))
-	for _, m := range matches {
-		d := describeKnown(m.Known)
+	an.keys = frequencyKeys(an.keys, v)
+	an.known = slices.Grow(an.known[:0], len(matches))[:len(matches)]
+
+	for i, m := range matches {
+		d := &an.known[i]
+		d.Reset(describeKnown(m.Known))
 		for _, s := range m.Shared {
-			d.AddAllele(v.Each[s.Index], keys[s.Index], s.Theirs, m.Known)
+			d.AddAllele(v.Each[s.Index], an.keys[s.Index], s.Theirs, m.Known)
 		}
-		list = append(list, d)
 	}
-	return list, nil
+	return an.known, nil
 }
 
-// frequencyKeys returns the key of each allele in the field frequencies: its variant_allele. If trimming gave two
-// alleles the same text, as it does for two deletions, the keys are the alleles of allele_string.
-func frequencyKeys(v *variant.Variant) []string {
-	keys := make([]string, len(v.Each))
-	for i, a := range v.Each {
-		keys[i] = a.Text
+// frequencyKeys overwrites keys with the key of each allele in the field frequencies: its variant_allele. If trimming
+// gave two alleles the same text, as it does for two deletions, the keys are the alleles of allele_string.
+func frequencyKeys(keys []string, v *variant.Variant) []string {
+	keys = keys[:0]
+	for _, a := range v.Each {
+		keys = append(keys, a.Text)
 	}
 
 	if len(keys) == 1 {

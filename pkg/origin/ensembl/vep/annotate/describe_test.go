@@ -23,6 +23,7 @@ func TestAlleleIsAsCommonAsInItsCommonestProject(t *testing.T) {
 
 	a, d := &variant.Allele{Number: 1}, &result.Colocated{}
 	d.AddAllele(a, "A", "A", &k)
+	d.SetFrequencies()
 	if got := d.GlobalFrequency(a); got != 0.2 || d.Frequencies != nil {
 		t.Errorf("the frequency is %v, and %v is reported", got, d.Frequencies)
 	}

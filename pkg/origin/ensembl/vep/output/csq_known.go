@@ -19,7 +19,7 @@ type knownVariants struct {
 
 	hasFrequencies bool
 	maxFrequency   ensembl.Number
-	maxPopulations []string
+	maxPopulations []int // indexes in [result.Populations], ascending
 }
 
 // collect selects the known variants that have an allele, or whose alleles are not public.
@@ -54,33 +54,44 @@ func sourceRank(id string) int {
 	return 3
 }
 
-// frequencies returns the allele's distinct frequencies in a population. key is the population's name in lower case.
-func (k *knownVariants) frequencies(key string) (list []ensembl.Number) {
+// appendFrequencies appends the allele's distinct frequencies in one of [result.Populations].
+func (k *knownVariants) appendFrequencies(b []byte, population int) []byte {
+	written := make([]ensembl.Number, 0, 4)
 	for _, known := range k.list {
 		match, _ := known.Of(k.allele)
-		f, ok := match.Frequencies[key].(ensembl.Number)
-		if ok && !slices.Contains(list, f) {
-			list = append(list, f)
+		f, isStated := match.In(population)
+		if !isStated || slices.Contains(written, f) {
+			continue
 		}
+
+		if len(written) > 0 {
+			b = append(b, ',')
+		}
+		b = ensembl.AppendNumber(b, float64(f))
+		written = append(written, f)
 	}
-	return list
+	return b
 }
 
 // findMaximum finds the highest frequency. As in VEP, whole projects do not count as populations.
 func (k *knownVariants) findMaximum() {
-	for _, name := range result.Populations {
-		found := k.frequencies(strings.ToLower(name))
-		if len(found) == 0 || isWholeProject(name) {
-			continue
-		}
+	for _, known := range k.list {
+		match, _ := known.Of(k.allele)
+		for _, f := range match.Frequencies {
+			if f.Population == result.NotListed || isWholeProject(result.Populations[f.Population]) {
+				continue
+			}
 
-		switch f := slices.Max(found); {
-		case f > k.maxFrequency:
-			k.maxFrequency, k.maxPopulations = f, append(k.maxPopulations[:0], name)
-		case f == k.maxFrequency:
-			k.maxPopulations = append(k.maxPopulations, name)
+			switch {
+			case f.Value > k.maxFrequency:
+				k.maxFrequency, k.maxPopulations = f.Value, append(k.maxPopulations[:0], f.Population)
+			case f.Value == k.maxFrequency:
+				k.maxPopulations = append(k.maxPopulations, f.Population)
+			}
 		}
 	}
+
+	k.maxPopulations = lists.SortedSet(k.maxPopulations)
 }
 
 func isWholeProject(population string) bool {
@@ -120,24 +131,25 @@ var maximumColumns = []column{
 		}
 		return ensembl.AppendNumber(b, float64(r.known.maxFrequency))
 	}},
-	{"MAX_AF_POPS", ofFrequencies, func(b []byte, r *row) []byte { return appendJoined(b, r.known.maxPopulations) }},
+	{"MAX_AF_POPS", ofFrequencies, func(b []byte, r *row) []byte {
+		for i, population := range r.known.maxPopulations {
+			if i > 0 {
+				b = append(b, ',')
+			}
+			b = append(b, result.Populations[population]...)
+		}
+		return b
+	}},
 }
 
 func frequencyColumn(population string) column {
-	name, key := population+"_AF", strings.ToLower(population)
+	name := population + "_AF"
 	if population == "AF" {
 		name = population
 	}
 
-	return column{name, ofFrequencies, func(b []byte, r *row) []byte {
-		for i, f := range r.known.frequencies(key) {
-			if i > 0 {
-				b = append(b, ',')
-			}
-			b = ensembl.AppendNumber(b, float64(f))
-		}
-		return b
-	}}
+	index := slices.Index(result.Populations, population)
+	return column{name, ofFrequencies, func(b []byte, r *row) []byte { return r.known.appendFrequencies(b, index) }}
 }
 
 // flagColumn returns a column with 0 or 1 for each known variant. It is empty if all are 0.

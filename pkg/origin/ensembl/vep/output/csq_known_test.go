@@ -107,3 +107,25 @@ func TestOnlyPopulationsWithDataHaveColumns(t *testing.T) {
 		}
 	}
 }
+
+// Each known variant gives its last frequency in a population. MAX_AF_POPS has the order of the columns.
+func TestFrequenciesOfSeveralKnownVariants(t *testing.T) {
+	in := func(population string, f float64) annotation.Frequency {
+		return annotation.Frequency{Population: population, Allele: "A", Frequency: f}
+	}
+
+	a, known, r := &variant.Allele{Number: 1}, make([]result.Colocated, 2), &row{}
+	known[0].AddAllele(a, "A", "A", &annotation.Known{Frequencies: []annotation.Frequency{in("SAS", 0.3), in("EUR", 0.9),
+		in("EUR", 0.1), in("cohort", 1)}})
+	known[1].AddAllele(a, "A", "A", &annotation.Known{Frequencies: []annotation.Frequency{in("SAS", 0.3), in("EUR", 0.2),
+		in("AFR", 0.3)}})
+	r.known.collect(known, a)
+
+	want := map[string]string{"AFR_AF": "0.3", "EUR_AF": "0.1,0.2", "SAS_AF": "0.3", "MAX_AF": "0.3",
+		"MAX_AF_POPS": "AFR,SAS"}
+	for _, c := range knownColumns(result.Populations) {
+		if got := string(c.write(nil, r)); got != want[c.name] {
+			t.Errorf("%s is %q, want %q", c.name, got, want[c.name])
+		}
+	}
+}

@@ -38,7 +38,9 @@ type gap struct {
 type patterns struct {
 	byPosition   []*pattern // among the consequences of the last variant
 	byTranscript map[*effect.Prepared]*pattern
-	other        pattern // for a row without a transcript
+	ring         []*pattern // the values of byTranscript
+	oldest       int        // in ring, once that is full
+	other        pattern    // for a row without a transcript
 }
 
 // maxPatterns limits the transcripts that patterns keeps in memory.
@@ -82,15 +84,33 @@ func (all *patterns) find(i int, c *result.Consequence) (p *pattern, isNew bool)
 
 	p, found := all.byTranscript[transcript]
 	if !found {
-		if all.byTranscript == nil || len(all.byTranscript) >= maxPatterns {
-			all.byTranscript = map[*effect.Prepared]*pattern{}
-		}
-		p = &pattern{transcript: transcript}
-		all.byTranscript[transcript] = p
+		p = all.claim(transcript)
 	}
 
 	all.byPosition[i] = p
 	return p, !found
+}
+
+// claim gives a transcript a pattern. It reuses the buffers of the oldest, because the scattered variants of a list need
+// a new pattern for most rows.
+func (all *patterns) claim(transcript *effect.Prepared) *pattern {
+	if all.byTranscript == nil {
+		all.byTranscript = map[*effect.Prepared]*pattern{}
+	}
+
+	var p *pattern
+	if len(all.ring) < maxPatterns {
+		p = new(pattern)
+		all.ring = append(all.ring, p)
+	} else {
+		p = all.ring[all.oldest]
+		all.oldest = (all.oldest + 1) % maxPatterns
+		delete(all.byTranscript, p.transcript)
+	}
+
+	p.transcript = transcript
+	all.byTranscript[transcript] = p
+	return p
 }
 
 // describeFeature sets the feature of the current row.

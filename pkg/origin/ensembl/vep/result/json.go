@@ -98,6 +98,10 @@ func (r *Result) AppendHead(b []byte) []byte {
 	}
 	f.Text(`,"ambiguity":`, r.Ambiguity)
 	f.Int(`,"minimised":`, r.Minimised)
+
+	for i := range r.Known {
+		r.Known[i].SetFrequencies()
+	}
 	if len(r.Known) > 0 {
 		f.Other(`,"colocated_variants":`, r.Known)
 	} else if r.LacksKnown {

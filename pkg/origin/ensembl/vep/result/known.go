@@ -12,10 +12,32 @@ import (
 
 // knownAllele is what a known variant says about one allele of the request.
 type knownAllele struct {
-	allele      *variant.Allele
-	Theirs      string         // the known variant's spelling, or its label
-	Frequencies map[string]any // by population in lower case; may be nil
-	overall     float64        // the highest frequency in [vcffreq.Overall]
+	allele *variant.Allele
+	key    string // in [Colocated.Frequencies]
+	Theirs string // the known variant's spelling, or its label
+
+	Frequencies []Frequency // one for each population
+	overall     float64     // the highest frequency in [vcffreq.Overall]
+}
+
+// Frequency is the frequency of an allele in a population.
+type Frequency struct {
+	Population int    // an index in [Populations], or NotListed
+	name       string // in lower case
+	Value      ensembl.Number
+}
+
+// NotListed is the Population of a user's own cohort.
+const NotListed = -1
+
+// In returns the frequency in one of [Populations].
+func (k *knownAllele) In(population int) (value ensembl.Number, isStated bool) {
+	for _, f := range k.Frequencies {
+		if f.Population == population {
+			return f.Value, true
+		}
+	}
+	return 0, false
 }
 
 // Of returns what c says about an allele. ok is false if c lacks that allele.
@@ -27,35 +49,76 @@ func (c *Colocated) Of(a *variant.Allele) (k knownAllele, ok bool) {
 	return c.matched[i], true
 }
 
-// AddAllele records that k has an allele, and adds its frequencies under key.
+// Reset sets c to a variant without alleles. It keeps the memory of those that c had.
+func (c *Colocated) Reset(to Colocated) {
+	to.matched = c.matched[:0]
+	*c = to
+}
+
+// AddAllele records that k has an allele. key is the allele's name in [Colocated.Frequencies].
 func (c *Colocated) AddAllele(a *variant.Allele, key, theirs string, k *annotation.Known) {
-	var frequencies map[string]any
-	var overall float64
-	for _, f := range k.Frequencies {
-		if f.Allele != theirs {
+	c.matched = slices.Grow(c.matched, 1)[:len(c.matched)+1]
+	match := &c.matched[len(c.matched)-1]
+	*match = knownAllele{allele: a, key: key, Theirs: theirs, Frequencies: match.Frequencies[:0]}
+
+	for _, stated := range k.Frequencies {
+		if stated.Allele != theirs {
 			continue
 		}
-		if f.Population == vcffreq.Overall {
-			overall = max(overall, f.Frequency)
-		}
-		if !slices.Contains(Populations, f.Population) && !strings.HasPrefix(f.Population, vcffreq.Cohort) {
+		if stated.Population == vcffreq.Overall {
+			match.overall = max(match.overall, stated.Frequency)
 			continue
 		}
 
-		if frequencies == nil {
-			frequencies = map[string]any{}
+		f, isReported := reported(stated)
+		if !isReported {
+			continue
 		}
-		frequencies[strings.ToLower(f.Population)] = ensembl.Number(f.Frequency)
-	}
-	c.matched = append(c.matched, knownAllele{a, theirs, frequencies, overall})
 
-	if frequencies == nil {
-		return
+		// Of two frequencies in one population, the last counts.
+		others := slices.DeleteFunc(match.Frequencies, func(earlier Frequency) bool { return earlier.name == f.name })
+		match.Frequencies = append(others, f)
 	}
-	if c.Frequencies == nil {
-		c.Frequencies = map[string]map[string]any{}
+}
+
+// reported converts a frequency, if results show its population.
+func reported(stated annotation.Frequency) (f Frequency, ok bool) {
+	value := ensembl.Number(stated.Frequency)
+	if strings.HasPrefix(stated.Population, vcffreq.Cohort) {
+		return Frequency{NotListed, strings.ToLower(stated.Population), value}, true
 	}
-	c.Frequencies[key] = frequencies
+
+	f, ok = listed[stated.Population]
+	f.Value = value
+	return f, ok
+}
+
+// listed has a Frequency without a value for each of [Populations].
+var listed = func() map[string]Frequency {
+	all := map[string]Frequency{}
+	for i, name := range Populations {
+		all[name] = Frequency{Population: i, name: strings.ToLower(name)}
+	}
+	return all
+}()
+
+// SetFrequencies fills the field Frequencies. Its maps are costly, and the columns of VCF and TSV do not need them.
+func (c *Colocated) SetFrequencies() {
+	for _, match := range c.matched {
+		if len(match.Frequencies) == 0 {
+			continue
+		}
+
+		byPopulation := make(map[string]any, len(match.Frequencies))
+		for _, f := range match.Frequencies {
+			byPopulation[f.name] = f.Value
+		}
+
+		if c.Frequencies == nil {
+			c.Frequencies = map[string]map[string]any{}
+		}
+		c.Frequencies[match.key] = byPopulation
+	}
 }
 
 // Populations lists the populations whose frequencies are reported. AF is the global 1000 Genomes frequency.
@@ -69,7 +132,7 @@ var Populations = strings.Fields(`AF AFR AMR ASN EAS EUR SAS
 // that in the whole of a VCF file's samples, or 0.
 func (c *Colocated) GlobalFrequency(a *variant.Allele) ensembl.Number {
 	match, hasAllele := c.Of(a)
-	frequency, isStated := match.Frequencies["af"].(ensembl.Number)
+	frequency, isStated := match.In(listed["AF"].Population)
 
 	isMinor := hasAllele && c.MinorFrequency != nil && match.Theirs == string(c.MinorAllele)
 	switch {

@@ -151,7 +151,7 @@ type Colocated struct {
 	Alleles        string                    `json:"allele_string,omitempty"`
 	MinorAllele    Scalar                    `json:"minor_allele,omitempty"`
 	MinorFrequency *ensembl.Number           `json:"minor_allele_freq,omitempty"`
-	Frequencies    map[string]map[string]any `json:"frequencies,omitempty"` // by allele and population
+	Frequencies    map[string]map[string]any `json:"frequencies,omitempty"` // see SetFrequencies
 	Clinical       []Scalar                  `json:"clin_sig,omitempty"`
 	ClinicalAllele string                    `json:"clin_sig_allele,omitempty"`
 	SomaticClass   string                    `json:"clinvar_somatic_classification,omitempty"`
