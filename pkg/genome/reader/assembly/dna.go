@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"slices"
 
 	"mirrornet/pkg/genome/bio"
 	"mirrornet/pkg/genome/format/packeddna"
@@ -193,7 +194,7 @@ func (r *dnaRead) queryPackedPieces(ctx context.Context, next, last int64) error
 
 	err = r.db.Each(ctx, `SELECT place, packed FROM {dna} WHERE place BETWEEN ? AND ? ORDER BY place`,
 		[]any{next, last}, func(scan func(...any) error) error {
-			var data []byte
+			var data sql.RawBytes
 			var place int64
 			if err := scan(&place, &data); err != nil {
 				return err
@@ -203,6 +204,10 @@ func (r *dnaRead) queryPackedPieces(ctx context.Context, next, last int64) error
 			}
 			next++
 
+			// A piece refers to its data, which the next row overwrites.
+			if keep {
+				data = slices.Clone(data)
+			}
 			piece, err := packeddna.Parse(place, data)
 			if err != nil {
 				return r.failed(err)

@@ -119,12 +119,12 @@ func (f fileReader) site(ctx context.Context, v *vcfstore.Variant) (*Site, error
 	return site, err
 }
 
-// places returns the records whose first ID is name. If there are none, name may be a synonym of other records.
-func (f fileReader) places(ctx context.Context, name string, kind SiteKind) ([]vcfstore.Variant, error) {
-	found, err := f.Named(ctx, name)
+// places returns those records of a name whose first ID it is. If there are none, it is a synonym of other records.
+func (f fileReader) places(ctx context.Context, name string, found []vcfstore.Variant, kind SiteKind) (
+	[]vcfstore.Variant, error) {
 	found = slices.DeleteFunc(found, func(v vcfstore.Variant) bool { return kindOf(&v) != kind })
 	if len(found) == 0 {
-		return nil, err
+		return nil, nil
 	}
 
 	// ClinVar's number means one allele of an rsID, so it stays the name of a variant of its own.
@@ -138,7 +138,11 @@ func (f fileReader) places(ctx context.Context, name string, kind SiteKind) ([]v
 	first := found[0].Names[0]
 	found = slices.DeleteFunc(found, func(v vcfstore.Variant) bool { return !strings.EqualFold(v.Names[0], name) })
 	if len(found) == 0 {
-		return f.places(ctx, first, kind)
+		found, err := f.Named(ctx, first)
+		if err != nil {
+			return nil, err
+		}
+		return f.places(ctx, first, found, kind)
 	}
 
 	// The filters of one file do not fail the variant of another.
@@ -155,22 +159,20 @@ func (f fileReader) named(ctx context.Context, names []string, kind SiteKind) (m
 	asked := newNameSet(names, f.owner)
 	out := map[string]*Known{}
 
-	for _, key := range asked.keys {
-		places, err := f.places(ctx, key, kind)
-		if err != nil {
-			return nil, err
-		}
+	err := f.EachNamed(ctx, asked.keys, func(key string, found []vcfstore.Variant) error {
+		places, err := f.places(ctx, key, found, kind)
 		if len(places) == 0 {
-			continue
+			return err
 		}
 
 		k, err := f.known(ctx, places)
-		if err != nil {
-			return nil, err
-		}
 		for _, name := range asked.by[key] {
 			out[name] = k
 		}
+		return err
+	})
+	if err != nil {
+		return nil, err
 	}
 	return out, nil
 }

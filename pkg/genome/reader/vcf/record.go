@@ -33,29 +33,52 @@ type Record struct {
 
 // Parse sets r to a data line. The methods that read samples refer to line.
 func (r *Record) Parse(line []byte) error {
-	samples := line
-	for range fixedColumns + 1 {
-		_, samples, _ = bytes.Cut(samples, []byte("\t"))
+	// One copy of the text serves all fields.
+	var ends [fixedColumns + 1]int // of the columns up to FORMAT
+	columns, next := 0, 0
+	for columns < len(ends) && next <= len(line) {
+		length := bytes.IndexByte(line[next:], '\t')
+		if length < 0 {
+			length = len(line) - next
+		}
+
+		ends[columns] = next + length
+		columns, next = columns+1, next+length+1
+	}
+	if columns < fixedColumns {
+		return fmt.Errorf("a VCF record needs %d tab-separated columns, and this one has %d: %.100q", fixedColumns,
+			columns, line)
 	}
 
-	c := make([]string, 0, fixedColumns+2) // stays on the stack, unlike the result of strings.Split
-	for column := range strings.SplitSeq(string(line[:len(line)-len(samples)]), "\t") {
-		c = append(c, column)
-	}
-	if len(c) < fixedColumns {
-		return fmt.Errorf("a VCF record needs %d tab-separated columns, and this one has %d: %.100q", fixedColumns,
-			len(c), line)
-	}
-	position, err := strconv.Atoi(c[1])
-	if err != nil || position < 0 || c[3] == "" {
+	text := string(line[:ends[columns-1]])
+	column := func(i int) string { return text[ends[i-1]+1 : ends[i]] }
+
+	position, err := strconv.Atoi(column(1))
+	if err != nil || position < 0 || column(3) == "" {
 		return fmt.Errorf("a VCF record needs a number in POS and bases in REF: %.100q", line)
 	}
-	*r = Record{Header: r.Header, Chromosome: c[0], Position: position, IDs: strings.Split(c[2], ";"), Ref: c[3],
-		Alts: strings.Split(c[4], ","), Qual: c[5], Filter: c[6], Info: c[7], samples: samples}
-	if len(c) > fixedColumns {
-		r.Format = strings.Split(c[fixedColumns], ":")
+
+	*r = Record{Header: r.Header, Chromosome: text[:ends[0]], Position: position, Ref: column(3), Qual: column(5),
+		Filter: column(6), Info: column(7)}
+	r.IDs, r.Alts = splitBoth(column(2), column(4))
+
+	if columns > fixedColumns {
+		r.Format = strings.Split(column(fixedColumns), ":")
+	}
+	if next <= len(line) {
+		r.samples = line[next:]
 	}
 	return nil
+}
+
+// splitBoth splits the columns ID and ALT. Most records have one of each, which then share an allocation.
+func splitBoth(id, alt string) (ids, alts []string) {
+	if strings.Contains(id, ";") || strings.Contains(alt, ",") {
+		return strings.Split(id, ";"), strings.Split(alt, ",")
+	}
+
+	both := []string{id, alt}
+	return both[:1:1], both[1:]
 }
 
 // Clone returns a copy of r that stays valid after the line is reused.

@@ -23,25 +23,34 @@ type chunk struct {
 	on      *assembly.Sequence
 	text    []byte
 	entries []entry // in the order of the variants' IDs
+	blocks  []block // one for each blockEntries entries
 }
+
+// block is the interval that some consecutive entries touch. A search passes over the blocks outside its own.
+type block struct{ first, last int64 }
+
+const blockEntries = 16
 
 // entry is what is known of a variant before its record is parsed.
 type entry struct {
-	first, last int64 // the variant touches no base outside them
-	position    int64 // POS
-	from, to    int32 // the record in the chunk's text
-	nth         uint8 // among the variants of the record
+	first, last int64  // the variant touches no base outside them
+	position    int64  // POS
+	from, to    int32  // the record in the chunk's text
+	rs          uint32 // see rsNumber
+	nth         uint8  // among the variants of the record
 	structural  bool
 }
 
 // size returns the bytes that the chunk holds.
 func (c *chunk) size() int64 {
-	return int64(unsafe.Sizeof(*c)) + int64(cap(c.text)) + int64(cap(c.entries))*int64(unsafe.Sizeof(entry{}))
+	return int64(unsafe.Sizeof(*c)) + int64(cap(c.text)) + int64(cap(c.entries))*int64(unsafe.Sizeof(entry{})) +
+		int64(cap(c.blocks))*int64(unsafe.Sizeof(block{}))
 }
 
 // set gives the chunk a text, and lists its variants.
 func (c *chunk) set(id int64, file *File, on *assembly.Sequence, text []byte) error {
-	*c = chunk{id: id, file: file, on: on, text: text, entries: slices.Grow(c.entries[:0], ChunkLines)}
+	*c = chunk{id: id, file: file, on: on, text: text, entries: slices.Grow(c.entries[:0], ChunkLines),
+		blocks: slices.Grow(c.blocks[:0], ChunkLines/blockEntries)}
 
 	end := int32(0)
 	for line := range bytes.Lines(text) {
@@ -65,6 +74,14 @@ func (c *chunk) set(id int64, file *File, on *assembly.Sequence, text []byte) er
 			c.entries = append(c.entries, e)
 		}
 	}
+
+	for entries := range slices.Chunk(c.entries, blockEntries) {
+		b := block{math.MaxInt64, math.MinInt64}
+		for i := range entries {
+			b.first, b.last = min(b.first, entries[i].first), max(b.last, entries[i].last)
+		}
+		c.blocks = append(c.blocks, b)
+	}
 	return nil
 }
 
@@ -79,7 +96,10 @@ func plainEntry(line []byte) (e entry, ok bool) {
 		return e, false
 	}
 
-	refStart := columnEnd(line, at+1) + 1
+	idEnd := columnEnd(line, at+1)
+	e.rs = rsNumber(line[at+1 : idEnd])
+
+	refStart := idEnd + 1
 	refEnd := basesEnd(line, refStart)
 	if refEnd >= len(line) || line[refEnd] != '\t' {
 		return e, false
@@ -102,6 +122,22 @@ func plainEntry(line []byte) (e entry, ok bool) {
 		e.first, e.last = e.first-1, e.last+2
 	}
 	return e, at < len(line) && line[at] == '\t'
+}
+
+// rsNumber returns the low bits of the number in an ID column that is one rsID, and 0 for any other.
+func rsNumber(column []byte) (number uint32) {
+	digits, isRS := bytes.CutPrefix(column, []byte("rs"))
+	if !isRS {
+		return 0
+	}
+
+	for _, c := range digits {
+		if c-'0' > 9 {
+			return 0
+		}
+		number = 10*number + uint32(c-'0')
+	}
+	return number
 }
 
 // columnEnd returns the offset of the next tab. For the short first columns, a loop is faster than bytes.IndexByte.
@@ -144,7 +180,7 @@ func (c *chunk) parse(e *entry) (variants []Variant, position int64, err error) 
 type filter struct {
 	start, end int64
 	onlyShort  bool
-	mayKeep    func(record []byte, position int64) bool // may be nil
+	mayKeep    func(record []byte, e *entry) bool // may be nil
 	keep       func(*Variant) bool
 }
 
@@ -170,21 +206,26 @@ func withName(name string) filter {
 
 	// A made name, such as 7_43810_C_A, has the position.
 	mayBeMade := strings.Contains(name, "_")
-	f.mayKeep = func(record []byte, position int64) bool {
+	rs := rsNumber([]byte(strings.ToLower(name)))
+
+	f.mayKeep = func(record []byte, e *entry) bool {
+		if e.rs != 0 { // that is the record's only name
+			return e.rs == rs
+		}
 		return bytes.Contains(record, digits) ||
-			(mayBeMade && strings.Contains(name, "_"+strconv.FormatInt(position, 10)+"_"))
+			(mayBeMade && strings.Contains(name, "_"+strconv.FormatInt(e.position, 10)+"_"))
 	}
 	return f
 }
 
 // variants returns the variants that f selects, ordered by ID.
 func (c *chunk) variants(f filter) (found []*Variant, err error) {
-	for i := range c.entries {
+	for i := c.skip(0, &f); i < len(c.entries); i = c.skip(i+1, &f) {
 		e := &c.entries[i]
 		if e.first > f.end || e.last < f.start || (e.structural && f.onlyShort) {
 			continue
 		}
-		if f.mayKeep != nil && !f.mayKeep(c.text[e.from:e.to], e.position) {
+		if f.mayKeep != nil && !f.mayKeep(c.text[e.from:e.to], e) {
 			continue
 		}
 
@@ -199,4 +240,16 @@ func (c *chunk) variants(f filter) (found []*Variant, err error) {
 		}
 	}
 	return found, nil
+}
+
+// skip returns the first entry from the i-th on whose block touches the interval of f. It may be beyond the last.
+func (c *chunk) skip(i int, f *filter) int {
+	for i%blockEntries == 0 && i < len(c.entries) {
+		b := c.blocks[i/blockEntries]
+		if b.first <= f.end && b.last >= f.start {
+			break
+		}
+		i += blockEntries
+	}
+	return i
 }

@@ -22,7 +22,12 @@ func (v *Variant) HasAF() bool { return infoValue(v.info, "AF=") != "" }
 // HasManySamples is false if AN says that one observation is a frequency of 1 % or more. The AF of one person's file
 // is 0.5 or 1.
 func (v *Variant) HasManySamples() bool {
-	chromosomes, err := strconv.Atoi(infoValue(v.info, "AN="))
+	stated := infoValue(v.info, "AN=")
+	if stated == "" {
+		return true
+	}
+
+	chromosomes, err := strconv.Atoi(stated)
 	return err != nil || chromosomes > 100
 }
 

@@ -141,9 +141,10 @@ func (s *Store) ChunksOn(ctx context.Context, on *assembly.Sequence, start, end 
 		return nil, err
 	}
 
+	// SQLite would plan the statement anew for each value of a bare parameter.
 	err = s.db.Each(ctx, `SELECT c.chunk_id, c.first_base, c.last_base FROM `+widths+` w CROSS JOIN {vcf_chunk} c
-		WHERE c.seq_region_id = ? AND c.width = w.column1 AND c.first_base BETWEEN ? - w.column1 AND ?
-		AND c.last_base >= ?`, []any{on.ID, start, end, start}, func(scan func(...any) error) error {
+		WHERE c.seq_region_id = ? + 0 AND c.width = w.column1 AND c.first_base BETWEEN ? - w.column1 AND ? + 0
+		AND c.last_base >= ? + 0`, []any{on.ID, start, end, start}, func(scan func(...any) error) error {
 		var chunk Place
 		err := scan(&chunk.ID, &chunk.First, &chunk.Last)
 		chunks = append(chunks, chunk)
@@ -210,37 +211,6 @@ func (s *Store) Short(ctx context.Context, chunk Place, start, end int64) ([]*Va
 		return nil, err
 	}
 	return s.dropSuperseded(ctx, found)
-}
-
-// maxPlaces limits the records that share an ID. Some files have a constant in that column.
-const maxPlaces = 1000
-
-// Named returns the variants that have a name or synonym, ignoring case.
-func (s *Store) Named(ctx context.Context, name string) (found []Variant, err error) {
-	chunks, err := s.chunks(ctx, `SELECT name_key & ? FROM {vcf_name} WHERE name_key BETWEEN ? AND ? LIMIT ?`,
-		MaxChunk, NameKey(name, 0), NameKey(name, MaxChunk), 2*maxPlaces)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, chunk := range chunks {
-		named, err := s.search(ctx, chunk, withName(name))
-		if err != nil {
-			return nil, err
-		}
-		named, err = s.dropSuperseded(ctx, named)
-		if err != nil {
-			return nil, err
-		}
-
-		for _, v := range named {
-			found = append(found, *v)
-		}
-		if len(found) > maxPlaces {
-			return nil, genomedb.Refuse("More than %d variants have the ID '%s'. Request them by location", maxPlaces, name)
-		}
-	}
-	return found, nil
 }
 
 // AnyName returns the name of one variant, or "" if the file names none.

@@ -84,7 +84,7 @@ func (s *Store) Sample(ctx context.Context, count int64, isWanted func(*Populati
 
 	var c chunk
 	visit := everything
-	visit.mayKeep = func(record []byte, _ int64) bool {
+	visit.mayKeep = func(record []byte, _ *entry) bool {
 		return isWanted == nil || namesPopulation(record, c.file.project, isWanted)
 	}
 	visit.keep = func(v *Variant) bool {

@@ -99,6 +99,10 @@ func isBases(s string) bool {
 }
 
 func ids(r *vcf.Record) (names []string) {
+	if len(r.IDs) == 1 && rsNumber([]byte(r.IDs[0])) != 0 { // the usual record needs no list of its own
+		return r.IDs
+	}
+
 	for _, field := range r.IDs {
 		for id := range strings.SplitSeq(field, ",") { // some programs separate IDs with commas
 			id = strings.TrimSpace(id)

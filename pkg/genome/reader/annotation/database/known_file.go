@@ -3,7 +3,6 @@ package database
 import (
 	"context"
 	"slices"
-	"sort"
 	"strings"
 	"unsafe"
 
@@ -80,21 +79,33 @@ func (s *Source) knownInVCF(ctx context.Context, sequence string, start, end int
 		return nil, err
 	}
 
-	var found features[annotation.Known]
+	var found []*vcfstore.Variant
 	from, to := clip(on, start, end)
 	for _, chunk := range chunks {
 		variants, err := vcfstore.Of(s.known, s.assembly).Short(ctx, chunk, from, to)
 		if err != nil {
 			return nil, err
 		}
-		for _, v := range variants {
-			found.add(knownOf(v), placeOf(int(v.Start), int(v.End), v.ID))
+
+		if found == nil {
+			found = variants
+		} else {
+			found = append(found, variants...)
 		}
 	}
+	if len(found) == 0 {
+		return nil, nil
+	}
 
-	sort.Sort(&found)
-	return found.list, nil
+	slices.SortFunc(found, func(a, b *vcfstore.Variant) int { return placeOfVariant(a).compare(placeOfVariant(b)) })
+	list := make([]annotation.Known, len(found))
+	for i, v := range found {
+		list[i] = knownOf(v)
+	}
+	return list, nil
 }
+
+func placeOfVariant(v *vcfstore.Variant) place { return placeOf(int(v.Start), int(v.End), v.ID) }
 
 // loadChunks finds the chunks of the VCF files in an interval, without reading them.
 func (s *shared) loadChunks(ctx context.Context, at assembly.Slice) (*features[vcfstore.Place], int64, error) {
@@ -118,7 +129,7 @@ func (s *shared) loadFromVCF(ctx context.Context, at assembly.Slice) (*features[
 		}
 
 		k := knownOf(v)
-		f.add(&k, placeOf(k.Start, k.End, v.ID))
+		f.add(&k, placeOfVariant(v))
 		size += int64(unsafe.Sizeof(k)) + int64(len(k.Name)+len(k.Alleles)+40*len(k.ClinicalSignificance)) + 40
 		size += int64(cap(k.Frequencies)) * int64(unsafe.Sizeof(annotation.Frequency{}))
 		return nil
@@ -150,12 +161,16 @@ func frequenciesForVEP(v *vcfstore.Variant, alleles string, stated []vcfstore.Fr
 	if len(stated) == 0 {
 		return nil
 	}
-	texts := strings.Split(alleles, "/")
+	texts := slices.AppendSeq(make([]string, 0, 4), strings.SplitSeq(alleles, "/"))
 
 	for _, f := range stated {
 		name := f.Population.InVEP
 		if name == "" || f.Allele <= 0 {
 			continue
+		}
+
+		if list == nil {
+			list = make([]annotation.Frequency, 0, len(stated)+1) // one more for the overall frequency
 		}
 
 		reported := annotation.Frequency{Population: name, Allele: texts[f.Allele], Frequency: f.Value}
