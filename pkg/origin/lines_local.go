@@ -143,7 +143,7 @@ func (b Batch) counted(answers ensembl.Lines) ensembl.Lines {
 	}
 
 	prepare := answers.Prepare
-	answers.Prepare = func(ctx context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
+	answers.Prepare = func(ctx context.Context, lines []ensembl.Line) (ensembl.Group, error) {
 		b.Progress(len(lines))
 		return prepare(ctx, lines)
 	}

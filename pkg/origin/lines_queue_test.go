@@ -19,11 +19,11 @@ func TestLinesMemoryOfABlockedWorker(t *testing.T) {
 			cfg := Config{Budget: NewBudget(limit), Timeout: time.Second}
 			a := newAdmission(cfg, []apispec.Endpoint{{ID: "echo"}})
 			var buffered atomic.Int64
-			answers := ensembl.Lines{Prepare: func(context.Context, []ensembl.Line) (ensembl.AppendLine, error) {
-				return func(_ context.Context, dst []byte, _ int, _ bool) ([]byte, error) {
+			answers := ensembl.Lines{Prepare: func(context.Context, []ensembl.Line) (ensembl.Group, error) {
+				return ensembl.Group{Append: func(_ context.Context, dst []byte, _ int, _ bool) ([]byte, error) {
 					buffered.Add(8 << 10)
 					return append(dst, make([]byte, 8<<10)...), nil
-				}, nil
+				}}, nil
 			}}
 			ctx, cancel := context.WithCancel(t.Context())
 			q := newQueue(ctx, &dispatcher{cfg: &cfg, admission: a, lineWorkers: 4}, "echo", answers,

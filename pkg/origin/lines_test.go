@@ -81,14 +81,14 @@ func linesServer(t *testing.T, n *simnet.Network, set func(*Config)) {
 			if c.Body != nil {
 				err = json.Unmarshal(c.Body["things"], &l.Given)
 			}
-			l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
-				return func(ctx context.Context, dst []byte, i int, _ bool) ([]byte, error) {
+			l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.Group, error) {
+				return ensembl.Group{Append: func(ctx context.Context, dst []byte, i int, _ bool) ([]byte, error) {
 					values, err := echo(ctx, lines[i])
 					if err != nil {
 						return nil, err
 					}
 					return ensembl.AppendNDJSON(dst, values...)
-				}, nil
+				}}, nil
 			}
 			return l, err
 		}}}}}}

@@ -39,13 +39,13 @@ func copyInput(cfg *Config) {
 		l.Header = func(_ context.Context, comments []string, _ ensembl.Line) ([]byte, error) {
 			return []byte(strings.Join(comments, "\n") + "\n"), nil
 		}
-		l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
-			return func(ctx context.Context, dst []byte, i int, _ bool) ([]byte, error) {
+		l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.Group, error) {
+			return ensembl.Group{Append: func(ctx context.Context, dst []byte, i int, _ bool) ([]byte, error) {
 				if _, err := echo(ctx, lines[i]); err != nil {
 					return nil, err
 				}
 				return append(append(dst, max(lines[i].Text, lines[i].Whole)...), '\n'), nil
-			}, nil
+			}}, nil
 		}
 		return l, nil
 	}
@@ -56,8 +56,8 @@ func TestOneLongResultAtATime(t *testing.T) {
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		linesServer(t, n, func(cfg *Config) {
 			cfg.Modules[0].Endpoints[0].Lines = func(context.Context, ensembl.Call) (l ensembl.Lines, _ error) {
-				l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
-					return func(_ context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
+				l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.Group, error) {
+					return ensembl.Group{Append: func(_ context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
 						if deferLong {
 							return nil, ensembl.ErrLongResult
 						}
@@ -65,7 +65,7 @@ func TestOneLongResultAtATime(t *testing.T) {
 							early.Add(1)
 						}
 						return append(dst, "1\n"...), nil
-					}, nil
+					}}, nil
 				}
 				return l, nil
 			}

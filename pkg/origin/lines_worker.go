@@ -79,12 +79,27 @@ func (w *worker) process() (err error) {
 	if err := w.step(); err != nil {
 		return err
 	}
-	appendLine, err := w.answers.Prepare(w.timeout.ctx, w.group.lines)
+	prepared, err := w.answers.Prepare(w.timeout.ctx, w.group.lines)
 	if err != nil {
 		return w.timeout.cause(err)
 	}
+
 	buffer := w.buffers.Get().(*[]byte)
-	chunk, count := *buffer, 0
+	early, err := w.answerEarly(prepared, *buffer)
+	if err != nil {
+		return err
+	}
+	if err := w.sendResults(prepared.Append, early); err != nil {
+		return err
+	}
+	w.buffers.Put(buffer) // not deferred, because the buffer may still be in use after a failed send
+	return nil
+}
+
+// sendResults sends the results of the group in input order. It computes those that early lacks.
+func (w *worker) sendResults(appendLine ensembl.AppendLine, early *earlyResults) (err error) {
+	empty, chunkSize := early.room(w.scale)
+	chunk, sent := empty, 0
 	if len(w.head) <= lineChunkSize {
 		chunk = append(chunk, w.head...)
 	} else if err := w.send(w.head); err != nil {
@@ -92,37 +107,53 @@ func (w *worker) process() (err error) {
 	}
 	w.head = nil
 
-	for i, line := range w.group.lines {
-		if err := w.step(); err != nil {
-			return err
+	for i := range w.group.lines {
+		switch result := early.of(i); result.state {
+		case lineAnswered:
+			chunk = append(chunk, early.text[result.from:result.to]...)
+		case lineIsLong:
+			err = ensembl.ErrLongResult
+		case lineUntried:
+			chunk, err = w.answer(appendLine, chunk, i, true)
 		}
 
-		longer, err := appendLine(w.timeout.ctx, chunk, i, true)
 		if err != nil && errors.Is(err, ensembl.ErrLongResult) {
 			if err := w.prepareForLongResult(); err != nil {
 				return err
 			}
-			longer, err = appendLine(w.timeout.ctx, chunk, i, false)
+			chunk, err = w.answer(appendLine, chunk, i, false)
 		}
-
-		if err == nil {
-			chunk = longer
-		} else if chunk, err = w.appendError(chunk, line, w.timeout.cause(err)); err != nil {
+		if err != nil {
 			return err
 		}
-		count++
 
-		isFull, isLast := len(chunk) >= w.scale*lineChunkSize, i == len(w.group.lines)-1
+		isFull, isLast := len(chunk) >= chunkSize, i == len(w.group.lines)-1
 		if isFull || (isLast && len(chunk) > 0) {
-			w.resize(count, len(chunk))
+			sent += len(chunk)
+			w.resize(i+1, sent)
 			if err := w.send(chunk); err != nil {
 				return err
 			}
-			chunk, count = *buffer, 0
+			chunk = empty
 		}
 	}
-	w.buffers.Put(buffer) // not deferred, because the buffer may still be in use after a failed send
 	return nil
+}
+
+// answer appends the result of the i-th line, which may be its own error. With [ensembl.ErrLongResult], it returns dst.
+func (w *worker) answer(appendLine ensembl.AppendLine, dst []byte, i int, deferLong bool) ([]byte, error) {
+	if err := w.step(); err != nil {
+		return nil, err
+	}
+
+	longer, err := appendLine(w.timeout.ctx, dst, i, deferLong)
+	switch {
+	case err == nil:
+		return longer, nil
+	case errors.Is(err, ensembl.ErrLongResult):
+		return dst, err
+	}
+	return w.appendError(dst, w.group.lines[i], w.timeout.cause(err))
 }
 
 // prepareForLongResult waits for the group's turn and for memory. It waits without a permit, like inspect.
@@ -132,12 +163,10 @@ func (w *worker) prepareForLongResult() error {
 		return err
 	}
 
-	if w.widen != nil {
-		if err := w.widen(); err != nil {
-			return err
-		}
+	if w.widen == nil {
+		return nil
 	}
-	return w.step()
+	return w.widen()
 }
 
 // inspect shows the group to Inspect after all earlier groups. It waits without a permit, which they may need.

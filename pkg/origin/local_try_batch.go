@@ -68,18 +68,20 @@ func (t *localTry) explainFailedLines(lines ensembl.Lines) ensembl.Lines {
 	}
 
 	prepare, told := lines.Prepare, t.gap.Lacking
-	lines.Prepare = func(ctx context.Context, group []ensembl.Line) (ensembl.AppendLine, error) {
+	lines.Prepare = func(ctx context.Context, some []ensembl.Line) (ensembl.Group, error) {
 		ctx, groupTrace := genomedb.WithTrace(ctx)
-		appendLine, err := prepare(ctx, group)
+		group, err := prepare(ctx, some)
 		if err != nil {
-			return nil, t.lineGapError(ctx, groupTrace, told, err)
+			return group, t.lineGapError(ctx, groupTrace, told, err)
 		}
 
-		return func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
+		appendLine := group.Append
+		group.Append = func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
 			ctx, trace := genomedb.WithTrace(ctx)
 			out, err := appendLine(ctx, dst, i, deferLong)
 			return out, t.lineGapError(ctx, trace, told, err)
-		}, nil
+		}
+		return group, nil
 	}
 	return lines
 }

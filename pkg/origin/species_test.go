@@ -165,14 +165,14 @@ func geneModule() ensembl.Module {
 	stream.Spec.Formats = []string{apispec.JSON, apispec.NDJSON}
 	stream.Lines = func(_ context.Context, c ensembl.Call) (l ensembl.Lines, _ error) {
 		json.Unmarshal(c.Body["ids"], &l.Given)
-		l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
-			return func(ctx context.Context, dst []byte, i int, _ bool) ([]byte, error) {
+		l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.Group, error) {
+			return ensembl.Group{Append: func(ctx context.Context, dst []byte, i int, _ bool) ([]byte, error) {
 				a, err := findGene(ctx, lines[i].Text)
 				if err != nil {
 					return nil, err
 				}
 				return ensembl.AppendNDJSON(dst, a.Value)
-			}, nil
+			}}, nil
 		}
 		return l, nil
 	}

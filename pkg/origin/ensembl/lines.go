@@ -33,9 +33,17 @@ type Lines struct {
 	AsksForVerdict func(comments []string) bool
 	// Verdict is called once, after the first call of Inspect.
 	Verdict func(ctx context.Context) (string, error)
-	// Prepare loads the data for a group of lines. It is called concurrently. Each returned function is called
-	// sequentially, and lines is valid until the last of those calls.
-	Prepare func(ctx context.Context, lines []Line) (AppendLine, error)
+	// Prepare loads the data for a group of lines. It is called concurrently. lines is valid until each has its result.
+	Prepare func(ctx context.Context, lines []Line) (Group, error)
+}
+
+// Group computes the results of some lines.
+type Group struct {
+	// Append is called sequentially.
+	Append AppendLine
+	// Order, if set, lists the indexes of the lines in the order in which their results cost least. Append is called in
+	// that order while memory allows. The response has the order of the input in any case.
+	Order []int
 }
 
 // SurveyState tells what [Lines.Survey] needs after some lines.

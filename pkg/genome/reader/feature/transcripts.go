@@ -23,7 +23,23 @@ func (r *Reader) TranscriptsByID(ctx context.Context, ids []string) (map[string]
 	return byIDOrAlias(ctx, r.DB, "Transcript", ids, r.transcriptsByStableID)
 }
 
+// BareTranscriptsByID is like [Reader.TranscriptsByID], but loads no exons, translations or attributes.
+func (r *Reader) BareTranscriptsByID(ctx context.Context, ids []string) (map[string]*Transcript, error) {
+	onlyPlace := func(ctx context.Context, _ []*Transcript, at places) error { return at.resolve(ctx, r.Assembly) }
+
+	return byIDOrAlias(ctx, r.DB, "Transcript", ids, func(ctx context.Context, ids []string) (map[string]*Transcript,
+		error) {
+		return r.readTranscripts(ctx, ids, onlyPlace)
+	})
+}
+
 func (r *Reader) transcriptsByStableID(ctx context.Context, ids []string) (map[string]*Transcript, error) {
+	return r.readTranscripts(ctx, ids, r.complete)
+}
+
+// readTranscripts reads the rows of transcripts by stable ID, and passes them to finish.
+func (r *Reader) readTranscripts(ctx context.Context, ids []string,
+	finish func(context.Context, []*Transcript, places) error) (map[string]*Transcript, error) {
 	found := map[string][]*Transcript{}
 	all := []*Transcript{}
 	at := places{}
@@ -37,7 +53,7 @@ func (r *Reader) transcriptsByStableID(ctx context.Context, ids []string) (map[s
 	if err != nil {
 		return nil, err
 	}
-	if err := r.complete(ctx, all, at); err != nil {
+	if err := finish(ctx, all, at); err != nil {
 		return nil, err
 	}
 	return match(ids, found, func(t *Transcript) (string, *int64) { return t.StableID, t.Version }), nil

@@ -223,12 +223,12 @@ func (e *examples) asFile(q *request, input string) (results []string, err error
 	header, err := s.readHeader(e.Context(), nil, lines[0])
 	e.must(err)
 	e.must(s.inspect(e.Context(), lines))
-	appendLine, err := s.prepareLines(e.Context(), lines)
+	group, err := s.prepareLines(e.Context(), lines)
 	e.must(err)
 
 	var body []byte
 	for i, line := range lines {
-		longer, err := appendLine(e.Context(), body, i, false)
+		longer, err := group.Append(e.Context(), body, i, false)
 		if err != nil {
 			longer = s.AppendError(body, line, err.Error())
 		}

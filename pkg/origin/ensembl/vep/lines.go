@@ -98,10 +98,10 @@ func (m *module) readStream(ctx context.Context, c ensembl.Call, list string) (*
 	return req, nil, err
 }
 
-// prepareLines returns a function that annotates the i-th line. It looks up the IDs of all lines at once.
-func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
+// prepareLines looks up the IDs and transcripts of all lines at once, and has the lines annotated in the genome's order.
+func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensembl.Group, error) {
 	inputs := make([]inputLine, len(lines))
-	var texts []string // of the lines that may be IDs
+	places := input.NewPlaces(len(lines), input.UsualFormat(s.list))
 	for i, line := range lines {
 		in := &inputs[i]
 		*in = s.parse(line) // an error is reported when the line is annotated
@@ -110,25 +110,33 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 		if len(first) == len(in.Text) {
 			in.separator = input.PlainSeparator(first)
 		}
-		if in.separator == 0 {
-			texts = append(texts, in.Text)
-		}
+		places.Add(in.Text, in.separator)
 	}
 
-	found, err := input.LookUp(ctx, &s.data, texts, input.UsualFormat(s.list))
+	found, err := places.LookUp(ctx, &s.data)
 	if err != nil {
-		return nil, err
+		return ensembl.Group{}, err
 	}
+
+	order := places.Order()
+	s.data.ExpectReturns(order != nil)
 
 	g := &lineGroup{stream: s, lines: lines, inputs: inputs, found: found, verdicts: s.takeVerdicts(lines)}
+	unanswered := len(lines)
 
-	return func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
+	return ensembl.Group{Order: order, Append: func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte,
+		error) {
 		out, err := g.appendLine(ctx, dst, i, deferLong)
-		if i == len(lines)-1 {
+		if err != nil && errors.Is(err, ensembl.ErrLongResult) { // the line comes again
+			return nil, err
+		}
+
+		unanswered--
+		if unanswered == 0 {
 			g.finish()
 		}
 		return out, err
-	}, nil
+	}}, nil
 }
 
 // lineGroup is some lines of a stream, which one worker annotates in order.
@@ -177,7 +185,7 @@ func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, deferLong
 	w.annotator.Size = result.Size{DeferLong: deferLong}
 	err := g.read(ctx, line, in)
 	if g.isJudged && g.local.Assembly != nil {
-		g.counts.Add(w.reader.All, input.Claims{Header: g.stated, Title: line.Doubt})
+		g.counts.Add(w.reader.All, line.Number, input.Claims{Header: g.stated, Title: line.Doubt})
 	}
 	if g.local.onlyCounts {
 		g.counts.AddSNVs(w.reader.All)

@@ -183,7 +183,7 @@ func (m *module) recodeLines(ctx context.Context, c ensembl.Call) (l ensembl.Lin
 	l.Header = func(ctx context.Context, comments []string, first ensembl.Line) ([]byte, error) {
 		return nil, s.readClaims(ctx, comments, varfile.ReadHeader(comments, first.Text, ""), first)
 	}
-	l.Prepare = func(ctx context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
+	l.Prepare = func(ctx context.Context, lines []ensembl.Line) (ensembl.Group, error) {
 		// Groups of lines run concurrently, so each needs its own buffers.
 		group := *r
 		group.reader = r.request.newReader(new(source.Window))
@@ -197,7 +197,7 @@ func (m *module) recodeLines(ctx context.Context, c ensembl.Call) (l ensembl.Lin
 }
 
 // prepareLines returns a function that recodes the i-th line. It looks up the IDs of all lines at once.
-func (r *recoder) prepareLines(ctx context.Context, s *judgedStream, lines []ensembl.Line) (ensembl.AppendLine, error) {
+func (r *recoder) prepareLines(ctx context.Context, s *judgedStream, lines []ensembl.Line) (ensembl.Group, error) {
 	each, errs := make([][]spelling.Entry, len(lines)), make([]error, len(lines))
 	for i, line := range lines {
 		var text string
@@ -210,7 +210,7 @@ func (r *recoder) prepareLines(ctx context.Context, s *judgedStream, lines []ens
 	found, err := r.lookUpEntries(ctx, slices.Concat(each...))
 	verdicts := s.takeVerdicts(lines)
 
-	return func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
+	return ensembl.Group{Append: func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
 		if errs[i] != nil {
 			return nil, errs[i]
 		}
@@ -225,7 +225,7 @@ func (r *recoder) prepareLines(ctx context.Context, s *judgedStream, lines []ens
 			return nil, err
 		}
 		return ensembl.AppendNDJSON(dst, list...)
-	}, err
+	}}, err
 }
 
 // recoder parses the options and opens the databases.

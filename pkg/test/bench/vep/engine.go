@@ -57,7 +57,7 @@ func engine(ctx context.Context, db, variants string, to io.Writer) error {
 		if err := handler.Inspect(ctx, pending); err != nil {
 			return err
 		}
-		annotate, err := handler.Prepare(ctx, pending)
+		group, err := handler.Prepare(ctx, pending)
 		if err != nil {
 			return err
 		}
@@ -69,7 +69,7 @@ func engine(ctx context.Context, db, variants string, to io.Writer) error {
 				}
 			}
 
-			b, err := annotate(ctx, out.AvailableBuffer(), i, false)
+			b, err := group.Append(ctx, out.AvailableBuffer(), i, false)
 			if err != nil {
 				return err
 			}

@@ -62,6 +62,8 @@ type shared struct {
 
 // recent holds what a Source has read last.
 type recent struct {
+	returns atomic.Bool // see [Source.ExpectReturns]
+
 	sequence   atomic.Pointer[namedSequence]
 	genes      recentGenes
 	bases      partReader[string]
@@ -109,8 +111,16 @@ func (s *shared) newSource(of annotation.Collection, d Details) *Source {
 	r.fromVCF.init(s, s.known, known, sorted(s.loadFromVCF))
 	r.vcfChunks.init(s, s.known, knownChunks, sorted(s.loadChunks))
 
+	// The places of chunks are not among these, because many of them are read as fast as one.
+	r.bases.returns, r.fromVCF.returns = &r.returns, &r.returns
+	r.regulatory.returns, r.motifs.returns = &r.returns, &r.returns
+
 	return &Source{shared: s, collection: of, details: d, recent: r}
 }
+
+// ExpectReturns tells whether the calls will pass along the same sequences again and again, as they do for the sorted
+// parts of a shuffled list. The source then caches what is asked for, although the calls advance in order.
+func (s *Source) ExpectReturns(returns bool) { s.recent.returns.Store(returns) }
 
 // Only returns a source whose transcripts may lack the details that d does not select. Those of [Source.Named] always
 // have their References. The new source reads ahead independently of s.

@@ -176,8 +176,8 @@ type geneBatch struct {
 func (s *Source) planBatch(set geneSet, ix *genestore.Index, wanted []int) geneBatch {
 	first, end := ix.Reach()
 
-	inOrder := false
-	for number := max(wanted[0]-1-maxSkipped, first); number < wanted[0]; number++ {
+	inOrder, passesOnce := false, !s.recent.returns.Load()
+	for number := max(wanted[0]-1-maxSkipped, first); passesOnce && number < wanted[0]; number++ {
 		inOrder = inOrder || s.recent.genes.has(set.keyOf(ix, number))
 	}
 

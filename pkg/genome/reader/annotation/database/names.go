@@ -37,9 +37,7 @@ func (s *Source) Named(ctx context.Context, name string) ([]annotation.Placed, e
 		return nil, err
 	}
 
-	// A MANE name downloads nothing. It must not move to another version when another request loads otherfeatures.
-	mayComeLater := s.OnDemand && s.collection == annotation.Ensembl
-	if mayComeLater && refSeqAccession.MatchString(name) {
+	if s.prefersMANEPartner(name) {
 		// RefSeq's own transcript may serve where Ensembl's is damaged. The search below meets any other error again.
 		if partners, _ := s.manePartners(ctx, name); len(partners) > 0 {
 			return partners, nil
@@ -57,6 +55,13 @@ func (s *Source) Named(ctx context.Context, name string) ([]annotation.Placed, e
 		return s.manePartners(ctx, name)
 	}
 	return nil, nil
+}
+
+// prefersMANEPartner reports whether a name is first tried as that of a MANE pair. Such a name downloads nothing. It
+// must not move to another version when another request loads otherfeatures.
+func (s *Source) prefersMANEPartner(name string) bool {
+	mayComeLater := s.OnDemand && s.collection == annotation.Ensembl
+	return mayComeLater && refSeqAccession.MatchString(name)
 }
 
 // manePartners returns Ensembl's transcripts that are identical to a RefSeq accession.
@@ -87,18 +92,13 @@ func (s *Source) databasesFor(name string) []*genomedb.Database {
 }
 
 func (s *Source) named(ctx context.Context, db *genomedb.Database, name string) ([]annotation.Placed, error) {
-	if name == "" || len(name) > 255 {
+	if !mayBeName(name) {
 		return nil, nil
 	}
 
-	k := key{db: db, kind: names, text: strings.Clone(name)} // name may be part of a long request
-	part, err := s.parts.Get(ctx, k, func(ctx context.Context) (any, int64, error) {
-		loci, err := s.find(ctx, db, name)
-		size := len(name)
-		for _, locus := range loci {
-			size += 100 + 40*len(locus.ids)
-		}
-		return loci, int64(size) + 100, err
+	part, err := s.parts.Get(ctx, nameKey(db, name), func(ctx context.Context) (any, int64, error) {
+		found, err := s.find(ctx, db, []string{name})
+		return found[name], sizeOfLoci(name, found[name]), err
 	})
 	if err != nil {
 		return nil, err
@@ -190,50 +190,6 @@ func rank(t *annotation.Transcript) []int {
 	}
 	return []int{no(has("MANE_Select")), no(has("MANE_Plus_Clinical")), appris, level, no(t.Canonical),
 		no(t.Biotype == "protein_coding"), no(t.CCDS != ""), -length}
-}
-
-// find resolves a name in one database.
-func (s *shared) find(ctx context.Context, db *genomedb.Database, name string) ([]placed, error) {
-	r := feature.Reader{DB: db, Assembly: s.assembly}
-	id, err := s.newest(ctx, db, name)
-	if err != nil {
-		return nil, err
-	}
-	found, err := r.TranscriptsByID(ctx, []string{id})
-	if t := found[id]; t != nil || err != nil {
-		return []placed{placeAll(t)}, err
-	}
-	proteins, err := r.ProteinsByID(ctx, []string{id})
-	if p, ok := proteins[id]; ok || err != nil {
-		return []placed{placeAll(p.Transcript)}, err
-	}
-
-	genes, err := r.GenesByID(ctx, []string{name})
-	if err != nil {
-		return nil, err
-	}
-	if g := genes[name]; g != nil {
-		return s.ofGeneID(ctx, &r, name, g)
-	}
-
-	for _, look := range []struct{ object, databases string }{
-		{"Transcript", "'RefSeq_mRNA', 'RefSeq_mRNA_predicted', 'RefSeq_ncRNA', 'RefSeq_ncRNA_predicted'"},
-		{"Translation", "'RefSeq_peptide', 'RefSeq_peptide_predicted', 'Uniprot/SWISSPROT'"},
-	} {
-		ids, err := s.byXref(ctx, db, name, look.object, look.databases)
-		if err != nil {
-			return nil, err
-		}
-		if len(ids) > 0 {
-			return s.byIDs(ctx, &r, ids)
-		}
-	}
-
-	g, err := s.bySymbol(ctx, &r, name)
-	if g == nil || err != nil {
-		return nil, err
-	}
-	return s.ofSymbol(ctx, &r, g)
 }
 
 // ofGeneID places the gene g, whose ID is name. Where symbols serve as IDs, the name stands for the symbol.

@@ -60,7 +60,7 @@ var (
 
 // byIDs places the transcripts that share a cross-reference, with one locus for each sequence.
 func (s *shared) byIDs(ctx context.Context, r *feature.Reader, ids []string) (loci []placed, _ error) {
-	found, err := r.TranscriptsByID(ctx, ids)
+	found, err := r.BareTranscriptsByID(ctx, ids)
 	if err != nil {
 		return nil, err
 	}

@@ -77,6 +77,8 @@ type partReader[T any] struct {
 	kind  kind
 	load  loadFunc[T]
 
+	returns *atomic.Bool // see [Source.ExpectReturns]; nil if that does not stop the reading ahead
+
 	recent []atomic.Pointer[part[T]] // a ring
 	reads  atomic.Uint32             // selects the next place in the ring
 	score  atomic.Int32
@@ -120,7 +122,8 @@ func (r *partReader[T]) partAt(ctx context.Context, on *assembly.Sequence, posit
 
 	var p *part[T]
 	var err error
-	if score >= readAheadScore {
+	isNeededAgain := r.returns != nil && r.returns.Load()
+	if score >= readAheadScore && !isNeededAgain {
 		p, err = r.readAhead(ctx, on, position)
 	} else {
 		p, err = r.cached(ctx, on, position)

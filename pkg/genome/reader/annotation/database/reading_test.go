@@ -57,6 +57,13 @@ func TestReadingInOrder(t *testing.T) {
 			t.Errorf("%s: reading in order cached %d bytes, and scattered reading %d", name, inOrder, scattered)
 		}
 
+		// The sorted parts of a shuffled list come back to each gene.
+		returning := coldSource(t, reg, testSpecies)
+		returning.ExpectReturns(true)
+		if kept := growth(func() { sweep(returning) }); kept < scattered*3/4 {
+			t.Errorf("%s: a source that expects returns cached %d bytes, and scattered reading %d", name, kept, scattered)
+		}
+
 		var workers sync.WaitGroup
 		shared := coldSource(t, reg, testSpecies)
 		for range 3 {

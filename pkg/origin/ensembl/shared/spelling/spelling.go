@@ -123,6 +123,9 @@ func readWithoutColumns(line, text string) (Entry, bool) {
 	if knownID.MatchString(text) {
 		return named(withoutSpaces(text)), true
 	}
+	if hasNumbering(text) { // the patterns below would take long to fail
+		return Entry{}, false
+	}
 	if _, err := spdi.Parse(text); err == nil {
 		if twoNumbers.MatchString(text) { // without the space, 1 and 2 would be chromosome 12
 			return Entry{Format: Faulty, Text: singleSpaced(text),
@@ -145,6 +148,13 @@ func readWithoutColumns(line, text string) (Entry, bool) {
 		return Entry{}, false
 	}
 	return Entry{Format: VCF, Text: written, Fields: []string{m[1], m[2], written, m[3], m[4]}}, true
+}
+
+// hasNumbering reports whether a letter and a dot follow the first colon of a text, as in NM_000484.4:c.2149G>A. Only
+// HGVS writes that.
+func hasNumbering(text string) bool {
+	_, change, _ := strings.Cut(text, ":")
+	return len(change) > 1 && 'a' <= change[0] && change[0] <= 'z' && change[1] == '.'
 }
 
 // isSPDIWithDash reports whether a text is like 1:123:A:-. Its position may count from 0 or from 1.

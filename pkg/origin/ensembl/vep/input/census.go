@@ -19,14 +19,16 @@ type Counts struct {
 	placed int // variants with a position on a chromosome
 	named  int // IDs and names on transcripts
 
+	claimLines [2]int // where each part has its claim from
+
 	snvs snvCounts
 }
 
 // AddSNVs counts the order of the alleles in a line.
 func (c *Counts) AddSNVs(all []*variant.Variant) { c.snvs.add(all) }
 
-// Add counts the variants of a line.
-func (c *Counts) Add(all []*variant.Variant, claims Claims) {
+// Add counts the variants of a line. Lines may come in any order; the claim of the first counts.
+func (c *Counts) Add(all []*variant.Variant, line int, claims Claims) {
 	for _, v := range all {
 		if !dependsOnAssembly(v) {
 			c.named++
@@ -36,9 +38,13 @@ func (c *Counts) Add(all []*variant.Variant, claims Claims) {
 		part := partOf(v)
 		t := &c.parts[part]
 		t.add(v.Evidence)
-		t.claim = cmp.Or(t.claim, claims.against(part))
 		if part == chromosomes {
 			c.placed++
+		}
+
+		isFirst := t.claim == "" || line < c.claimLines[part]
+		if claim := claims.against(part); claim != "" && isFirst {
+			t.claim, c.claimLines[part] = claim, line
 		}
 	}
 }

@@ -91,7 +91,7 @@ func (r *Reader) notation(ctx context.Context, text string) ([]*variant.Variant,
 		return nil, err
 	}
 
-	if in.Numbering == 'g' || in.Numbering == 'm' {
+	if isOnSequence(in) {
 		return r.onSequence(ctx, in)
 	}
 
@@ -103,6 +103,9 @@ func (r *Reader) notation(ctx context.Context, text string) ([]*variant.Variant,
 	in.Reference = ref.name
 	return r.onGenes(ctx, in, ref)
 }
+
+// isOnSequence reports whether a name counts on a sequence of the genome, and not on a transcript or protein.
+func isOnSequence(in hgvs.Input) bool { return in.Numbering == 'g' || in.Numbering == 'm' }
 
 // onSequence resolves a g. or m. name.
 func (r *Reader) onSequence(ctx context.Context, in hgvs.Input) ([]*variant.Variant, error) {

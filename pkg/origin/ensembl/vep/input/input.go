@@ -46,19 +46,13 @@ func (r *Reader) ReadAll(ctx context.Context, items []string, usual spelling.For
 	return nil
 }
 
-// LookUp looks up all IDs among the items at once.
+// LookUp looks up all IDs and transcripts among the items at once.
 func LookUp(ctx context.Context, data *source.Data, items []string, usual spelling.Format) (IDLookup, error) {
-	var wanted WantedIDs
-	for _, rest := range items {
-		for rest != "" {
-			var line string
-			line, rest = CutLine(rest)
-			if PlainSeparator(line) == 0 {
-				wanted.Add(spelling.Recognise(line, usual), usual)
-			}
-		}
+	places := NewPlaces(len(items), usual)
+	for _, item := range items {
+		places.Add(item, 0)
 	}
-	return wanted.LookUp(ctx, data)
+	return places.LookUp(ctx, data)
 }
 
 // WantedIDs collects the IDs that a batch must look up.

@@ -142,6 +142,22 @@ func (d *Data) Omitted(ctx context.Context, sequence string, low, high int) ([]*
 	return databases.Omitted(ctx, sequence, low, high)
 }
 
+// ExpectReturns tells the databases whether the input is shuffled; see [database.Source.ExpectReturns].
+func (d *Data) ExpectReturns(returns bool) {
+	if databases, ok := d.Transcripts.(*database.Source); ok {
+		databases.ExpectReturns(returns)
+	}
+}
+
+// Locate looks up the references of HGVS names in bulk; see [database.Source.Locate].
+func (d *Data) Locate(ctx context.Context, names []string) map[string]database.Locus {
+	databases, ok := d.Transcripts.(*database.Source)
+	if !ok {
+		return nil
+	}
+	return databases.Locate(ctx, names)
+}
+
 // OpenSpecies finds a species by a name or alias. caches may be nil.
 func OpenSpecies(ctx context.Context, registry *genomedb.Registry, caches *cached.Folders, name string) (
 	SpeciesData, error) {
