@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/test/bench/internal/excerpt"
 )
 
 // denseFile is a kind of file to annotate with.
@@ -37,25 +39,12 @@ const caddHeader = `##INFO=<ID=RAW,Number=1,Type=Float,Description="CADD">
 ##INFO=<ID=PHRED,Number=1,Type=Float,Description="CADD">
 `
 
-// writeHeader writes the header of a VCF file. Each INFO field is given as ID, Number and Type.
-func (r *rig) writeHeader(w *bufio.Writer, fields ...string) {
-	fmt.Fprintln(w, "##fileformat=VCFv4.2")
-	for c := 1; c <= r.size; c++ {
-		fmt.Fprintf(w, "##contig=<ID=%d,length=%d>\n", c, len(r.stretch.bases))
-	}
-	for _, field := range fields {
-		words := strings.Fields(field)
-		fmt.Fprintf(w, "##INFO=<ID=%s,Number=%s,Type=%s,Description=\"\">\n", words[0], words[1], words[2])
-	}
-	fmt.Fprintln(w, "#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO")
-}
-
 // eachKnown calls each for the sample's known variants, and for a random one at about every nth base.
-func (r *rig) eachKnown(random *rand.Rand, nth int, each func(variant)) {
-	bases := r.stretch.bases
-	ofSample := map[int]variant{}
-	for _, v := range r.stretch.variants {
-		ofSample[v.position] = v
+func (r *rig) eachKnown(random *rand.Rand, nth int, each func(excerpt.Variant)) {
+	bases := r.stretch.Bases
+	ofSample := map[int]excerpt.Variant{}
+	for _, v := range r.stretch.Variants {
+		ofSample[v.Position] = v
 	}
 
 	for c := 1; c <= r.size; c++ {
@@ -64,12 +53,12 @@ func (r *rig) eachKnown(random *rand.Rand, nth int, each func(variant)) {
 			isDrawn := random.IntN(nth) == 0 && bases[at-1] != 'N'
 
 			switch {
-			case ok && v.isKnown():
-				v.chromosome = c
+			case ok && v.IsKnown():
+				v.Chromosome = c
 				each(v)
 			case isDrawn:
 				ref, alt := drawAlleles(random, bases[at-1:])
-				each(variant{c, at, ref, alt})
+				each(excerpt.Variant{Chromosome: c, Position: at, Ref: ref, Alt: alt})
 			}
 		}
 	}
@@ -95,15 +84,15 @@ func drawAlleles(random *rand.Rand, bases []byte) (ref, alt string) {
 var studies = []string{"1000Genomes", "GnomAD", "KOREAN", "TOMMO", "TOPMED", "dbGaP_PopFreq"}
 
 func (r *rig) writeDbSNP(w *bufio.Writer, random *rand.Rand) {
-	r.writeHeader(w, "RS 1 Integer", "dbSNPBuildID 1 Integer", "SSR 1 Integer", "VC 1 String", "GNO 0 Flag",
+	r.stretch.WriteHeader(w, r.size, "RS 1 Integer", "dbSNPBuildID 1 Integer", "SSR 1 Integer", "VC 1 String", "GNO 0 Flag",
 		"FREQ . String")
 
-	r.eachKnown(random, 3, func(v variant) {
-		id, class := v.rsID(), "SNV"
-		if len(v.ref) > 1 || (len(v.alt) > 1 && v.alt[1] != ',') {
+	r.eachKnown(random, 3, func(v excerpt.Variant) {
+		id, class := v.RSID(), "SNV"
+		if len(v.Ref) > 1 || (len(v.Alt) > 1 && v.Alt[1] != ',') {
 			class = "INDEL"
 		}
-		fmt.Fprintf(w, "%sRS=%s;dbSNPBuildID=%d;SSR=0;VC=%s;GNO", v.vcfColumns(id), id[2:], 130+random.IntN(27), class)
+		fmt.Fprintf(w, "%sRS=%s;dbSNPBuildID=%d;SSR=0;VC=%s;GNO", v.VCFColumns(id), id[2:], 130+random.IntN(27), class)
 
 		separator := ";FREQ="
 		for _, study := range studies {
@@ -112,7 +101,7 @@ func (r *rig) writeDbSNP(w *bufio.Writer, random *rand.Rand) {
 			}
 			frequency := float64(1+random.IntN(1+random.IntN(40))) / 140_000
 			fmt.Fprintf(w, "%s%s:%.4g,%.4g%s", separator, study, 1-frequency, frequency,
-				strings.Repeat(",.", strings.Count(v.alt, ",")))
+				strings.Repeat(",.", strings.Count(v.Alt, ",")))
 			separator = "|"
 		}
 		w.WriteByte('\n')
@@ -131,12 +120,12 @@ func (r *rig) writeGnomAD(w *bufio.Writer, random *rand.Rand) {
 	for _, measure := range measures {
 		fields = append(fields, measure+" 1 Float")
 	}
-	r.writeHeader(w, fields...)
+	r.stretch.WriteHeader(w, r.size, fields...)
 
-	r.eachKnown(random, 16, func(v variant) {
-		for alt := range strings.SplitSeq(v.alt, ",") { // gnomAD has a record for each allele
-			v.alt = alt
-			w.WriteString(v.vcfColumns(v.rsID()))
+	r.eachKnown(random, 16, func(v excerpt.Variant) {
+		for alt := range strings.SplitSeq(v.Alt, ",") { // gnomAD has a record for each allele
+			v.Alt = alt
+			w.WriteString(v.VCFColumns(v.RSID()))
 
 			for i, g := range groups {
 				count, number := 0, 152_000/(1+i)-2*random.IntN(30)
@@ -160,7 +149,7 @@ func (r *rig) writeCADD(w *bufio.Writer, random *rand.Rand) {
 	fmt.Fprint(w, "## CADD GRCh38-v1.7\n#Chrom\tPos\tRef\tAlt\tRawScore\tPHRED\n")
 
 	for c := 1; c <= r.size; c++ {
-		for i, ref := range r.stretch.bases {
+		for i, ref := range r.stretch.Bases {
 			start := fmt.Sprintf("%d\t%d\t%c\t", c, i+1, ref)
 
 			for _, alt := range []byte("ACGT") {

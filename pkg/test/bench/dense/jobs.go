@@ -227,7 +227,7 @@ func (r *rig) batches(ctx context.Context, url string, output io.Writer) error {
 	for batch := range slices.Chunk(r.shuffled[:len(r.shuffled)/10], 200) {
 		var lines []string
 		for _, v := range batch {
-			lines = append(lines, fmt.Sprintf("%d %d . %s %s . . .", v.chromosome, v.position, v.ref, v.alt))
+			lines = append(lines, fmt.Sprintf("%d %d . %s %s . . .", v.Chromosome, v.Position, v.Ref, v.Alt))
 		}
 
 		body, _ := json.Marshal(map[string][]string{"variants": lines}) // strings cannot fail

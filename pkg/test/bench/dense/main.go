@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/test/bench/internal/excerpt"
 	"mirrornet/pkg/test/bench/internal/harness"
 )
 
@@ -97,7 +98,7 @@ func bench(ctx context.Context, o options, out io.Writer) (err error) {
 		}
 	}
 
-	s, err := readStretch(o.real, o.bases)
+	s, err := excerpt.Read(o.real, o.bases)
 	if err != nil {
 		return err
 	}

@@ -12,11 +12,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 
-	"mirrornet/pkg/test/bench/internal/genemodel"
+	"mirrornet/pkg/test/bench/internal/excerpt"
 	"mirrornet/pkg/test/bench/internal/harness"
 	"mirrornet/pkg/test/kit/testproc"
 )
@@ -24,11 +22,11 @@ import (
 // rig is one dense file at one size, with its genome and the variants to annotate.
 type rig struct {
 	options
-	stretch *stretch
+	stretch *excerpt.Stretch
 	size    int // copies of the stretch
 	dense   denseFile
 
-	sorted, shuffled []variant
+	sorted, shuffled []excerpt.Variant
 	rsIDs            []string
 }
 
@@ -74,38 +72,20 @@ func (r *rig) prepare(ctx context.Context) error {
 	return os.WriteFile(loaded, nil, 0o644)
 }
 
-func (r *rig) writeInputs(ctx context.Context) (err error) {
-	r.sorted = r.stretch.variantsOn(r.size)
-	r.shuffled = slices.Clone(r.sorted)
-	rand.New(rand.NewPCG(1, 1)).Shuffle(len(r.shuffled), func(i, j int) {
-		r.shuffled[i], r.shuffled[j] = r.shuffled[j], r.shuffled[i]
-	})
-	for _, v := range r.shuffled {
-		if v.isKnown() && len(r.rsIDs) < len(r.shuffled)/10 {
-			r.rsIDs = append(r.rsIDs, v.rsID())
-		}
-	}
+func (r *rig) writeInputs(ctx context.Context) error {
+	r.sorted = r.stretch.VariantsOn(r.size)
+	r.shuffled = excerpt.Shuffled(r.sorted)
+	r.rsIDs = excerpt.RSIDs(r.shuffled, len(r.shuffled)/10)
 
 	text := func(s string) func(*bufio.Writer) { return func(w *bufio.Writer) { w.WriteString(s) } }
-	vcf := func(variants []variant) func(*bufio.Writer) {
-		return func(w *bufio.Writer) {
-			r.writeHeader(w)
-			for _, v := range variants {
-				fmt.Fprintln(w, v.vcfColumns(".")+".")
-			}
-		}
+	vcf := func(variants []excerpt.Variant) func(*bufio.Writer) {
+		return func(w *bufio.Writer) { r.stretch.WriteVCF(w, r.size, variants) }
 	}
-	gtf := r.stretch.gtf(r.size)
 
+	err := r.stretch.WriteGenome(r.file(""), r.size)
 	for name, write := range map[string]func(*bufio.Writer){
 		"sorted.vcf": vcf(r.sorted), "unsorted.vcf": vcf(r.shuffled), "rsids.txt": text(strings.Join(r.rsIDs, "\n")),
-		"scores.yaml": text("CADD:\n  file: cadd.tsv.gz\n"), "cadd.header": text(caddHeader), "genes.gtf": text(gtf),
-		"genes.gff3": func(w *bufio.Writer) { genemodel.WriteAsGFF3(w, gtf) },
-		"genome.fa": func(w *bufio.Writer) {
-			for c := 1; c <= r.size; c++ {
-				genemodel.WriteFASTA(w, strconv.Itoa(c), r.stretch.bases)
-			}
-		},
+		"scores.yaml": text("CADD:\n  file: cadd.tsv.gz\n"), "cadd.header": text(caddHeader),
 	} {
 		err = errors.Join(err, harness.Create(r.file(name), func(w *bufio.Writer) error {
 			write(w)

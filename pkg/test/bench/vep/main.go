@@ -24,7 +24,11 @@ The programs take turns on one core. The benchmark measures CPU time, so other l
 effect. Each program runs once with all variants and once with every hundredth. The difference
 excludes startup and loading the genes.
 
-The real variants are those of the sample HG002 at the end of chromosome 22.
+The real genes and variants are those of the end of chromosome 22 and of the sample HG002. They are
+copied to several chromosomes, so that no variant comes twice. 19 in 20 are known variants, with a
+made-up rsID and frequency. These times include the start of each program. bcftools first sorts the
+shuffled file, and picks the rsIDs from the known variants, so its results lose the input's order.
+It neither reads nor writes HGVS names.
 
 The benchmark needs wrk, bcftools and snpeff. -real DIR names the real files.`
 
@@ -34,6 +38,7 @@ type options struct {
 	baseline   string // path of another version, or ""
 	real       string // folder with real genes and variants
 	onlyReal   bool
+	copies     int // of the real data
 	seed       uint64
 	size       int // bases
 	variants   int
@@ -54,6 +59,7 @@ func main() {
 	f.StringVar(&o.real, "real", "../shared/genomes/human-chr22",
 		"folder with genome.fa.gz, ensembl111.gtf.gz and hg002.vcf.gz; skipped if it is missing")
 	f.BoolVar(&o.onlyReal, "only-real", false, "measure only the real variants")
+	f.IntVar(&o.copies, "copies", 10, "chromosomes with the real data; the shuffled lists have 2,000 lines for each")
 	f.Uint64Var(&o.seed, "seed", 1, "random seed for genes and variants")
 	f.IntVar(&o.size, "size", 30_000_000, "chromosome length in bases")
 	f.IntVar(&o.variants, "variants", 100_000, "number of variants")

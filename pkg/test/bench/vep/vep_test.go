@@ -16,6 +16,9 @@ import (
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/vep"
+	"mirrornet/pkg/test/bench/internal/harness"
+	"mirrornet/pkg/test/e2e"
+	"mirrornet/pkg/test/kit/sharedtest"
 )
 
 // The engine and the server produce identical output, and the generated data covers the common consequences.
@@ -70,5 +73,25 @@ func TestSmallRun(t *testing.T) {
 	defer response.Close()
 	if served, err := io.ReadAll(response); err != nil || !bytes.Equal(served, alone.Bytes()) {
 		t.Errorf("the server wrote %d bytes, the engine %d: %v", len(served), alone.Len(), err)
+	}
+}
+
+// Each program writes a record for each line of each job.
+func TestRealVariants(t *testing.T) {
+	if testing.Short() {
+		t.Skip("benchmark: a small run")
+	}
+	if err := harness.Need("bcftools", "bcftools"); err != nil {
+		t.Skip(err)
+	}
+
+	program := filepath.Join(t.TempDir(), "origin")
+	e2e.Build(t, e2e.Root(t), filepath.Dir(program))
+
+	var out strings.Builder
+	err := bench(t.Context(), options{origin: program, baseline: program, real: sharedtest.Path(t, "genomes/human-chr22"),
+		onlyReal: true, copies: 2, rounds: 1}, &out)
+	if err != nil || strings.Count(out.String(), "are the same") != len(jobs(0, 0)) {
+		t.Errorf("%v\n%s", err, out.String())
 	}
 }
