@@ -47,6 +47,11 @@ func (s countingStore) AboveDisk() store.Store {
 	return countingStore{store.AboveDisk(s.Store), s.writes}
 }
 
+func (s countingStore) Group() (_ store.Store, finish func()) {
+	s.Store, finish = store.Group(s.Store)
+	return s, finish
+}
+
 func (s countingStore) ReadAhead(keys iter.Seq[string]) store.Store {
 	return countingStore{store.ReadAhead(s.Store, keys), s.writes}
 }

@@ -73,8 +73,8 @@ func (c *Cache) NewAdopter(outer *fetch.Answer, status int) *Adopter {
 	return &Adopter{cache: c, to: c.Store, outer: outer, status: status}
 }
 
-// SkipDisk makes Adopt use only the tiers above the disk; see [store.DiskSkipper].
-func (ad *Adopter) SkipDisk() { ad.to = store.AboveDisk(ad.to) }
+// StoreIn makes Adopt use a store that was derived from [Config.Store], as by [store.Group] or [store.AboveDisk].
+func (ad *Adopter) StoreIn(to store.Store) { ad.to = to }
 
 // Adopt stores a response to req that arrived inside another response. It takes ownership of header and body.
 // It returns nil if the response is purged or not storable. A softly purged one comes back stale. A response with other

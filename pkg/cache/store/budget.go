@@ -10,6 +10,8 @@ const (
 	// WriteBytes limits the total size of bodies queued for memcached or the disk. It exceeds MaxBody so that one body
 	// cannot fill the queue. Beside a memcached server that has taken all of it, each other one still gets its share.
 	WriteBytes = MaxBody + 8<<20
+	// IndexBytes limits the disk tier's index of the records that share files.
+	IndexBytes = 20 << 20
 	// WriteOverhead is the approximate memory of a queued write without its key and body.
 	WriteOverhead = 1 << 10
 )

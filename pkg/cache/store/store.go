@@ -102,6 +102,22 @@ func AboveDisk(s Store) Store {
 	return s
 }
 
+// Grouper is a [Store] that keeps the records of a batch more cheaply together than one by one. A Store that
+// wraps another must implement it too.
+type Grouper interface {
+	// Group returns a Store for the Puts of one batch. Each takes effect at once, but may reach the disk only with
+	// finish. The caller must call that soon, after its last Put.
+	Group() (s Store, finish func())
+}
+
+// Group calls the method of s if that is a [Grouper]. Otherwise it returns s.
+func Group(s Store) (_ Store, finish func()) {
+	if grouper, ok := s.(Grouper); ok {
+		return grouper.Group()
+	}
+	return s, func() {}
+}
+
 // TTLStore is a Store that also returns a record's remaining lifetime, so that a copy in another tier expires with it.
 type TTLStore interface {
 	Store

@@ -176,6 +176,11 @@ func (s watchedStore) Get(ctx context.Context, key string) (*store.Response, sto
 
 func (s watchedStore) AboveDisk() store.Store { return watchedStore{store.AboveDisk(s.Store), s.usage} }
 
+func (s watchedStore) Group() (_ store.Store, finish func()) {
+	s.Store, finish = store.Group(s.Store)
+	return s, finish
+}
+
 func (s watchedStore) ReadAhead(keys iter.Seq[string]) store.Store {
 	return watchedStore{store.ReadAhead(s.Store, keys), s.usage}
 }

@@ -174,12 +174,15 @@ func (b *batch) passOn(r *http.Request, other *unsplit, mode string) (*http.Resp
 // keepWhole stores a response under the key of the whole batch.
 func (b *batch) keepWhole(ctx context.Context, response *store.Response) {
 	if text, err := response.Body.Identity(); err == nil {
-		b.store(ctx, b.Request, b.whole.transport.now(), response.Status, response.Header.Clone(), text)
+		b.store(ctx, b.Cache.Store, b.Request, b.whole.transport.now(), response.Status, response.Header.Clone(), text)
 	}
 }
 
-func (b *batch) store(ctx context.Context, req *httpcache.Request, asked time.Time, status int, h http.Header,
-	body []byte) {
+func (b *batch) store(ctx context.Context, to store.Store, req *httpcache.Request, asked time.Time, status int,
+	h http.Header, body []byte) {
 	outer := &fetch.Answer{Response: &http.Response{}, Source: apiSource, RequestTime: asked}
-	b.Cache.NewAdopter(outer, status).Adopt(ctx, req, h, body)
+
+	adopter := b.Cache.NewAdopter(outer, status)
+	adopter.StoreIn(to)
+	adopter.Adopt(ctx, req, h, body)
 }

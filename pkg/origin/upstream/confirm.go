@@ -60,11 +60,30 @@ type put struct {
 }
 
 func (s *unconfirmedStore) Put(ctx context.Context, r *store.Response, keep time.Duration) {
-	s.mu.Lock()
-	s.puts = append(s.puts[max(0, len(s.puts)-maxUnconfirmed):], put{r.Key, time.Now()})
-	s.mu.Unlock()
-
+	s.remember(r.Key)
 	s.Store.Put(ctx, r, keep)
+}
+
+func (s *unconfirmedStore) remember(key string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.puts = append(s.puts[max(0, len(s.puts)-maxUnconfirmed):], put{key, time.Now()})
+}
+
+// Group implements [store.Grouper].
+func (s *unconfirmedStore) Group() (_ store.Store, finish func()) {
+	group, finish := store.Group(s.Store)
+	return unconfirmedGroup{group, s}, finish
+}
+
+type unconfirmedGroup struct {
+	store.Store
+	all *unconfirmedStore
+}
+
+func (g unconfirmedGroup) Put(ctx context.Context, r *store.Response, keep time.Duration) {
+	g.all.remember(r.Key)
+	g.Store.Put(ctx, r, keep)
 }
 
 // confirm forgets the keys that were stored before a check was sent.

@@ -74,6 +74,9 @@ func (p *part) hasAnyAnswer(ctx context.Context) bool {
 func (p *part) keep(ctx context.Context, chosen []int, portions []batches.Portion, h http.Header, began time.Time) {
 	b := p.batch
 
+	to, finish := store.Group(b.Cache.Store)
+	defer finish()
+
 	gather.InParallel(chosen, func(n int) {
 		portion := portions[n]
 
@@ -84,7 +87,7 @@ func (p *part) keep(ctx context.Context, chosen []int, portions []batches.Portio
 		}
 
 		request := b.NewRequest(p.wanted[n], !portion.AnswersGet())
-		b.store(ctx, request, began, http.StatusOK, b.headerOf(portion, h), bytes.Clone(portion.Body))
+		b.store(ctx, to, request, began, http.StatusOK, b.headerOf(portion, h), bytes.Clone(portion.Body))
 	})
 }
 

@@ -1,7 +1,9 @@
 package e2e
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -40,6 +42,7 @@ var diskUses = []struct {
 	play func(*diskScene, diskDay)
 }{
 	{"a mirror's answers", mirrorKeepsItsAnswers},
+	{"a mirror's batches", mirrorKeepsItsBatches},
 	{"an edge's state", edgeKeepsItsFiles},
 	{"a data folder", folderStaysWhole},
 	{"a folder's history", folderGoesBack},
@@ -59,6 +62,9 @@ func TestBadDaysOfTheDisk(t *testing.T) {
 
 	for _, size := range []string{"size=1m", "size=64m,nr_inodes=400"} {
 		t.Run("a mirror's own disk/"+size, func(t *testing.T) { mirrorGoesOnLearning(newDiskScene(t, size)) })
+		t.Run("a mirror's own disk with batches/"+size, func(t *testing.T) {
+			mirrorGoesOnLearningBatches(newDiskScene(t, size))
+		})
 	}
 }
 
@@ -79,6 +85,40 @@ func mirrorKeepsItsAnswers(s *diskScene, day diskDay) {
 	s.startMirror("--offline")
 	s.wantAnswers("of the first", "/lookup/id/", 0, 30)
 	s.wantAnswers("of the next day", "/lookup/id/", 200, 205)
+}
+
+func mirrorKeepsItsBatches(s *diskScene, day diskDay) {
+	mirror := s.startMirror("--upstream", s.source)
+	s.wantBatch("at first", 0, 500)
+	if packs, _ := filepath.Glob(s.disk + "/cache/responses-v1/9a/9ac4ed5e7a01*"); len(packs) == 0 {
+		s.Fatal("the folder has no pack")
+	}
+
+	day.begin(s)
+	s.wantBatch("on the bad day", 400, 700)
+	if _, metrics := s.get(s.admin, "/metrics"); !strings.Contains(metrics, "\nmirrornet_disk_failing 1") {
+		s.Errorf("the metrics do not tell of the disk:\n%s", mirror.LogTail())
+	}
+	day.end(s)
+
+	s.wantBatch("on the next day", 1000, 1100)
+	mirror.Stop()
+
+	s.startMirror("--offline")
+	s.wantBatch("of the first", 0, 500)
+	s.wantBatch("of the next day", 1000, 1100)
+}
+
+// mirrorGoesOnLearningBatches stores more IDs than its disk has blocks or inodes.
+func mirrorGoesOnLearningBatches(s *diskScene) {
+	mirror := s.startMirror("--upstream", s.source)
+	for first := 0; first < 6000; first += 200 {
+		s.wantBatch("at first", first, first+200)
+	}
+	mirror.Stop()
+
+	s.startMirror("--offline")
+	s.wantBatch("of the latest", 5400, 6000)
 }
 
 // mirrorGoesOnLearning fills a disk that is smaller than the mirror's size.
@@ -195,6 +235,8 @@ func newDiskScene(t *testing.T, size string) *diskScene {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		case strings.HasPrefix(r.URL.Path, "/-/"):
 			w.WriteHeader(http.StatusNotFound)
+		case r.Method == http.MethodPost:
+			lookUpBatch(w, r)
 		default:
 			w.Header().Set("Content-Type", "application/json")
 			w.Header().Set("Last-Modified", "Mon, 01 Jan 2024 00:00:00 GMT")
@@ -205,6 +247,18 @@ func newDiskScene(t *testing.T, size string) *diskScene {
 
 	s.source = source.URL
 	return s
+}
+
+func lookUpBatch(w http.ResponseWriter, r *http.Request) {
+	var batch struct{ IDs []string }
+	json.NewDecoder(r.Body).Decode(&batch)
+
+	answers := map[string]any{}
+	for _, id := range batch.IDs {
+		answers[id] = map[string]string{"id": "/lookup/id/" + id}
+	}
+	w.Header().Set("Content-Type", "application/json")
+	json.NewEncoder(w).Encode(answers)
 }
 
 func (s *diskScene) must(err error) {
@@ -247,8 +301,13 @@ func (s *diskScene) startMirror(flags ...string) *testproc.Process {
 }
 
 func (s *diskScene) get(address, path string) (status int, body string) {
-	r, err := http.NewRequestWithContext(s.Context(), http.MethodGet, "http://"+address+path, nil)
+	return s.send(http.MethodGet, address, path, nil)
+}
+
+func (s *diskScene) send(method, address, path string, content []byte) (status int, body string) {
+	r, err := http.NewRequestWithContext(s.Context(), method, "http://"+address+path, bytes.NewReader(content))
 	s.must(err)
+	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set("Accept", "application/json")
 	r.Close = true // the server may restart
 
@@ -259,6 +318,24 @@ func (s *diskScene) get(address, path string) (status int, body string) {
 	text, err := io.ReadAll(response.Body)
 	s.must(err)
 	return response.StatusCode, string(text)
+}
+
+// wantBatch looks up the numbered IDs from first to before end in one request.
+func (s *diskScene) wantBatch(when string, first, end int) {
+	s.Helper()
+
+	var ids []string
+	for n := first; n < end; n++ {
+		ids = append(ids, fmt.Sprintf("ENSG%011d", n))
+	}
+	batch, _ := json.Marshal(map[string]any{"ids": ids})
+
+	status, body := s.send(http.MethodPost, s.address, "/lookup/id", batch)
+	for _, id := range ids {
+		if status != http.StatusOK || !strings.Contains(body, fmt.Sprintf(`%q:{"id":"/lookup/id/%s"}`, id, id)) {
+			s.Fatalf("%s: %s gets %d %.300s", when, id, status, body)
+		}
+	}
 }
 
 // wantAnswers asks for the numbered paths from first to before end.

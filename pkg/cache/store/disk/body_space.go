@@ -33,16 +33,20 @@ func (n fileName) isUnfinished() bool { return string(n[:len(unfinishedPrefix)])
 
 func (n fileName) isBody() bool { return string(n[:len(bodyPrefix)]) == bodyPrefix || n.isUnfinished() }
 
-// diskJob is a change of a long body's file, for which its download waits.
+// diskJob is a change of a long body's file or of a pack, for which its caller waits.
 type diskJob struct {
-	do       func(*diskWriter) error
-	err      error
-	finished atomic.Bool
+	do        func(*diskWriter) error
+	isRemoval bool // it needs no ledger
+	err       error
+	finished  atomic.Bool
 }
 
 // inWriter has the writer call do, with the ledger's lock. After a timeout, do may still be called.
 func (d *Store) inWriter(do func(*diskWriter) error) error {
-	job := &diskJob{do: do}
+	return d.awaitJob(&diskJob{do: do})
+}
+
+func (d *Store) awaitJob(job *diskJob) error {
 	if !d.queue.addJob(job) || !d.await(context.Background(), diskPatience, job.finished.Load) {
 		return errDiskHangs
 	}
@@ -53,7 +57,7 @@ func (d *Store) inWriter(do func(*diskWriter) error) error {
 func (w *diskWriter) runJobs(jobs []*diskJob, prepareErr error) {
 	for _, job := range jobs {
 		job.err = prepareErr
-		if prepareErr == nil {
+		if prepareErr == nil || job.isRemoval {
 			job.err = job.do(w)
 		}
 		job.finished.Store(true)

@@ -93,7 +93,9 @@ func TestDiskSurvivesKills(t *testing.T) {
 func smallFileSystem(t *testing.T, size string) string {
 	dir := os.Getenv(childFolder)
 	if dir == "" {
-		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v")
+		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v",
+			fmt.Sprint("-test.short=", testing.Short()), fmt.Sprint("-disk-seeds=", *modelSeeds),
+			fmt.Sprint("-disk-seed=", *modelSeed))
 		child.Env = append(os.Environ(), childFolder+"="+t.TempDir())
 		child.SysProcAttr = &syscall.SysProcAttr{
 			Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNS,

@@ -54,20 +54,26 @@ type Config struct {
 	// to be written, and an error fails those writes. It is also called without keys, every second and for
 	// [Store.Flush]. The calls come from one goroutine.
 	BeforeWrite func(keys []string) error
+	// BeforePack lets the owner note that the folder has packs, which older programs cannot read. It is called before
+	// each is written, and at the start if there are some. After an error, the records get a file each. The calls come
+	// from the goroutine of BeforeWrite.
+	BeforePack func() error
 	// Timeout limits a read, and the wait of Delete. The default is 500 ms, or 5 s if Synchronous or ReadOnly is set.
 	Timeout time.Duration
 	Logger  *slog.Logger     // nil: no log
 	Now     func() time.Time // nil: time.Now
 }
 
-// Store is the disk tier. Each record is a file, because a file is read faster than a row of SQLite. Several processes
-// may use one folder at the same time.
+// Store is the disk tier. Each record is a file, or shares one with the others of its batch. Several processes may use
+// one folder at the same time.
 type Store struct {
 	config  Config
 	folder  diskFolder
 	wasUsed bool
 
 	queue     diskQueue
+	packs     packIndex
+	follower  packFollower
 	uses      diskUses
 	calls     diskCalls // reads of records
 	suspended atomic.Bool
@@ -128,7 +134,9 @@ func Open(c Config) (*Store, error) {
 
 	d.room.Store(d.limit.Load())
 	d.uses.forget(d.limit.Load())
+	d.follower.openedAt, d.follower.loaded = time.Now(), make(chan struct{})
 	if c.ReadOnly {
+		go d.loadIndex()
 		close(d.stopped)
 		return d, nil
 	}
@@ -136,7 +144,8 @@ func Open(c Config) (*Store, error) {
 	return d, nil
 }
 
-// Get implements [store.Store]. It returns within the Timeout.
+// Get implements [store.Store]. It returns within the Timeout, except that a Synchronous or ReadOnly tier waits for
+// the index of its packs after a start.
 func (d *Store) Get(ctx context.Context, key string) (*store.Response, store.Tier, bool) {
 	r, _, from, ok := d.GetWithTTL(ctx, key)
 	return r, from, ok
@@ -191,10 +200,14 @@ func (d *Store) Has(ctx context.Context, key string) bool {
 		return write != nil
 	}
 
-	return d.calls.do(ctx, func() error {
+	err := d.calls.do(ctx, func() error {
 		_, err := os.Lstat(d.folder.recordPath(name))
 		return err
-	}) == nil
+	})
+	if isAbsent(err) && d.awaitIndex(ctx) {
+		return len(d.packs.copies(name.mark())) > 0
+	}
+	return err == nil
 }
 
 // Put implements [store.Store]. It waits for the disk only if the tier is Synchronous, or r has a new long body.
@@ -206,40 +219,59 @@ func (d *Store) Put(_ context.Context, r *store.Response, keep time.Duration) {
 func (d *Store) PutAndWait(r *store.Response, keep time.Duration) { d.put(r, keep, true) }
 
 func (d *Store) put(r *store.Response, keep time.Duration, wait bool) {
-	if r.Key == "" || keep <= 0 {
+	write := d.prepare(r, keep)
+	if write == nil {
 		return
+	}
+
+	write.isAwaited = d.config.Synchronous && write.body == nil
+	write.mayShare = write.isAwaited
+
+	accepted := d.queue.add(write)
+	if !accepted && wait {
+		accepted = d.awaitRoom(write)
+	}
+	if !accepted {
+		d.drop(write)
+		return
+	}
+
+	if wait {
+		d.await(context.Background(), diskPatience, func() bool { return d.queue.settled(write.name, write) })
+	}
+}
+
+// prepare returns the write for a Put, or nil if there is nothing to queue.
+func (d *Store) prepare(r *store.Response, keep time.Duration) *diskWrite {
+	if r.Key == "" || keep <= 0 {
+		return nil
 	}
 
 	name := fileNameOf(r.Key)
 	if d.config.ReadOnly {
 		d.queue.remove(name)
-		return
+		return nil
 	}
 
 	write, err := d.newWrite(name, r, keep)
 	if err != nil {
 		d.countFailedWrite(err)
 		d.queue.delete(name, r.Key)
-		return
+		return nil
 	}
+	return write
+}
 
-	accepted := d.queue.add(write)
-	if wait {
-		if !accepted {
-			accepted = d.await(context.Background(), diskPatience, func() bool { return d.queue.add(write) })
-		}
-		if accepted {
-			d.await(context.Background(), diskPatience, func() bool { return d.queue.settled(name, write) })
-		}
-	}
+// awaitRoom queues a write as soon as the queue takes it. It reports false if the disk hangs.
+func (d *Store) awaitRoom(write *diskWrite) bool {
+	return d.await(context.Background(), diskPatience, func() bool { return d.queue.add(write) })
+}
 
-	if accepted {
-		return
-	}
-
-	d.dropped.Add(1)
+// drop gives up a write for which the queue has no room.
+func (d *Store) drop(write *diskWrite) {
+	d.countDroppedWrite()
 	if !d.config.KeepOlder {
-		d.queue.remove(name)
+		d.queue.remove(write.name)
 	}
 	d.queue.noteMissed(write)
 }
@@ -262,7 +294,7 @@ func (d *Store) newWrite(name fileName, r *store.Response, keep time.Duration) (
 	return write, nil
 }
 
-// Delete implements [store.Store]. It waits until the file is gone, unless the disk hangs.
+// Delete implements [store.Store]. It waits until the record is gone, unless the disk hangs.
 func (d *Store) Delete(_ context.Context, key string) {
 	name := fileNameOf(key)
 	d.queue.delete(name, key)
@@ -276,7 +308,7 @@ func (d *Store) Delete(_ context.Context, key string) {
 // hangs. Writes that failed are counted in [Store.Stats].
 func (d *Store) Flush(ctx context.Context) error {
 	if d.config.ReadOnly {
-		return nil
+		return d.awaitLoad(ctx)
 	}
 
 	round := d.queue.requestRound()
@@ -329,6 +361,15 @@ func (d *Store) Close() error {
 		return fmt.Errorf("%s: %w", d.config.Dir, errDiskHangs)
 	}
 	return nil
+}
+
+func (d *Store) isClosed() bool {
+	select {
+	case <-d.stop:
+		return true
+	default:
+		return false
+	}
 }
 
 // SuspendReads makes Get miss until resume is called. Blobs and queued writes can still be read.

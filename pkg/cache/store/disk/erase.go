@@ -25,7 +25,19 @@ func (d *Store) Erase(ctx context.Context, isUnwanted func(RecordHead) bool) (er
 	}
 
 	buffer := make([]byte, diskBlock)
-	var unreadable error
+	unreadable := d.prepareErasure()
+
+	visitPack := func(pack fileName, _ func(fileName) error) error {
+		records, err := d.eraseInPack(pack, isUnwanted)
+		erased += records
+
+		// Each further pack would wait as long.
+		if errors.Is(err, errDiskHangs) {
+			return err
+		}
+		unreadable = cmp.Or(unreadable, err)
+		return nil
+	}
 
 	err = d.eachName(ctx, func(name fileName) error {
 		isQueued, err := d.eraseIf(name, buffer, isUnwanted)
@@ -42,7 +54,7 @@ func (d *Store) Erase(ctx context.Context, isUnwanted func(RecordHead) bool) (er
 			return d.awaitRemovals(ctx)
 		}
 		return nil
-	})
+	}, visitPack)
 	if err == nil {
 		err = d.awaitRemovals(ctx)
 	}
@@ -51,6 +63,67 @@ func (d *Store) Erase(ctx context.Context, isUnwanted func(RecordHead) bool) (er
 		err = fmt.Errorf("cannot remove %d files from %s", left, d.folder.root)
 	}
 	return erased, cmp.Or(err, unreadable)
+}
+
+// prepareErasure lets removals reach the packs that the journal has lost, and removes the packs that a killed process
+// has left unfinished.
+func (d *Store) prepareErasure() error {
+	names, err := d.folder.listPacks(func(name fileName) bool { return name.isPack() || name.isUnfinishedPack() })
+	if err != nil || len(names) == 0 {
+		return err
+	}
+
+	return d.removeInWriter(func(w *diskWriter) bool {
+		w.followPacks(true)
+		return w.removeUnfinishedPacks(0)
+	})
+}
+
+// eraseInPack judges each copy in a pack, whether or not a lookup would find it. It returns the number of those that
+// it has removed.
+func (d *Store) eraseInPack(pack fileName, isUnwanted func(RecordHead) bool) (int, error) {
+	p, content, err := d.folder.readPack(pack)
+	if isAbsent(err) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+
+	now, gone := d.config.Now(), map[mark]bool{}
+	for _, e := range p.entries {
+		frame := e.in(content)
+
+		// A power failure may have undone the zeros of a removal, and left its change of the table.
+		if e.mark == noMark {
+			if !isZeros(frame) {
+				gone[noMark] = true
+			}
+			continue
+		}
+
+		r, until, ok := decodeFrame(pack, frame)
+		if !ok || !until.After(now) || isUnwanted(RecordHead{r, int64(r.Body.Len())}) {
+			gone[e.mark] = true
+		}
+	}
+	if len(gone) == 0 && !p.isDamaged {
+		return 0, nil
+	}
+
+	c := clearingOf(gone)
+	c.isDurable = true
+	return len(gone), d.removeInWriter(func(w *diskWriter) bool { return w.clearUpTo(pack, gone, c) })
+}
+
+// removeInWriter has the writer call remove, even if it cannot write the ledger.
+func (d *Store) removeInWriter(remove func(*diskWriter) bool) error {
+	return d.awaitJob(&diskJob{isRemoval: true, do: func(w *diskWriter) error {
+		if !remove(w) {
+			return fmt.Errorf("cannot remove records from %s", d.folder.shardPath(packShard))
+		}
+		return nil
+	}})
 }
 
 // eraseIf judges one record, and reports whether it has queued its removal.

@@ -82,6 +82,10 @@ func (w *diskWriter) trim() (more bool) {
 
 // evict takes one step towards removing the least recently used record. It reports false if none can be removed.
 func (w *diskWriter) evict() bool {
+	if w.reclaim() {
+		return true
+	}
+
 	shard, ok := w.ledger.leastRecent()
 	if !ok || w.config.NoEviction {
 		return false
@@ -100,10 +104,16 @@ func (w *diskWriter) evict() bool {
 	if usageAt(w.folder.recordPath(v.name)).used != v.used { // used, replaced or removed since the count
 		return true
 	}
-	if !w.remove(v.name) {
-		return false
+
+	if v.name.isPack() {
+		records, isRemoved := w.evictPack(v.name)
+		w.evictions.Add(uint64(records))
+		return isRemoved
 	}
 
+	if remaining := w.removeRecords([]fileName{v.name}); len(remaining) > 0 {
+		return false
+	}
 	w.evictions.Add(1)
 	return true
 }
@@ -146,14 +156,24 @@ func (w *diskWriter) count(shard int) {
 	w.account(shard, fileUsage{}, fileUsage{})
 }
 
-// touch marks a record as used. A failure only makes its eviction earlier.
-func (f diskFolder) touch(name fileName) {
-	_ = unix.UtimesNanoAt(unix.AT_FDCWD, f.recordPath(name), nil, unix.AT_SYMLINK_NOFOLLOW)
+// touch marks a file as used, and reports whether it is there. A failure only makes its eviction earlier.
+func (f diskFolder) touch(name fileName) (exists bool) {
+	return !isAbsent(unix.UtimesNanoAt(unix.AT_FDCWD, f.recordPath(name), nil, unix.AT_SYMLINK_NOFOLLOW))
 }
 
 func (w *diskWriter) recordUses() {
+	packs := map[fileName]bool{}
 	for _, name := range w.uses.take() {
-		w.folder.touch(name)
+		hasFile := w.folder.touch(name)
+		w.queue.markWorking()
+
+		if copies := w.packs.copies(name.mark()); !hasFile && len(copies) > 0 {
+			packs[copies[0].pack] = true
+		}
+	}
+
+	for pack := range packs {
+		w.folder.touch(pack)
 		w.queue.markWorking()
 	}
 }

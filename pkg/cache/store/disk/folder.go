@@ -20,16 +20,20 @@ import (
 // The disk tier's files are below Config.Dir:
 //
 //	responses-v1/usage         the ledger; its lock serializes the writers of all processes
+//	responses-v1/packs         the journal, which names the packs that have changed lately
 //	responses-v1/NAME.blob     a blob
 //	responses-v1/ab/ab01…ef    a record, in the format of the memcached tier
 //	responses-v1/ab/incoming   a record that is being written
 //	responses-v1/b0/b0d1e501…  the long body of a record
 //	responses-v1/b0/b0d1e500…  a long body that is being written
+//	responses-v1/9a/9ac4ed5e7a01…  a pack, with the short records of a batch
+//	responses-v1/9a/9ac4ed5e7a00…  a pack that is being written
 //
-// The modification time of a record is the time of its last use.
+// The modification time of a record or a pack is the time of its last use.
 const (
 	diskRoot     = "responses-v1"
 	ledgerFile   = "usage"
+	journalFile  = "packs"
 	blobSuffix   = ".blob"
 	incomingFile = "incoming"
 	// unfinishedBlob begins the temporary names of package writefile.
@@ -198,15 +202,25 @@ func (f diskFolder) giveToOwner(path string) {
 	}
 }
 
-// write replaces a record's file in one step. The caller holds the ledger's lock.
-func (f diskFolder) write(name fileName, record []byte) error {
-	incoming := f.shardPath(name.shard()) + "/" + incomingFile
+// write replaces the file of a record or a pack in one step. The caller holds the ledger's lock.
+func (f diskFolder) write(name fileName, content []byte) error {
+	if name.isPack() {
+		return f.writeAs(f.recordPath(newUnfinishedPackName()), name, content, nil)
+	}
+	return f.writeAs(f.shardPath(name.shard())+"/"+incomingFile, name, content, nil)
+}
+
+// writeAs writes the file incoming, and then gives it the name. An error of beforeRename, which may be nil, stops that.
+func (f diskFolder) writeAs(incoming string, name fileName, content []byte, beforeRename func(*os.File) error) error {
 	file, err := f.create(incoming, os.O_WRONLY|os.O_TRUNC)
 	if err != nil {
 		return err
 	}
 
-	_, err = file.Write(record)
+	_, err = file.Write(content)
+	if err == nil && beforeRename != nil {
+		err = beforeRename(file)
+	}
 	err = errors.Join(err, file.Close())
 	if err == nil {
 		err = unix.Rename(incoming, f.recordPath(name))
@@ -287,7 +301,7 @@ func (f diskFolder) list(shard int, visit func(fileName, fileUsage)) error {
 
 // overhead returns the space of everything but the shards. It removes the blobs that a killed process left unfinished.
 func (f diskFolder) overhead() int64 {
-	bytes := diskBlock + usageAt(f.root).bytes + wholeBlocks(ledgerBytes)
+	bytes := diskBlock + usageAt(f.root).bytes + wholeBlocks(ledgerBytes) + usageAt(f.path(journalFile)).bytes
 
 	files, _ := os.ReadDir(f.root) // a missing folder has no blobs
 	for _, file := range files {

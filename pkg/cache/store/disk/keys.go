@@ -3,6 +3,7 @@ package disk
 import (
 	"context"
 	"os"
+	"strings"
 
 	"mirrornet/pkg/cache/store"
 )
@@ -10,9 +11,20 @@ import (
 // Keys calls visit with the key of each record in the folder. It opens every file, and skips those with a damaged key.
 // Unlike Get, it waits for a slow disk.
 func (d *Store) Keys(ctx context.Context, visit func(key string)) error {
+	if err := d.awaitLoad(ctx); err != nil {
+		return err
+	}
 	head := make([]byte, diskBlock)
 
 	return d.folder.eachRecord(ctx, func(name fileName) error {
+		if name.isPack() {
+			_ = d.eachCurrent(name, func(_ fileName, key string) error { // like a file, one that fails is skipped
+				visit(strings.Clone(key))
+				return nil
+			})
+			return nil
+		}
+
 		key := readKey(d.folder.recordPath(name), head)
 		if fileNameOf(key) == name {
 			visit(key)
@@ -21,7 +33,8 @@ func (d *Store) Keys(ctx context.Context, visit func(key string)) error {
 	})
 }
 
-// eachRecord calls visit with the name of each record's file, until that returns an error. It needs no lock.
+// eachRecord calls visit with the name of each record's file and of each pack, until that returns an error. It needs
+// no lock.
 func (f diskFolder) eachRecord(ctx context.Context, visit func(fileName) error) error {
 	for shard := range diskShards {
 		files, err := os.ReadDir(f.shardPath(shard))
@@ -35,7 +48,7 @@ func (f diskFolder) eachRecord(ctx context.Context, visit func(fileName) error) 
 			}
 
 			name, ok := parseFileName(file.Name(), shard)
-			if !ok || name.isBody() {
+			if !ok || name.isBody() || name.isUnfinishedPack() {
 				continue
 			}
 			if err := visit(name); err != nil {

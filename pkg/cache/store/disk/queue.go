@@ -18,6 +18,8 @@ const (
 	batchWrites   = 128
 	batchBytes    = 4 << 20
 	batchRemovals = 1024
+	// groupedPerWrite is the number of records that may share a file and count as one of batchWrites.
+	groupedPerWrite = maxPackFrames / batchWrites
 )
 
 // diskWrite is a record that waits for the disk.
@@ -28,7 +30,21 @@ type diskWrite struct {
 	body     *bodyFile // nil unless the response has a long body
 	again    bool      // the record has missed the disk before
 
-	record []byte // set by the writer
+	mayShare  bool // a file, if enough others come with it
+	isAwaited bool // by its own caller, which may be one of a wave
+	isHeld    bool // its group is still growing; guarded by diskQueue.mu
+
+	// The writer sets these.
+	record   []byte
+	isPacked bool
+}
+
+// shard returns the shard that gets the record.
+func (w *diskWrite) shard() int {
+	if w.isPacked {
+		return packShard
+	}
+	return w.name.shard()
 }
 
 func (w *diskWrite) weight() int64 {
@@ -132,7 +148,9 @@ func (q *diskQueue) add(w *diskWrite) bool {
 	}
 
 	q.addLocked(w)
-	wake.Signal(q.wake)
+	if !w.isHeld {
+		wake.Signal(q.wake)
+	}
 	return true
 }
 
@@ -141,8 +159,10 @@ func (q *diskQueue) addLocked(w *diskWrite) {
 	q.missed.remove(w.response.Key)
 
 	q.writes[w.name] = w
-	q.order = append(q.order, w.name)
 	q.bytes += w.weight()
+	if !w.isHeld {
+		q.order = append(q.order, w.name)
+	}
 }
 
 // addJob reports false if the tier is closed or the disk hangs.
@@ -234,15 +254,24 @@ func (q *diskQueue) next() (writes []*diskWrite, removals []removal) {
 	}
 
 	var bytes int64
+	var work int
 	taken := map[fileName]bool{}
-	for len(q.order) > 0 && len(writes) < batchWrites && bytes < batchBytes {
+	for len(q.order) > 0 && work < batchWrites*groupedPerWrite && bytes < batchBytes {
 		w := q.writes[q.order[0]]
 		q.order = q.order[1:]
 
-		if w != nil && !taken[w.name] {
-			taken[w.name] = true
-			writes = append(writes, w)
-			bytes += w.weight()
+		if w == nil || taken[w.name] {
+			continue
+		}
+
+		taken[w.name] = true
+		writes = append(writes, w)
+		bytes += w.weight()
+
+		if w.mayShare {
+			work++
+		} else {
+			work += groupedPerWrite
 		}
 	}
 	return writes, removals
@@ -350,7 +379,11 @@ func (q *diskQueue) empty() bool {
 func (q *diskQueue) close() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+
 	q.closed = true
+	for _, w := range q.writes {
+		q.releaseLocked(w)
+	}
 }
 
 // requestRound asks the writer to finish all its work. The result is the argument for idleSince.

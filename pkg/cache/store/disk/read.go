@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"sync/atomic"
 	"time"
@@ -38,7 +39,10 @@ const (
 	inMemory
 )
 
-// read returns the checked record in a file, or nil.
+// wholeFile is a length for readCached.
+const wholeFile = math.MaxInt
+
+// read returns the checked record of key, or nil.
 func (d *Store) read(ctx context.Context, name fileName, key string) (*store.Response, time.Time) {
 	version := d.queue.version(name)
 	path := d.folder.recordPath(name)
@@ -56,14 +60,9 @@ func (d *Store) read(ctx context.Context, name fileName, key string) (*store.Res
 		d.noteWorkingRead()
 	case isAbsent(err):
 		d.noteWorkingRead()
-		return nil, time.Time{}
-	case errors.Is(err, errCanceled):
-		return nil, time.Time{}
-	case errors.Is(err, errDiskHangs):
-		d.readFailure.Store(d.fail(&d.timeouts, "the disk cache is too slow, so requests bypass it", err))
-		return nil, time.Time{}
+		return d.readPacked(ctx, name, key)
 	default:
-		d.readFailure.Store(d.fail(&d.errs, "cannot read from the disk cache", err))
+		d.noteFailedRead(err)
 		return nil, time.Time{}
 	}
 
@@ -73,7 +72,7 @@ func (d *Store) read(ctx context.Context, name fileName, key string) (*store.Res
 		err = store.ErrOtherKey
 	}
 	if err != nil {
-		d.fail(&d.damaged, "a file of the disk cache is damaged", err)
+		d.noteDamage(err)
 		if !d.config.ReadOnly {
 			d.queue.removeUnchanged(name, version)
 		}
@@ -92,7 +91,7 @@ func (d *Store) read(ctx context.Context, name fileName, key string) (*store.Res
 // readFile returns a file's content and its modification time. A read that may block runs on another goroutine.
 func (d *Store) readFile(ctx context.Context, path string, most int64) ([]byte, int64, error) {
 	if d.folder.access != mayBlock {
-		data, used, err := readCached(path, d.folder.access)
+		data, used, err := readCached(path, d.folder.access, 0, wholeFile)
 		if err != errNotCached {
 			return data, used, err
 		}

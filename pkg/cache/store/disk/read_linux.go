@@ -31,11 +31,11 @@ const (
 	maxCachedRead = budget.FreeRead
 )
 
-// readCached reads a file from the kernel's caches, and never waits for the disk. That saves the switch to another
-// goroutine. It returns errNotCached if readWhole must do the work.
+// readCached reads up to length bytes of a file from the kernel's caches, and never waits for the disk. That saves the
+// switch to another goroutine. It returns errNotCached if an ordinary read must do the work.
 //
 // The calls cannot block, so they bypass the scheduler. An ordinary one would wake its monitor thread.
-func readCached(path string, access readAccess) (data []byte, used int64, err error) {
+func readCached(path string, access readAccess, offset, length int) (data []byte, used int64, err error) {
 	how := unix.OpenHow{Flags: unix.O_RDONLY | unix.O_CLOEXEC | unix.O_NOFOLLOW | unix.O_NONBLOCK | unix.O_NOATIME}
 	readFlags := 0
 	if access == pageCache { // tmpfs never waits. It refuses RWF_NOWAIT, and does not cache the absence of a file.
@@ -55,15 +55,17 @@ func readCached(path string, access readAccess) (data []byte, used int64, err er
 
 	var info unix.Stat_t
 	_, _, errno = unix.RawSyscall(unix.SYS_FSTAT, fd, uintptr(unsafe.Pointer(&info)), 0)
-	if errno != 0 || !usageFrom(&info).regular || info.Size == 0 || info.Size > maxCachedRead {
+	size := min(int64(length), info.Size-int64(offset))
+	if errno != 0 || !usageFrom(&info).regular || size <= 0 || size > maxCachedRead {
 		return nil, 0, errNotCached
 	}
 
-	data = make([]byte, info.Size)
+	data = make([]byte, size)
 	into := unix.Iovec{Base: &data[0]}
 	into.SetLen(len(data))
 
-	n, _, errno := unix.RawSyscall6(unix.SYS_PREADV2, fd, uintptr(unsafe.Pointer(&into)), 1, 0, 0, uintptr(readFlags))
+	n, _, errno := unix.RawSyscall6(unix.SYS_PREADV2, fd, uintptr(unsafe.Pointer(&into)), 1, uintptr(offset), 0,
+		uintptr(readFlags))
 	if errno != 0 || int(n) != len(data) {
 		return nil, 0, errNotCached
 	}

@@ -17,14 +17,14 @@ type Stats struct {
 
 	Errors   uint64 // failed reads, writes and removals
 	Timeouts uint64 // reads that were abandoned or skipped because the disk was slow
-	Damaged  uint64 // files that failed their checks
+	Damaged  uint64 // records and tables of packs that failed their checks
 	TooLarge uint64 // records over store.MaxBody or a quarter of Limit, and long bodies over half of it
 	Refused  uint64 // records for which the file system had no room
 	NoRoom   uint64 // records for which Limit had no room, with NoEviction or as an unfinished body
 	Dropped  uint64 // writes dropped because the queue was full
 	Queued   int    // writes in the queue now
 
-	Entries int   // files of all processes that use the folder; a long body has its own
+	Entries int   // records of all processes that use the folder; a long body counts as one more
 	Bytes   int64 // as du counts them
 	Limit   int64 // upper limit of Bytes
 
@@ -41,7 +41,9 @@ type diskCounters struct {
 	noRoom                          atomic.Uint64
 
 	entries, bytes, limit atomic.Int64
-	warned                atomic.Int64 // Unix time of the last warning
+	warned                atomic.Int64  // Unix time of the last warning
+	droppedAt             atomic.Int64  // Unix time of the last dropped write
+	droppedBefore         atomic.Uint64 // dropped, when the latest run of drops began
 	room                  atomic.Int64
 	full                  atomic.Bool
 
@@ -50,11 +52,15 @@ type diskCounters struct {
 
 // Stats returns the current counters.
 func (d *Store) Stats() Stats {
+	// A record counts twice while it has both its own file and an older copy in a pack.
+	packs, packed := d.packs.size()
+	entries := max(0, int(d.entries.Load())-packs) + packed
+
 	return Stats{
 		Hits: d.hits.Load(), Misses: d.misses.Load(), Stores: d.stores.Load(), Evictions: d.evictions.Load(),
 		Errors: d.errs.Load(), Timeouts: d.timeouts.Load(), Damaged: d.damaged.Load(),
 		TooLarge: d.tooLarge.Load(), Refused: d.refused.Load(), Dropped: d.dropped.Load(), Queued: d.queue.len(),
-		Entries: int(d.entries.Load()), Bytes: d.bytes.Load(), Limit: d.limit.Load(), NoRoom: d.noRoom.Load(),
+		Entries: entries, Bytes: d.bytes.Load(), Limit: d.limit.Load(), NoRoom: d.noRoom.Load(),
 		Room: d.room.Load(), Full: d.full.Load(),
 	}
 }
@@ -81,6 +87,48 @@ func (d *Store) countFailedWrite(err error) {
 		d.writeFailure.Store(d.fail(&d.refused, "the file system of the disk cache is full", err))
 	default:
 		d.writeFailure.Store(d.fail(&d.errs, "cannot write to the disk cache", err))
+	}
+}
+
+// dropsLinger is how long [Store.DroppedLately] tells of a dropped write.
+const dropsLinger = 15 * time.Minute
+
+var errQueueFull = errors.New("its queue of writes is full")
+
+func (d *Store) countDroppedWrite() {
+	// The process is ending, and the disk is not at fault.
+	if d.isClosed() {
+		d.dropped.Add(1)
+		return
+	}
+
+	if d.DroppedLately() == 0 {
+		d.droppedBefore.Store(d.dropped.Load())
+	}
+	d.droppedAt.Store(d.config.Now().Unix())
+	d.fail(&d.dropped, "the disk cache does not keep up, so some responses are not stored there", errQueueFull)
+}
+
+// DroppedLately returns the number of writes that the queue has had no room for, since the last quarter of an hour
+// without one.
+func (d *Store) DroppedLately() uint64 {
+	if d.config.Now().Sub(time.Unix(d.droppedAt.Load(), 0)) > dropsLinger {
+		return 0
+	}
+
+	before := d.droppedBefore.Load()
+	return d.dropped.Load() - before
+}
+
+func (d *Store) noteDamage(err error) { d.fail(&d.damaged, "a file of the disk cache is damaged", err) }
+
+func (d *Store) noteFailedRead(err error) {
+	switch {
+	case errors.Is(err, errCanceled):
+	case errors.Is(err, errDiskHangs):
+		d.readFailure.Store(d.fail(&d.timeouts, "the disk cache is too slow, so requests bypass it", err))
+	default:
+		d.readFailure.Store(d.fail(&d.errs, "cannot read from the disk cache", err))
 	}
 }
 

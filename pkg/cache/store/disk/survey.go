@@ -27,7 +27,7 @@ type RecordHead struct {
 // holds up no other call. Unlike Get, it waits for a slow disk, and reports a failing one.
 func (d *Store) Survey(ctx context.Context, visit func(RecordHead)) error {
 	buffer := make([]byte, diskBlock)
-	return d.eachName(ctx, func(name fileName) error {
+	visitRecord := func(name fileName) error {
 		head, until, err := d.headOf(name, buffer)
 		if err == nil && until.After(d.config.Now()) {
 			visit(head)
@@ -36,17 +36,33 @@ func (d *Store) Survey(ctx context.Context, visit func(RecordHead)) error {
 			return nil
 		}
 		return err
+	}
+
+	return d.eachName(ctx, visitRecord, func(pack fileName, visitRecord func(fileName) error) error {
+		return d.eachCurrent(pack, func(name fileName, _ string) error { return visitRecord(name) })
 	})
 }
 
-// eachName calls visit for each record that has a file or a queued write, until that returns an error.
-func (d *Store) eachName(ctx context.Context, visit func(fileName) error) error {
+// eachName calls visit for each record that has a file or a queued write, and visitPack for each pack, until one of
+// them returns an error. visitPack may pass records on to the function that it gets.
+func (d *Store) eachName(ctx context.Context, visit func(fileName) error,
+	visitPack func(pack fileName, visit func(fileName) error) error) error {
+	if err := d.awaitLoad(ctx); err != nil {
+		return err
+	}
+
 	// A record may get its file only after its directory has been read.
 	queued := d.queue.names()
-
-	err := d.folder.eachRecord(ctx, func(name fileName) error {
+	visitOnce := func(name fileName) error {
 		delete(queued, name)
 		return visit(name)
+	}
+
+	err := d.folder.eachRecord(ctx, func(name fileName) error {
+		if name.isPack() {
+			return visitPack(name, visitOnce)
+		}
+		return visitOnce(name)
 	})
 	if err != nil {
 		return err
@@ -62,7 +78,7 @@ func (d *Store) eachName(ctx context.Context, visit func(fileName) error) error 
 
 // isUnusable reports whether an error of headOf concerns only that record.
 func isUnusable(err error) bool {
-	return isAbsent(err) || errors.Is(err, store.ErrForeign) || errors.Is(err, errBodyGone)
+	return isAbsent(err) || errors.Is(err, store.ErrForeign) || errors.Is(err, errBodyGone) || errors.Is(err, errFrame)
 }
 
 // headOf returns the latest record of a name, and its expiry.
@@ -77,6 +93,9 @@ func (d *Store) headOf(name fileName, buffer []byte) (RecordHead, time.Time, err
 
 	path := d.folder.recordPath(name)
 	start, size, err := readStart(path, buffer)
+	if isAbsent(err) {
+		return d.packedHeadOf(name)
+	}
 	if err != nil {
 		return RecordHead{}, time.Time{}, err
 	}
@@ -94,6 +113,14 @@ func (d *Store) headOf(name fileName, buffer []byte) (RecordHead, time.Time, err
 		}
 	}
 	return d.decodeWhole(name, start)
+}
+
+func (d *Store) packedHeadOf(name fileName) (RecordHead, time.Time, error) {
+	found, err := d.newestCopy(name, func(c packedCopy) (foundRecord, error) { return d.folder.readCopy(c, name.mark()) })
+	if err != nil {
+		return RecordHead{}, time.Time{}, err
+	}
+	return RecordHead{found.response, int64(found.response.Body.Len())}, found.until, nil
 }
 
 // readStart returns as much of a file as fits into buffer, and the file's size.

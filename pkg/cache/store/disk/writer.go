@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"os"
-	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -42,17 +41,30 @@ type diskWriter struct {
 	evictAgain time.Time // until then, a full file system causes no evictions
 	needSurvey bool
 	needSweep  bool
+
+	needListing bool // of the packs
+	needTidying bool
+	mayReclaim  bool // replaced records may have been spared since reclaim last looked
+	untidy      tidyList
+
 	// catchUpFailed leaves missed records alone for up to a second, or each hit would try a failing disk.
 	catchUpFailed bool
 }
 
 func newDiskWriter(d *Store) *diskWriter {
-	return &diskWriter{Store: d, buffer: make([]byte, 0, ledgerBytes), needSurvey: true,
+	return &diskWriter{Store: d, buffer: make([]byte, 0, ledgerBytes), needSurvey: true, needTidying: true,
 		unfinished: map[fileName]*unfinishedBody{}}
 }
 
 func (w *diskWriter) run() {
 	defer close(w.stopped)
+
+	// A removal must reach each copy of its record, so no change precedes the index.
+	w.queue.markWorking()
+	w.loadIndex()
+	if packs, _ := w.packs.size(); packs > 0 {
+		_ = w.tellOwnerOfPacks() // it is told again before the next pack
+	}
 
 	ticker := time.NewTicker(upkeepEvery)
 	defer ticker.Stop()
@@ -65,6 +77,7 @@ func (w *diskWriter) run() {
 		}
 		if round != lastRound { // once for each Flush, which could else never end
 			lastRound = round
+			w.needListing = true
 			w.catchUpFailed = false
 		}
 
@@ -83,6 +96,7 @@ func (w *diskWriter) run() {
 			w.catchUpFailed = false
 			w.prepareUpkeep()
 			w.needSurvey = w.needSurvey || ticks%surveyEvery == 0
+			w.needTidying = w.needTidying || ticks%surveyEvery == 0
 			if ticks%forgetEvery == 0 {
 				w.uses.forget(w.ledger.limit)
 			}
@@ -114,6 +128,7 @@ func (w *diskWriter) hasChanges() bool { return !w.queue.empty() || w.mayCatchUp
 func (w *diskWriter) step() (more bool) {
 	w.queue.markWorking()
 	w.catchUp()
+	w.linger()
 
 	writes, removals := w.queue.next()
 	for _, write := range writes {
@@ -130,14 +145,17 @@ func (w *diskWriter) step() (more bool) {
 		defer file.Close()
 	}
 
+	// A process that was killed may have written a pack, but not the journal.
+	w.followPacks(w.needListing || w.ledger.shards[packShard].state == shardUnknown)
+	w.needListing = false
+
+	packs := w.planPacks(writes)
 	if err == nil && changes > 0 {
 		err = w.announce(file, writes, removals, len(jobs) > 0)
 	}
 
-	for _, r := range removals {
-		w.queue.finishRemoval(r, w.remove(r.name))
-	}
-	w.storeAll(writes, cmp.Or(w.tellOwner(writes), err))
+	w.removeAll(removals)
+	w.storeAll(writes, packs, cmp.Or(w.tellOwner(writes), err))
 	w.runJobs(jobs, err)
 
 	if file != nil {
@@ -149,6 +167,7 @@ func (w *diskWriter) step() (more bool) {
 		}
 	}
 
+	w.packs.dropRetired()
 	w.publish(&w.ledger)
 	w.publishRoom()
 	return more || w.hasChanges()
@@ -233,7 +252,7 @@ func (w *diskWriter) announce(file *os.File, writes []*diskWrite, removals []rem
 	var affected [diskShards]bool
 	affected[bodyShard] = bodies
 	for _, write := range writes {
-		affected[write.name.shard()] = true
+		affected[write.shard()] = true
 	}
 	for _, r := range removals {
 		affected[r.name.shard()] = true
@@ -250,7 +269,7 @@ func (w *diskWriter) announce(file *os.File, writes []*diskWrite, removals []rem
 
 	marked := w.ledger
 	for _, write := range writes {
-		marked.shards[write.name.shard()].state = shardUnknown
+		marked.shards[write.shard()].state = shardUnknown
 	}
 	if bodies {
 		marked.shards[bodyShard].state = shardUnknown
@@ -270,84 +289,19 @@ func (w *diskWriter) tellOwner(writes []*diskWrite) error {
 	return w.config.BeforeWrite(keys)
 }
 
-// storeAll writes records, unless their preparation has failed.
-func (w *diskWriter) storeAll(writes []*diskWrite, prepareErr error) {
-	if len(writes) == 0 {
-		return
+func (w *diskWriter) removeAll(removals []removal) {
+	names := make([]fileName, len(removals))
+	for i, r := range removals {
+		names[i] = r.name
 	}
 
-	limit := w.limitOnDisk(w.hardLimit())
-	for _, write := range writes {
-		err := prepareErr
-		if err == nil {
-			err = w.store(write, limit)
-		}
-		write.record = nil
-
-		if err == nil {
-			w.stores.Add(1)
-			w.writeFailure.Store(nil)
-		} else {
-			w.countFailedWrite(err)
-			w.catchUpFailed = w.catchUpFailed || write.again
-		}
-
-		w.queue.finishWrite(write, err, w.config.KeepOlder)
-		w.queue.markWorking()
+	remaining := w.removeRecords(names)
+	for _, r := range removals {
+		w.queue.finishRemoval(r, !remaining[r.name.mark()])
 	}
 }
 
-// store writes one record, and keeps the tier within limit.
-func (w *diskWriter) store(write *diskWrite, limit int64) error {
-	size := wholeBlocks(int64(len(write.record)))
-	if size > min(w.ledger.limit/4, maxDiskRecord) {
-		w.oversized.add(write.response.Key, int64(write.response.Body.Len()))
-		return errTooLarge
-	}
-	if w.config.NoEviction && w.ledger.bytes()+size+diskBlock > w.trimTarget() { // another process would trim
-		return errAtLimit
-	}
-
-	w.noteNeed(max(w.ledger.bytes(), size) + size)
-	if size > limit/2 || !w.makeRoom(size, limit) {
-		return syscall.ENOSPC
-	}
-	if w.isCrowdedOut(size) {
-		return syscall.ENOSPC
-	}
-
-	path := w.folder.recordPath(write.name)
-	old := usageAt(path)
-	err := w.folder.write(write.name, write.record)
-
-	// Another program may take the freed space, so evictions pause if they do not help.
-	if isFull(err) && !w.config.KeepWhenFull && time.Now().After(w.evictAgain) {
-		w.evictDownTo(w.ledger.bytes() - size - 2*diskBlock)
-		old = usageAt(path)
-		err = w.folder.write(write.name, write.record)
-		if isFull(err) {
-			w.evictAgain = time.Now().Add(time.Minute)
-		}
-	}
-
-	if err != nil {
-		w.account(write.name.shard(), fileUsage{}, fileUsage{})
-		return err
-	}
-	w.account(write.name.shard(), old, usageAt(path))
-	if old.regular && write.body == nil {
-		w.removeBodyOf(write.name)
-	}
-
-	w.written += size
-	if w.written > w.ledger.limit/useResolution {
-		w.written = 0
-		w.uses.forget(w.ledger.limit)
-	}
-	return nil
-}
-
-// remove reports whether the record is gone. Its long body goes with it.
+// remove reports whether a file is gone. A record's long body goes with it, but not its copies in packs.
 func (w *diskWriter) remove(name fileName) bool {
 	defer w.queue.markWorking()
 	delete(w.unfinished, name)
@@ -388,6 +342,9 @@ func (w *diskWriter) account(shard int, before, after fileUsage) {
 
 	directory := usageAt(w.folder.shardPath(shard))
 	s.directory, s.changed = directory.bytes, directory.changed
+	if shard == packShard { // the process's own changes call for no listing
+		w.follower.directory = directory.changed
+	}
 }
 
 // upkeep does a short piece of background work. It reports whether more remains.
@@ -403,13 +360,34 @@ func (w *diskWriter) upkeep() (more bool) {
 			return true
 		}
 	}
-	return w.trim()
+
+	if w.needTidying {
+		w.needTidying = false
+		w.planTidying()
+	}
+
+	hasTidied := w.tidy()
+	return w.trim() || hasTidied
 }
 
 // sweep performs the removals for which the queue had no room.
 func (w *diskWriter) sweep() {
+	var filters [diskShards]*nameFilter
 	for shard := range diskShards {
-		filter := w.queue.startSweep(shard)
+		filters[shard] = w.queue.startSweep(shard)
+	}
+	if filters == [diskShards]*nameFilter{} {
+		return
+	}
+
+	isSwept := func(m mark) bool { return filters[m.nameStart().shard()].has(m.nameStart()) }
+	for _, pack := range w.packs.names() {
+		if !w.clear(pack, clearing{isGone: isSwept}) {
+			return
+		}
+	}
+
+	for shard, filter := range filters {
 		if filter == nil {
 			continue
 		}
@@ -417,7 +395,7 @@ func (w *diskWriter) sweep() {
 		removed := true
 		err := w.folder.list(shard, func(name fileName, _ fileUsage) {
 			w.queue.markWorking()
-			if removed && filter.has(name) {
+			if removed && filter.has(name) && !name.isPack() {
 				removed = w.remove(name)
 			}
 		})

@@ -53,7 +53,8 @@ type stack struct {
 	all    []store.Store // the tiers that are not nil, the topmost first
 	recent *recentKeys   // of the hits below Memory
 
-	usesDisk bool // for Get, and for Put of a short body
+	usesDisk bool        // for Get, and for Put of a short body
+	group    store.Store // of Disk, if that takes the Puts of short bodies
 }
 
 // AboveDisk implements [store.DiskSkipper].
@@ -61,6 +62,17 @@ func (s *stack) AboveDisk() store.Store {
 	above := *s
 	above.usesDisk = false
 	return &above
+}
+
+// Group implements [store.Grouper].
+func (s *stack) Group() (_ store.Store, finish func()) {
+	if !s.usesDisk {
+		return s, func() {}
+	}
+
+	grouped := *s
+	grouped.group, finish = s.Disk.Group()
+	return &grouped, finish
 }
 
 // Get copies a hit to the tiers above it, for the record's remaining lifetime.
@@ -147,7 +159,10 @@ func (s *stack) Put(ctx context.Context, r *store.Response, keep time.Duration) 
 	if s.Memcached != nil {
 		s.Memcached.Put(ctx, r, keep)
 	}
-	if s.usesDisk {
+
+	if s.usesDisk && s.group != nil {
+		s.group.Put(ctx, r, keep)
+	} else if s.usesDisk {
 		s.Disk.Put(ctx, r, keep)
 	}
 }

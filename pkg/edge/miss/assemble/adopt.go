@@ -35,10 +35,15 @@ func (c candidate) keepAsFallback(gathered *gather.Results) { c.putInto(gathered
 // adopt stores the results for missing elements, and fills them in. Its only error is [gather.ErrWhole].
 func (s *Source) adopt(ctx context.Context, gathered *gather.Results, answer *fetch.Answer,
 	results []elements.Result) error {
-	adopter := gathered.Cache.NewAdopter(answer, http.StatusOK)
+	to := gathered.Cache.Store
 	if s.StaysOffDisk(answer.Source) {
-		adopter.SkipDisk()
+		to = store.AboveDisk(to)
 	}
+	to, finish := store.Group(to)
+	defer finish()
+
+	adopter := gathered.Cache.NewAdopter(answer, http.StatusOK)
+	adopter.StoreIn(to)
 
 	for _, r := range results {
 		// A source must not put an ID into the store that nobody has asked for.

@@ -1,19 +1,23 @@
 package purges_test
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"net/http"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/test/kit/race"
 	"mirrornet/pkg/test/sim/rig"
@@ -41,6 +45,9 @@ type purgeModel struct {
 	random  *rand.Rand
 	clients sync.WaitGroup
 
+	sendsBatches bool
+	batches      int
+
 	state    sync.Mutex // guards the fields below
 	versions [modelKeys]int
 	applied  [4]floors // what each node's process has confirmed or caught up with
@@ -49,7 +56,7 @@ type purgeModel struct {
 }
 
 func TestNoResponseOutlivesItsPurge(t *testing.T) {
-	steps, counts := runPurgeModel(t, false)
+	steps, counts := runPurgeModel(t, inMemcached)
 	if !t.Failed() && (counts["hit"] < steps/10 || counts["confirmed"] < steps/10) {
 		t.Error("too few hits or confirmations to prove anything")
 	}
@@ -59,13 +66,32 @@ func TestNoResponseOutlivesItsPurge(t *testing.T) {
 func TestNoResponseOutlivesItsPurgeOnDisk(t *testing.T) {
 	race.SkipCostly(t)
 
-	steps, counts := runPurgeModel(t, true)
+	steps, counts := runPurgeModel(t, inFiles)
 	if !t.Failed() && counts["disk hit"] < steps/200 {
 		t.Error("too few hits on disk to prove anything")
 	}
 }
 
-func runPurgeModel(t *testing.T, onDisk bool) (steps int, counts map[string]int) {
+// Clients also send batches, whose results share files.
+func TestNoResponseOutlivesItsPurgeInPacks(t *testing.T) {
+	race.SkipCostly(t)
+
+	steps, counts := runPurgeModel(t, inPacks)
+	if !t.Failed() && (counts["disk hit"] < steps/200 || counts["packs"] < steps/200) {
+		t.Error("too few packs or hits on disk to prove anything")
+	}
+}
+
+// modelStorage says where the nodes keep responses below their memory.
+type modelStorage int
+
+const (
+	inMemcached modelStorage = iota
+	inFiles
+	inPacks
+)
+
+func runPurgeModel(t *testing.T, storage modelStorage) (steps int, counts map[string]int) {
 	steps, stepsPerSeed := *purgeSteps, 1000
 	switch {
 	case testing.Short() && race.Enabled:
@@ -80,10 +106,17 @@ func runPurgeModel(t *testing.T, onDisk bool) (steps int, counts map[string]int)
 			m := &purgeModel{random: rand.New(rand.NewPCG(seed, 1)), counts: counts}
 			m.t, m.Network = t, n
 			m.limits = [...]purge.LogConfig{{}, {Bytes: 700}, {Issuers: 6}}[seed%3]
-			if seed%2 == 1 {
+			m.sendsBatches = storage == inPacks
+
+			if m.sendsBatches {
+				spec := rig.Catalogue()
+				spec.Endpoints[1].Body.Elements = &apispec.Elements{Get: "thing", Param: "id", Join: apispec.JoinObject,
+					Limit: 100}
+				n.Publish(spec)
+			} else if seed%2 == 1 {
 				n.Configure(rig.NoCatalogue)
 			}
-			if onDisk {
+			if storage != inMemcached {
 				m.diskTiers = t.TempDir()
 			}
 
@@ -92,6 +125,9 @@ func runPurgeModel(t *testing.T, onDisk bool) (steps int, counts map[string]int)
 				m.step()
 			}
 			m.clients.Wait()
+
+			packs, _ := filepath.Glob(m.diskTiers + "/*/responses-v1/9a/9ac4ed5e7a01*")
+			counts["packs"] += len(packs)
 		})
 	}
 
@@ -101,6 +137,11 @@ func runPurgeModel(t *testing.T, onDisk bool) (steps int, counts map[string]int)
 
 // serveVersion responds with the version at the start of the request. Key 0 is slow, and key 1 does not exist.
 func (m *purgeModel) serveVersion(w http.ResponseWriter, r *http.Request) {
+	if m.sendsBatches && r.Method == http.MethodPost {
+		m.serveBatch(w, r)
+		return
+	}
+
 	body, _ := io.ReadAll(r.Body)
 	_, name, _ := strings.Cut(r.URL.Path+string(body), "k")
 	key := int(name[0] - '0')
@@ -127,6 +168,69 @@ func (m *purgeModel) serveVersion(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusNotFound)
 	}
 	io.WriteString(w, version)
+}
+
+// serveBatch gives each key the response to its GET. Any other ID gets 0.
+func (m *purgeModel) serveBatch(w http.ResponseWriter, r *http.Request) {
+	var batch struct{ IDs []string }
+	json.NewDecoder(r.Body).Decode(&batch)
+
+	var separate elements.Encoder
+	joined := map[string]int{}
+
+	m.state.Lock()
+	for _, id := range batch.IDs {
+		h := http.Header{"Content-Type": {apispec.JSON}, "Cache-Control": {fmt.Sprint("max-age=", modelLifetime)}}
+
+		joined[id] = 0
+		if id[0] == 'k' {
+			key := int(id[1] - '0')
+			joined[id] = m.versions[key]
+			h.Set("Surrogate-Key", fmt.Sprint("things group", key%4))
+			h.Set("Cache-Tag", "thing, id:"+id)
+		}
+
+		h.Set("ETag", fmt.Sprintf(`"%d"`, joined[id]))
+		separate.Add(elements.Result{ID: id, Header: h, Body: fmt.Append(nil, joined[id])})
+	}
+	m.state.Unlock()
+
+	if mode := r.Header.Get(header.Elements); mode == elements.Part || mode == elements.Whole {
+		separate.Respond(w)
+		return
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	json.NewEncoder(w).Encode(joined)
+}
+
+// fetchBatch asks for the keys that exist, with enough new IDs that any fetched key gets into a pack.
+func (m *purgeModel) fetchBatch(i int) {
+	m.batches++
+	ids := []string{"k0", "k2", "k3", "k4", "k5", "k6", "k7"}
+	for n := range 8 {
+		ids = append(ids, fmt.Sprint("new", m.batches, "-", n))
+	}
+	body, _ := json.Marshal(map[string]any{"ids": ids})
+
+	m.state.Lock()
+	floor, p := m.applied[i], m.Node(m.nodes[i].name)
+	m.state.Unlock()
+
+	m.clients.Go(func() {
+		w := p.Post("/thing", string(body), "Accept", apispec.JSON)
+		if w.Status >= 500 || !p.IsAlive() {
+			return
+		}
+
+		var versions map[string]int
+		err := json.Unmarshal([]byte(w.Body), &versions)
+		for key := range modelKeys {
+			version, isThere := versions[fmt.Sprint("k", key)]
+			if key != 1 && (err != nil || !isThere || version < floor[key].served) {
+				m.t.Errorf("stale: %s served %s, with k%d below %+v: %v", p.Node, w.Body, key, floor[key], w.Header)
+			}
+		}
+	})
 }
 
 func (m *purgeModel) step() {
@@ -161,6 +265,10 @@ func (m *purgeModel) fetch(i int) {
 	case 1:
 		target = fmt.Sprint("/thing/%6B", key)
 	case 2:
+		if m.sendsBatches {
+			m.fetchBatch(i)
+			return
+		}
 		target, body = "/thing", fmt.Sprintf(`{"ids":["k%d"]}`, key)
 	}
 	m.state.Lock()

@@ -1,9 +1,11 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/url"
 	"os"
@@ -38,6 +40,8 @@ type cacheFolder struct {
 
 	// The fields below belong to the disk's writer.
 	releases releases
+	version  int // that mirrorFile needs
+	saved    int // the version that mirrorFile had at the last look
 	failing  bool
 }
 
@@ -49,7 +53,7 @@ func openFolder(ctx context.Context, c Config, server *url.URL, readOnly bool) (
 	}
 
 	f := &cacheFolder{dir: c.Dir, server: held.server, pinned: c.Pinned != "", logger: c.Upstream.Logger,
-		releases: held.releases, readOnly: readOnly}
+		releases: held.releases, readOnly: readOnly, version: firstVersion}
 	f.release, err = held.start(c)
 	if err != nil {
 		return nil, err
@@ -62,7 +66,8 @@ func openFolder(ctx context.Context, c Config, server *url.URL, readOnly bool) (
 	}
 
 	f.disk, err = disk.Open(disk.Config{Dir: f.dir, Bytes: c.Bytes, Synchronous: true, ReadOnly: readOnly,
-		KeepOlder: true, KeepWhenFull: true, NoEviction: c.NoEviction, BeforeWrite: f.keepIndex, Logger: f.logger})
+		KeepOlder: true, KeepWhenFull: true, NoEviction: c.NoEviction, BeforeWrite: f.keepIndex,
+		BeforePack: f.admitPacks, Logger: f.logger})
 	if err != nil {
 		return nil, err
 	}
@@ -76,6 +81,20 @@ func (f *cacheFolder) remember(r upstream.Release) {
 	ctx, cancel := context.WithTimeout(context.Background(), saveWithin)
 	defer cancel()
 	_ = f.disk.Flush(ctx) // a slow writer saves it later
+}
+
+// admitPacks returns an error unless mirrorFile has the version that keeps older programs out.
+func (f *cacheFolder) admitPacks() error {
+	if f.saved == versionWithPacks {
+		return nil
+	}
+
+	f.version = versionWithPacks
+	err := f.keepIndex(nil)
+	if f.saved == versionWithPacks {
+		return nil
+	}
+	return cmp.Or(err, fmt.Errorf("cannot write %s", mirrorFile))
 }
 
 // keepIndex brings the index up to date. It returns an error if responses with these keys could not be found again.
@@ -94,6 +113,7 @@ func (f *cacheFolder) keepIndex(keys []string) error {
 	}
 
 	found, err := readIndex(f.dir)
+	f.saved = 0
 	if err == nil && found.server != nil && identity(found.server) != identity(f.server) {
 		err = otherServer(found.server.String(), f.server)
 	}
@@ -143,8 +163,9 @@ func (f *cacheFolder) writeRecord(found index, named *upstream.Release) error {
 		f.releases[len(f.releases)-1] = latest
 	}
 
-	if !isSaved || !slices.Equal(found.release.Others, latest.Others) {
-		text, err := json.MarshalIndent(mirrorRecord{mirrorVersion, f.server.String(), latest}, "", "  ")
+	f.version = max(f.version, found.version)
+	if !isSaved || found.version < f.version || !slices.Equal(found.release.Others, latest.Others) {
+		text, err := json.MarshalIndent(mirrorRecord{f.version, f.server.String(), latest}, "", "  ")
 		if err != nil {
 			return err
 		}
@@ -152,6 +173,7 @@ func (f *cacheFolder) writeRecord(found index, named *upstream.Release) error {
 			return err
 		}
 	}
+	f.saved = f.version
 
 	if isNamed {
 		f.named.CompareAndSwap(named, nil)

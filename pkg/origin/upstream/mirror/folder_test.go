@@ -185,7 +185,7 @@ func TestProcessesShareFolder(t *testing.T) {
 }
 
 func TestMirrorLeavesForeignFolderAlone(t *testing.T) {
-	for _, text := range []string{`{"version":2}`, `{"version":1,"upstream":"https://other.invalid"}`} {
+	for _, text := range []string{`{"version":3}`, `{"version":1,"upstream":"https://other.invalid"}`} {
 		inRig(t, func(r *rig) {
 			r.start(Config{})
 			r.writeRecord(text)
@@ -279,7 +279,7 @@ func TestDoubtfulErrorDoesNotDenyStoredElement(t *testing.T) {
 // The index reads any files. It reads back the servers and releases that a mirror writes.
 func FuzzIndex(f *testing.F) {
 	f.Add("HTTPS://Rest.Example.org:443/a/", `{"version":1,"upstream":"http://a","release":{}}`)
-	f.Add("http://:80", `{"version":2}`)
+	f.Add("http://:80", `{"version":3}`)
 	f.Add("release,115,a%2Cb,3", `m1 a/b "115" "\"" 3 GET /`)
 
 	dir := f.TempDir()
@@ -310,7 +310,7 @@ func FuzzIndex(f *testing.F) {
 			return
 		}
 
-		saved, _ := json.Marshal(mirrorRecord{Version: mirrorVersion, Upstream: server.String()})
+		saved, _ := json.Marshal(mirrorRecord{Version: firstVersion, Upstream: server.String()})
 		found, err := read(t, saved)
 		if err != nil || found.server == nil || identity(found.server) != identity(server) {
 			t.Errorf("%s opens as %v, %v", saved, found.server, err)

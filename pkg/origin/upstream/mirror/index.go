@@ -23,9 +23,15 @@ import (
 //	release,115,,0         an empty file for each release, which a full disk still takes: name, data and generation
 //	responses-v1/…         the key of each response, which is slow to read
 const (
-	mirrorFile    = "mirror.json"
-	mirrorVersion = 1
-	markerWord    = "release"
+	mirrorFile = "mirror.json"
+	markerWord = "release"
+)
+
+// The versions of mirrorFile. A folder keeps the first until it gets a pack. A program that cannot read packs then
+// refuses it, and does not take its answers for missing.
+const (
+	firstVersion     = 1
+	versionWithPacks = 2
 )
 
 // mirrorRecord is the content of mirrorFile.
@@ -89,6 +95,7 @@ func (list releases) String() string {
 type index struct {
 	server  *url.URL         // nil if mirrorFile is missing or damaged
 	release upstream.Release // of mirrorFile
+	version int              // of mirrorFile
 	markers releases
 }
 
@@ -114,14 +121,15 @@ func readIndex(dir string) (index, error) {
 
 	var record mirrorRecord
 	err = json.Unmarshal(text, &record)
-	if record.Version > mirrorVersion {
+	if record.Version > versionWithPacks {
 		return found, fmt.Errorf("a newer program has written %s (version %d); upgrade, or give another folder",
 			mirrorFile, record.Version)
 	}
 
 	server, invalid := ParseURL(record.Upstream)
-	if err == nil && invalid == nil && record.Version >= 1 {
+	if err == nil && invalid == nil && record.Version >= firstVersion {
 		found.server, found.release = server, record.Release
+		found.version = record.Version
 	}
 	return found, nil
 }

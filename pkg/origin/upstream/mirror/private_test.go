@@ -221,12 +221,12 @@ func TestFullFolderLosesNoEarlierAnswer(t *testing.T) {
 				t.Error("an answer is reported as lost although there is room")
 			}
 
-			// Each result takes a block of 4 KiB, so the batches also exceed the folder's size.
+			// Each result has its long ID twice, so the batches also exceed the folder's size.
 			r.setFull(isDiskFull)
-			for batch := range 2 {
+			for batch := range 10 {
 				var ids []string
 				for i := range 600 {
-					ids = append(ids, fmt.Sprintf("B%d-%d", batch, i))
+					ids = append(ids, fmt.Sprintf("B%d-%0240d", batch, i))
 				}
 				r.wantBatch("115", ids...)
 			}
