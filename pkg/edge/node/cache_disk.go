@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/util/bytesize"
 	"mirrornet/pkg/util/observe"
+	"mirrornet/pkg/util/words"
 )
 
 // openDisk adds the disk tier below the others. A node with another tier runs without a disk that it cannot use.
@@ -62,12 +63,19 @@ func (t *tiers) problems() []problem.Problem {
 		return fails(err, "free space, or repair the folder or its disk")
 	}
 
+	var list []problem.Problem
 	if stats := t.disk.Stats(); stats.Full {
-		return []problem.Problem{problem.New(problem.DiskFull, "cache.disk_size", "cache.disk: the disk is full, so "+
+		list = append(list, problem.New(problem.DiskFull, "cache.disk_size", "cache.disk: the disk is full, so "+
 			"responses are evicted or not kept: it has room for %s of the %s of cache.disk_size",
-			bytesize.Binary(stats.Room), bytesize.Binary(stats.Limit)).Advise(fullDiskAdvice)}
+			bytesize.Binary(stats.Room), bytesize.Binary(stats.Limit)).Advise(fullDiskAdvice))
 	}
-	return nil
+
+	if dropped := t.disk.DroppedLately(); dropped > 0 {
+		list = append(list, problem.New(problem.DiskDropsWrites, "", "cache.disk: the disk has not kept up with %s, "+
+			"which may be missing after a restart or in an outage", words.Count(dropped, "response")).
+			Advise("move cache.disk to a faster disk, or keep other programs off this one"))
+	}
+	return list
 }
 
 const fullDiskAdvice = "free space on that disk, or move cache.disk to a larger one"

@@ -56,7 +56,8 @@ const (
 	MemcachedDown          Code = "memcached_down"
 	DiskFails              Code = "disk_fails"
 	DiskFull               Code = "disk_full"
-	HostnameFails          Code = "hostname_fails" // at a region's addresses
+	DiskDropsWrites        Code = "disk_drops_writes" // responses arrive faster than the disk takes them
+	HostnameFails          Code = "hostname_fails"    // at a region's addresses
 	RegionFilesRejected    Code = "region_files_rejected"
 	RevisionRefused        Code = "revision_refused"   // the node cannot use the revision in force
 	RevisionUntrusted      Code = "revision_untrusted" // the node lacks the key of a revision
@@ -98,8 +99,8 @@ var codesOf = map[Severity][]Code{
 		OriginLostClass, EntranceClosed, EntranceForeign, UpstreamSlow, UpstreamQuotaLow, MirrorDiskFails, SiteDenies,
 		ClientsUnlocated, RegionPaused, RegionHeld, NodePaused, NodeHeld, RequestsFailed, OriginSlow, OriginHasSample,
 		OriginOtherAssembly, OriginOtherKey, PullFails, OriginBehind, ReplicaUnused, OriginsDiffer, RegionsDiffer,
-		MemcachedDown, DiskFails, DiskFull, HostnameFails, RegionFilesRejected, RevisionRefused, RevisionUntrusted,
-		RegionRemoved, ReloadFailed, KeysUnreadable, StateUnsaved, AdminTokenMissing, Unclassified,
+		MemcachedDown, DiskFails, DiskFull, DiskDropsWrites, HostnameFails, RegionFilesRejected, RevisionRefused,
+		RevisionUntrusted, RegionRemoved, ReloadFailed, KeysUnreadable, StateUnsaved, AdminTokenMissing, Unclassified,
 	},
 	Note: {
 		CertificateNotRenewed, CertificateDamaged, EntranceUnproven, OriginOtherLimits, DataUnpublished,

@@ -22,7 +22,7 @@ func TestEachCodeHasItsSeverity(t *testing.T) {
 			entrance_foreign upstream_slow upstream_quota_low mirror_disk_fails site_denies
 			clients_unlocated region_paused region_held node_paused node_held requests_failed origin_slow
 			origin_has_sample origin_other_assembly origin_other_key pull_fails origin_behind replica_unused
-			origins_differ regions_differ memcached_down disk_fails disk_full hostname_fails
+			origins_differ regions_differ memcached_down disk_fails disk_full disk_drops_writes hostname_fails
 			region_files_rejected revision_refused revision_untrusted region_removed reload_failed
 			keys_unreadable state_unsaved admin_token_missing unclassified`,
 		"note": `certificate_not_renewed certificate_damaged entrance_unproven origin_other_limits

@@ -12,7 +12,7 @@ import (
 
 // The node's own problems with these codes belong to the checks disk, geoip and origin.
 var (
-	diskCodes = []problem.Code{problem.DiskFails, problem.DiskFull, problem.FileTooLarge}
+	diskCodes = []problem.Code{problem.DiskFails, problem.DiskFull, problem.DiskDropsWrites, problem.FileTooLarge}
 	geoCodes  = []problem.Code{
 		problem.GeoIPMissing, problem.GeoIPOutdated, problem.GeoIPUpdateFails, problem.GeoIPWithoutCities,
 	}
