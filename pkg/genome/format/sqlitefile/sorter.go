@@ -51,12 +51,11 @@ func (s *Sorter) Add(key, data []byte) error {
 		return fmt.Errorf("an entry of %d bytes is too large", need)
 	}
 
-	// append would grow the buffers by a quarter at a time, and leave four times their size as garbage.
 	if len(s.arena)+need > cap(s.arena) {
-		s.arena = grown(s.arena, max(len(s.arena)+need, min(2*len(s.arena), s.budget)))
+		s.arena = grown(s.arena, need+s.nextCapacity(len(s.arena)))
 	}
 	if len(s.refs) == cap(s.refs) {
-		s.refs = grown(s.refs, max(2*len(s.refs), 1))
+		s.refs = grown(s.refs, 1+s.nextCapacity(len(s.refs)))
 	}
 
 	r := ref{prefix: prefix(key), at: uint32(len(s.arena)), key: uint32(len(key))}
@@ -65,6 +64,14 @@ func (s *Sorter) Add(key, data []byte) error {
 	s.arena = append(s.arena, data...)
 	s.refs = append(s.refs, r)
 	return nil
+}
+
+// nextCapacity returns the capacity for a full buffer. It doubles, because append would grow it by a quarter at a time
+// and leave four times its size as garbage. But it stops a little beyond the buffer's share of the budget.
+func (s *Sorter) nextCapacity(length int) int {
+	used := len(s.arena) + len(s.refs)*int(unsafe.Sizeof(ref{}))
+	share := length * s.budget / max(used, 1)
+	return max(length, min(2*length, share+share/16))
 }
 
 // grown returns a copy of a buffer with the given capacity.
