@@ -27,7 +27,11 @@ var evidence = map[string]string{
 
 // Details parses the variant's INFO column.
 func (v *Variant) Details() (d Details) {
+	var populations map[string]*Population // by key
 	hasFrequencies := v.File != nil && v.File.project != "" && !v.Structural()
+	if hasFrequencies {
+		populations = fields[v.File.project]
+	}
 
 	record := vcf.Record{Info: v.info}
 	for key, value := range record.InfoFields() {
@@ -53,10 +57,10 @@ func (v *Variant) Details() (d Details) {
 			d.addClinical(value)
 		case strings.HasPrefix(key, "CLIN_") && value == "":
 			d.addClinical(strings.TrimPrefix(key, "CLIN_"))
-		case evidence[key] != "":
+		case strings.HasPrefix(key, "E_") && evidence[key] != "": // gnomAD has hundreds of other keys
 			d.Evidence = append(d.Evidence, evidence[key])
 		case hasFrequencies:
-			d.addFrequencies(v, key, value)
+			d.addFrequencies(v, populations, key, value)
 		}
 	}
 

@@ -32,7 +32,7 @@ func (v *Variant) HasManySamples() bool {
 }
 
 // addFrequencies reads an INFO field, if it states frequencies.
-func (d *Details) addFrequencies(v *Variant, key, value string) {
+func (d *Details) addFrequencies(v *Variant, populations map[string]*Population, key, value string) {
 	switch key {
 	case "CAF":
 		d.addValues(v, allOfThousandGenomes, strings.Trim(value, "[]"), true)
@@ -48,7 +48,7 @@ func (d *Details) addFrequencies(v *Variant, key, value string) {
 		}
 
 	default:
-		p := fields[v.File.project][key]
+		p := populations[key]
 		if p != nil {
 			d.addValues(v, p, value, false)
 		}

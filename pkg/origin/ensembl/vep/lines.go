@@ -100,10 +100,13 @@ func (m *module) readStream(ctx context.Context, c ensembl.Call, list string) (*
 
 // prepareLines looks up the IDs and transcripts of all lines at once, and has the lines annotated in the genome's order.
 func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensembl.Group, error) {
-	inputs := make([]inputLine, len(lines))
+	w := idleWorkers.Get().(*worker)
+	w.serve(s.request)
+	w.inputs = slices.Grow(w.inputs[:0], len(lines))[:len(lines)]
+
 	places := input.NewPlaces(len(lines), input.UsualFormat(s.list))
 	for i, line := range lines {
-		in := &inputs[i]
+		in := &w.inputs[i]
 		*in = s.parse(line) // an error is reported when the line is annotated
 
 		first, _ := input.CutLine(in.Text)
@@ -121,7 +124,7 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 	order := places.Order()
 	s.data.ExpectReturns(order != nil)
 
-	g := &lineGroup{stream: s, lines: lines, inputs: inputs, found: found, verdicts: s.takeVerdicts(lines)}
+	g := &lineGroup{stream: s, lines: lines, worker: w, found: found, verdicts: s.takeVerdicts(lines)}
 	unanswered := len(lines)
 
 	return ensembl.Group{Order: order, Append: func(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte,
@@ -142,13 +145,12 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 // lineGroup is some lines of a stream, which one worker annotates in order.
 type lineGroup struct {
 	*stream
-	lines  []ensembl.Line
-	inputs []inputLine
-	found  input.IDLookup
+	lines []ensembl.Line
+	found input.IDLookup
 
 	verdicts groupVerdicts
 
-	worker *worker      // nil until a line needs it
+	worker *worker      // has the lines in parsed form
 	counts input.Counts // for [FileOptions.Assembly]
 }
 
@@ -159,15 +161,16 @@ func (g *lineGroup) finish() {
 		g.counts = input.Counts{}
 	}
 
-	if g.worker != nil && !g.worker.oversized {
+	if !g.worker.oversized {
+		clear(g.worker.inputs) // an idle worker must not keep a long line in memory
 		idleWorkers.Put(g.worker)
-		g.worker = nil
 	}
+	g.worker = nil
 }
 
 // appendLine appends the results of the i-th line.
 func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, deferLong bool) ([]byte, error) {
-	line, in := &g.lines[i], &g.inputs[i]
+	line, in := &g.lines[i], &g.worker.inputs[i]
 	switch {
 	case line.Row != "" && textfile.IsComment(line.Text):
 		why := varfile.Remarks{Warnings: []string{"The row begins with #, so it was not annotated"}}
@@ -176,9 +179,6 @@ func (g *lineGroup) appendLine(ctx context.Context, dst []byte, i int, deferLong
 		return g.file.AppendComment(dst, *line), nil
 	case in.err != nil:
 		return nil, in.err
-	case g.worker == nil:
-		g.worker = idleWorkers.Get().(*worker)
-		g.worker.serve(g.request)
 	}
 
 	w := g.worker

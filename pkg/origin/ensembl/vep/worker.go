@@ -24,6 +24,7 @@ type worker struct {
 	writer    output.Writer
 
 	genome    source.Window // the reader and the annotator need the same bases
+	inputs    []inputLine   // of a group of lines
 	oversized bool          // a result exceeded maxPooledJSON
 }
 
