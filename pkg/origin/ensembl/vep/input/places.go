@@ -17,8 +17,9 @@ import (
 // Places looks up the names in a list of items at once, and finds roughly where each item lies. The places decide only
 // the order of the work, so a wrong one changes no result.
 type Places struct {
-	usual spelling.Format
-	items []place
+	usual  spelling.Format
+	items  []place
+	isLone bool // there is only one item
 
 	ids        WantedIDs
 	references []string // of HGVS names on transcripts
@@ -31,9 +32,9 @@ type place struct {
 	pending  spelling.Format // ID or HGVS if sequence is such a name
 }
 
-// NewPlaces returns an empty list with room for some items.
+// NewPlaces returns an empty list for a number of items.
 func NewPlaces(items int, usual spelling.Format) *Places {
-	return &Places{usual: usual, items: make([]place, 0, items)}
+	return &Places{usual: usual, items: make([]place, 0, items), isLone: items == 1}
 }
 
 // Add appends an item, which may have several lines. separator is its [PlainSeparator], or 0 if that is not known.
@@ -77,6 +78,11 @@ func (p *Places) addLine(line string) place {
 
 // addName notes the reference of an HGVS name, and returns its place.
 func (p *Places) addName(text string) place {
+	// A lone item shares no query and needs no order, so its name would be parsed twice in vain.
+	if p.isLone {
+		return place{}
+	}
+
 	in, err := hgvs.Read(text)
 	if err != nil {
 		return place{}
