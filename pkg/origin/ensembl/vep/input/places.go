@@ -158,19 +158,29 @@ func (p *Places) Order() []int {
 	return order
 }
 
-// areShuffled reports whether over a quarter of the items go back, to a lower position or to a sequence that has been
-// left. In random order at least half do. A sorted file has a few, where a tool has shifted an indel.
+// nearItems is the distance within which items may change places, and still pass along the genome only once.
+const nearItems = 32
+
+// areShuffled reports whether over a quarter of the items go back: to a lower position than an item some way above, or
+// to a sequence that has been left. In random order at least half do. A nearly sorted file has a few.
 func (p *Places) areShuffled() bool {
 	var last place
 	left := map[string]bool{}
 	stepsBack := 0
+	distance := max(1, min(nearItems, len(p.items)/8))
 
-	for _, at := range p.items {
+	for i, at := range p.items {
 		if at.sequence == "" {
 			continue
 		}
 
-		goesBack := at.position < last.position
+		// An item without a place tells nothing.
+		above := p.items[max(0, i-distance)]
+		if above.sequence == "" {
+			above = last
+		}
+
+		goesBack := at.sequence == above.sequence && at.position < above.position
 		if at.sequence != last.sequence {
 			goesBack = left[at.sequence]
 			left[last.sequence] = true

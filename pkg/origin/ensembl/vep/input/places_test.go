@@ -1,6 +1,7 @@
 package input
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -45,6 +46,30 @@ func TestOrderOfItems(t *testing.T) {
 		_, err := places.LookUp(t.Context(), data)
 		if got := places.Order(); err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: the order is %v (%v), want %v", name, got, err, c.want)
+		}
+	}
+}
+
+// Reordering costs the reading ahead, which a file still needs if only its neighbours have changed places.
+func TestNearlySortedItemsKeepTheirOrder(t *testing.T) {
+	const items = 1000
+
+	for name, c := range map[string]struct {
+		position    func(i int) int
+		isReordered bool
+	}{
+		"swapped pairs":    {func(i int) int { return i ^ 1 }, false},
+		"reversed by tens": {func(i int) int { return i/10*10 + 9 - i%10 }, false},
+		"reversed":         {func(i int) int { return items - i }, true},
+		"scattered":        {func(i int) int { return i * i * 7919 % 100003 }, true},
+	} {
+		places := NewPlaces(items, spelling.Unknown)
+		for i := range items {
+			places.Add(fmt.Sprintf("7 %d . A C", 1+c.position(i)), ' ')
+		}
+
+		if got := places.Order() != nil; got != c.isReordered {
+			t.Errorf("%s: reordered is %t, want %t", name, got, c.isReordered)
 		}
 	}
 }
