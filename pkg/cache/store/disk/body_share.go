@@ -114,6 +114,12 @@ func (w *diskWriter) makeRoomForBody(body *unfinishedBody, growth bodyGrowth, lo
 	w.noteNeed(w.ledger.bytes() + growth.bytes)
 
 	for w.ledger.bytes()+growth.bytes > fullAt {
+		// The space of dead records costs nobody anything, so it counts against no allowance.
+		hasReclaimed := w.reclaim()
+		if hasReclaimed {
+			continue
+		}
+
 		before := w.ledger.bytes()
 		choice := w.chooseEviction(body.client, growth, long, share)
 

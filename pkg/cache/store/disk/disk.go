@@ -135,6 +135,7 @@ func Open(c Config) (*Store, error) {
 	d.room.Store(d.limit.Load())
 	d.uses.forget(d.limit.Load())
 	d.follower.openedAt, d.follower.loaded = time.Now(), make(chan struct{})
+	d.follower.unread = map[fileName]fileStamp{}
 	if c.ReadOnly {
 		go d.loadIndex()
 		close(d.stopped)
@@ -144,8 +145,8 @@ func Open(c Config) (*Store, error) {
 	return d, nil
 }
 
-// Get implements [store.Store]. It returns within the Timeout, except that a Synchronous or ReadOnly tier waits for
-// the index of its packs after a start.
+// Get implements [store.Store]. It returns within the Timeout, except that it waits for the index of the packs after a
+// start.
 func (d *Store) Get(ctx context.Context, key string) (*store.Response, store.Tier, bool) {
 	r, _, from, ok := d.GetWithTTL(ctx, key)
 	return r, from, ok

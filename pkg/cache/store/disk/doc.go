@@ -14,8 +14,11 @@
 // Each process finds them with an index in memory. Hard links as an index would make rsync copy a pack once for each
 // record, and the log of SQLite does not work across hosts. The files pack_*.go describe the rest:
 //
-//   - A record's own file is its newest version. Without one, the copy in the newest pack is.
+//   - Of a record's copies, the one in the newest pack counts. Its own file counts instead, unless that copy has a
+//     later response.
 //   - A removal writes zeros over each copy, so it holds at once for all processes.
-//   - A new pack becomes visible to other writing processes within a second.
+//   - A mirror looks for new packs before it misses. Otherwise they become visible within a second.
+//   - A pack may be read while it is copied in. So it is mended only after an hour without a change, or by a removal.
+//   - Dead records give their space back before any living one is evicted.
 //   - Eviction takes a whole pack, and a hit on any of its records counts as its use.
 package disk

@@ -111,6 +111,11 @@ func (w *diskWriter) evict() bool {
 		return isRemoved
 	}
 
+	// The record lives on in a pack.
+	if w.hasOutdatedFile(v.name) {
+		return w.remove(v.name)
+	}
+
 	if remaining := w.removeRecords([]fileName{v.name}); len(remaining) > 0 {
 		return false
 	}
@@ -167,7 +172,8 @@ func (w *diskWriter) recordUses() {
 		hasFile := w.folder.touch(name)
 		w.queue.markWorking()
 
-		if copies := w.packs.copies(name.mark()); !hasFile && len(copies) > 0 {
+		copies := w.packs.copies(name.mark())
+		if len(copies) > 0 && (!hasFile || w.hasOutdatedFile(name)) {
 			packs[copies[0].pack] = true
 		}
 	}

@@ -270,6 +270,15 @@ func (f diskFolder) readPack(name fileName) (*packFile, []byte, error) {
 	return p, content, err
 }
 
+// isComplete reports whether the file has its table, and all the bytes that this names.
+func (p *packFile) isComplete() bool {
+	size := tableBytes(len(p.entries))
+	for _, e := range p.entries {
+		size += e.length
+	}
+	return !p.isDamaged && p.info.Size >= int64(size)
+}
+
 // readPart returns fewer bytes if the file ends before.
 func (p *packFile) readPart(offset, length int) ([]byte, error) {
 	b := make([]byte, max(0, min(int64(length), p.info.Size-int64(offset))))

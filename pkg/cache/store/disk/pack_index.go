@@ -59,7 +59,8 @@ type indexedPack struct {
 	name      fileName
 	frames    int32 // in its table, with the removed ones
 	slots     int32
-	isRetired bool // its slots are outdated, and wait for dropRetired
+	dead      int32 // about the bytes of its removed and replaced records
+	isRetired bool  // its slots are outdated, and wait for dropRetired
 }
 
 // packIndex tells in which packs a record may be. It gives only hints: a record exists if a frame has its key and
@@ -74,7 +75,7 @@ type packIndex struct {
 	slots           int
 	marks           int   // different ones among the slots
 	newest          int64 // of fileName.packedAt
-	waste           int   // the copies that were replaced or removed since the last call of wasteful
+	mayHaveDead     bool  // in a pack, of at least a block
 }
 
 // equalSlots returns the range of a bucket's slots that have the mark of s.
@@ -131,6 +132,8 @@ func (x *packIndex) set(name fileName, entries, former []packEntry) {
 	for _, e := range entries {
 		if e.mark != noMark {
 			x.insert(number, e)
+		} else {
+			x.addDead(number, e.length)
 		}
 	}
 }
@@ -158,8 +161,12 @@ func (x *packIndex) insert(number int, e packEntry) {
 	start, end := equalSlots(bucket, s)
 	if start == end {
 		x.marks++
-	} else {
-		x.waste++
+	}
+
+	// Of two copies, the older is dead. One with a newer copy has been counted before.
+	if newest, ok := x.newestOf(bucket[start:end]); ok {
+		older := slices.MinFunc([]slot{s, newest}, x.compareSlots)
+		x.addDead(older.pack(), older.length())
 	}
 
 	within, _ := slices.BinarySearch(bucket[start:end], s)
@@ -203,9 +210,14 @@ func (x *packIndex) drop(name fileName, entries []packEntry) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 
-	if number, isKnown := x.numbers[name]; isKnown {
-		x.deleteSlots(number, entries)
-		x.waste += len(entries)
+	number, isKnown := x.numbers[name]
+	if !isKnown {
+		return
+	}
+
+	x.deleteSlots(number, entries)
+	for _, e := range entries {
+		x.addDead(number, e.length)
 	}
 }
 
@@ -279,60 +291,4 @@ func (x *packIndex) nextName(unixMilli int64) fileName {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	return newPackName(max(unixMilli, x.newest+1))
-}
-
-// hasNewWaste reports whether enough records have died to pay for a call of wasteful.
-func (x *packIndex) hasNewWaste() bool {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	return x.waste > x.slots/256
-}
-
-// wasteful returns the packs in which at least half of the records are removed, or seem to have a copy in a newer pack
-// that was written by the given time.
-func (x *packIndex) wasteful(unixMilli int64) (names []fileName) {
-	x.mu.Lock()
-	x.waste = 0
-	x.mu.Unlock()
-
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-
-	replaced := make([]int32, len(x.packs))
-	for _, bucket := range x.buckets {
-		for start, end := 0, 0; start < len(bucket); start = end {
-			for end < len(bucket) && bucket[end].hasMarkOf(bucket[start]) {
-				end++
-			}
-			if end-start > 1 {
-				x.countReplaced(bucket[start:end], unixMilli, replaced)
-			}
-		}
-	}
-
-	for name, number := range x.numbers {
-		p := &x.packs[number]
-		if 2*(p.slots-replaced[number]) <= p.frames {
-			names = append(names, name)
-		}
-	}
-	slices.SortFunc(names, comparePacks)
-	return names
-}
-
-// countReplaced adds the outdated copies of one record to the counts of their packs.
-func (x *packIndex) countReplaced(copies []slot, unixMilli int64, replaced []int32) {
-	var newest fileName
-	for _, s := range copies {
-		name := x.packs[s.pack()].name
-		if name.packedAt() <= unixMilli && comparePacks(name, newest) > 0 {
-			newest = name
-		}
-	}
-
-	for _, s := range copies {
-		if comparePacks(x.packs[s.pack()].name, newest) < 0 {
-			replaced[s.pack()]++
-		}
-	}
 }

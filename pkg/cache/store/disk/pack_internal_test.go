@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/cache/store"
@@ -104,12 +105,48 @@ func TestJournalStartsAnew(t *testing.T) {
 	}
 }
 
-func TestEdgeDoesNotWaitForASlowIndex(t *testing.T) {
-	d := &Store{config: Config{Timeout: time.Second}}
-	d.follower.openedAt, d.follower.loaded = time.Now().Add(-time.Second), make(chan struct{})
+func TestEdgeAwaitsItsIndex(t *testing.T) {
+	for _, c := range []struct {
+		name               string
+		tables             int // of which one is read in each second
+		isLoaded, wantsUse bool
+		wantWait           time.Duration
+	}{
+		{"cold disk", 3, true, true, 3 * time.Second},
+		{"hung disk", 0, false, false, 5 * time.Second},
+		{"very slow disk", 60, true, false, edgeAwaitsIndex},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			defer func(before time.Duration) { diskPatience = before }(diskPatience)
+			diskPatience = 5 * time.Second
 
-	if d.awaitIndex(t.Context()) {
-		t.Error("the index is used before it is loaded")
+			d := &Store{config: Config{Timeout: 500 * time.Millisecond}}
+			f := &d.follower
+			f.openedAt, f.loaded = time.Now(), make(chan struct{})
+			defer time.Sleep(time.Hour)
+
+			go func() {
+				for range c.tables {
+					time.Sleep(time.Second)
+					f.progressAt.Store(int64(time.Since(f.openedAt)))
+				}
+				if c.isLoaded {
+					close(f.loaded)
+				}
+			}()
+
+			// A record's own file does not wait, and only the first lookup waits in vain.
+			d.readPacked(t.Context(), fileName{}, "key", shortRecord("key", nil))
+			if waited := time.Since(f.openedAt); waited > 0 {
+				t.Errorf("%s: a file waits for %v", c.name, waited)
+			}
+			for range 2 {
+				got := d.awaitIndex(t.Context())
+				if waited := time.Since(f.openedAt); got != c.wantsUse || waited != c.wantWait {
+					t.Errorf("%s: got %v after %v, want %v after %v", c.name, got, waited, c.wantsUse, c.wantWait)
+				}
+			}
+		})
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -44,8 +45,15 @@ func modelRecord(k, version int) *store.Response {
 	}
 	random.Read(body)
 
-	return &store.Response{Key: modelKey(k), Status: 200, Tags: []string{strconv.Itoa(version)}, Body: store.NewBody(body)}
+	r := &store.Response{Key: modelKey(k), Status: 200, Tags: []string{strconv.Itoa(version)}, Body: store.NewBody(body)}
+	r.ResponseTime = time.Unix(int64(version), 0)
+	if isClockSetBack(version) {
+		r.ResponseTime = time.Unix(1, 0)
+	}
+	return r
 }
+
+func isClockSetBack(version int) bool { return version%7 == 0 }
 
 // A change follows from its version, so that another process can make it.
 type change struct {
@@ -80,7 +88,7 @@ func (c change) apply(t *testing.T, d *disk.Store) {
 		if c.isDelete {
 			to.Delete(t.Context(), modelKey(k))
 		} else {
-			to.Put(t.Context(), modelRecord(k, c.version), time.Hour)
+			to.Put(t.Context(), modelRecord(k, c.version), 1000*time.Hour)
 		}
 	}
 }
@@ -99,6 +107,7 @@ type diskModel struct {
 	filler    string // a file that fills the disk; empty if the disk is too large
 	processes [2]*disk.Store
 	reader    *disk.Store
+	isCopying atomic.Bool
 
 	version int
 	keys    [modelKeys]modelState
@@ -140,6 +149,7 @@ func runDiskModels(t *testing.T, dir, filler string) {
 			m := &diskModel{T: t, random: rand.New(rand.NewPCG(uint64(seed), 1)), filler: filler, counts: counts,
 				version: seed % 100 * 100_000, config: disk.Config{Dir: filepath.Join(dir, "cache"), Bytes: disk.MinBytes,
 					Synchronous: true, KeepOlder: isMirror, KeepWhenFull: isMirror}}
+			m.config.Now = m.now
 			t.Cleanup(func() {
 				os.RemoveAll(m.config.Dir)
 				if t.Failed() {
@@ -160,6 +170,14 @@ func runDiskModels(t *testing.T, dir, filler string) {
 	}
 }
 
+// now makes each pack look old, except during a copy.
+func (m *diskModel) now() time.Time {
+	if m.isCopying.Load() {
+		return time.Now()
+	}
+	return inTwoHours()
+}
+
 func (m *diskModel) start() {
 	for i, d := range m.processes {
 		if d != nil {
@@ -178,8 +196,10 @@ func (m *diskModel) step() {
 
 	var event string
 	switch dice := m.random.IntN(100); {
-	case dice < 62:
+	case dice < 56:
 		event = m.change(d)
+	case dice < 62:
+		event = m.copyIn()
 	case dice < 70:
 		event = m.purge(d)
 	case dice < 75:
@@ -286,6 +306,43 @@ func (m *diskModel) change(d *disk.Store) string {
 	c.apply(m.T, d)
 	m.expect(c, true)
 	return "changes"
+}
+
+// copyIn stores a batch in another folder, and copies its pack into this one while all processes look for its records.
+func (m *diskModel) copyIn() string {
+	m.version++
+	if isClockSetBack(m.version) {
+		m.version++
+	}
+
+	c := change{version: m.version, keys: m.random.Perm(modelKeys)[:30]}
+	c.keys = slices.DeleteFunc(c.keys, func(k int) bool { return modelRecord(k, c.version).Body.Len() > 1500 })
+
+	// The name of a pack may be ahead of the clock, and the new one must follow all others.
+	later := inTwoHours()
+	for _, pack := range packFiles(m, m.config.Dir) {
+		packedAt, _ := strconv.ParseInt(filepath.Base(pack)[12:24], 16, 64)
+		later = time.UnixMilli(max(later.UnixMilli(), packedAt+1))
+	}
+
+	elsewhere := m.TempDir()
+	source := storetest.OpenDisk(m.T, disk.Config{Dir: elsewhere, Synchronous: true,
+		Now: func() time.Time { return later }})
+	c.apply(m.T, source)
+	must(m, source.Close())
+	m.expect(c, true)
+
+	m.isCopying.Store(true)
+	defer m.isCopying.Store(false)
+
+	copyRecords(m, elsewhere, m.config.Dir, func(size int) int { return m.random.IntN(size) >> m.random.IntN(8) }, func() {
+		for _, d := range []*disk.Store{m.processes[0], m.processes[1], m.reader} {
+			must(m, d.Flush(m.Context()))
+			m.checkUninformed("half a copy", d)
+			must(m, d.Flush(m.Context()))
+		}
+	})
+	return "copies"
 }
 
 func (m *diskModel) changeOnFullDisk(d *disk.Store) string {

@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/cache/store"
 )
 
-// This file reads packed records. A record's own file is always newer than its copies in packs, so it is tried first.
+// This file reads packed records.
 
 // foundRecord is a checked record.
 type foundRecord struct {
@@ -19,15 +19,21 @@ type foundRecord struct {
 	used     int64 // fileUsage.used of its file
 }
 
-// readPacked returns the newest packed record of key, or nil.
-func (d *Store) readPacked(ctx context.Context, name fileName, key string) (*store.Response, time.Time) {
+// readPacked returns the newest packed record of key, or nil. own is the record in the key's own file, if it has one,
+// and only a copy that supersedes it is returned.
+func (d *Store) readPacked(ctx context.Context, name fileName, key string,
+	own *store.Response) (*store.Response, time.Time) {
+	// Nobody merges an edge's folder with another, so its files serve at once after a start.
+	if own != nil && !d.isMirror() && !d.isIndexLoaded() {
+		return nil, time.Time{}
+	}
 	if !d.awaitIndex(ctx) {
 		return nil, time.Time{}
 	}
 
 	isBehind := d.config.ReadOnly && time.Since(began)-time.Duration(d.follower.followedAt.Load()) > upkeepEvery
 	if isBehind {
-		d.followWithoutWriter(ctx)
+		d.followForLookup(ctx)
 	}
 
 	var from fileName
@@ -37,9 +43,9 @@ func (d *Store) readPacked(ctx context.Context, name fileName, key string) (*sto
 	}
 	found, err := d.newestCopy(name, read)
 
-	// An offline mirror has no other source for what a prefetch has just stored.
-	if isAbsent(err) && d.config.ReadOnly && !isBehind {
-		d.followWithoutWriter(ctx)
+	// Another process may have just stored the record. A mirror would spend the upstream's limit on it, or fail.
+	if isAbsent(err) && own == nil && d.isMirror() && !isBehind {
+		d.followForLookup(ctx)
 		found, err = d.newestCopy(name, read)
 	}
 
@@ -54,6 +60,8 @@ func (d *Store) readPacked(ctx context.Context, name fileName, key string) (*sto
 		d.noteFailedRead(err)
 		return nil, time.Time{}
 	case found.response.Key != key:
+		return nil, time.Time{}
+	case own != nil && !supersedes(found.response, own):
 		return nil, time.Time{}
 	}
 
@@ -72,9 +80,18 @@ func (d *Store) removeDamagedCopy(pack fileName, m mark) {
 	// After a failure, the next lookup leads to another try.
 	marks := map[mark]bool{m: true}
 	d.queue.addJob(&diskJob{isRemoval: true, do: func(w *diskWriter) error {
-		w.clearUpTo(pack, marks, clearingOf(marks))
+		if !w.mayBeArriving(pack) {
+			w.clearUpTo(pack, marks, clearingOf(marks))
+		}
 		return nil
 	}})
+}
+
+// mayBeArriving reports whether somebody may be copying a pack into the folder, or has just done so. What looks like
+// damage is then only what had not arrived yet, and would be lost for good if the pack were mended.
+func (d *Store) mayBeArriving(pack fileName) bool {
+	changed := time.Unix(0, usageAt(d.folder.recordPath(pack)).changed)
+	return d.config.Now().Sub(changed) < keepUnfinished
 }
 
 // newestCopy stops at a copy that is damaged or cannot be read, because the older ones are outdated.
@@ -157,7 +174,7 @@ func (p *packFile) readRecord(e packEntry) (foundRecord, error) {
 	return foundRecord{}, errFrame
 }
 
-// eachCurrent calls visit for each intact record of a pack that has no newer version in the folder.
+// eachCurrent calls visit for each intact record of a pack that has neither a newer copy nor a file of its own.
 func (d *Store) eachCurrent(pack fileName, visit func(name fileName, key string) error) error {
 	p, content, err := d.folder.readPack(pack)
 	if isAbsent(err) {

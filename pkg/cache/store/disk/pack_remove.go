@@ -3,30 +3,24 @@ package disk
 import (
 	"errors"
 	"maps"
-	"math"
 	"os"
 	"slices"
 	"time"
 )
 
-// This file removes packed records, and regains their space. A record's older copies always go before its newer ones,
-// so that neither a kill nor an eviction brings an outdated one back.
+// This file removes packed records. A record's older versions always go before its newer ones, so that
+// neither a kill nor an eviction brings an outdated one back.
 
-const (
-	// keepReplaced is how long a replaced record stays, unless its space is needed. A program that copies the folder
-	// may have passed the new pack's directory before that pack was there.
-	keepReplaced = 6 * time.Hour
-	// keepUnfinished is how long a host that does not share the lock may take to write a pack.
-	keepUnfinished = time.Hour
-
-	anyTime = math.MaxInt64
-)
+// keepUnfinished is how long a pack may take to be written by a host that does not share the lock, or to be copied in.
+const keepUnfinished = time.Hour
 
 // A clearing removes records from packs.
 type clearing struct {
 	isGone func(mark) bool
 	// isDurable waits for the disk. An erasure is not repeated after a power failure.
 	isDurable bool
+	// sparesFiles keeps the records' own files, even if they look outdated.
+	sparesFiles bool
 }
 
 func clearingOf(marks map[mark]bool) clearing {
@@ -129,6 +123,11 @@ func (w *diskWriter) clearInFile(pack fileName, c clearing) error {
 		}
 	}
 
+	areFilesSettled := c.sparesFiles || w.removeOutdatedFiles(p, gone)
+	if !areFilesSettled {
+		return errFileStays
+	}
+
 	switch {
 	case len(kept) == 0:
 		return w.removePack(pack, p.entries)
@@ -190,13 +189,13 @@ func (w *diskWriter) writeZeros(p *packFile, c clearing) error {
 	return err
 }
 
-var errPackStays = errors.New("store: a pack cannot be removed")
+var errFileStays = errors.New("store: a file cannot be removed")
 
 // removePack removes a pack's file. entries is its table, or nil.
 func (w *diskWriter) removePack(pack fileName, entries []packEntry) error {
 	w.inspect(packShard, shardEstimated)
 	if !w.remove(pack) {
-		return errPackStays
+		return errFileStays
 	}
 
 	w.packs.forget(pack, entries)
@@ -204,13 +203,16 @@ func (w *diskWriter) removePack(pack fileName, entries []packEntry) error {
 	return nil
 }
 
-// evictPack removes a pack with the older copies of its records, and returns the number of those records.
+// evictPack removes a pack with the older versions of its records, and returns the number of those records.
 func (w *diskWriter) evictPack(pack fileName) (records int, isRemoved bool) {
 	var entries []packEntry
 	p, err := w.folder.openTable(pack)
 	if err == nil { // one that cannot be read must not keep its space
+		defer p.Close()
 		entries = p.entries
-		p.Close()
+	}
+	if !w.removeOutdatedFiles(p, entries) {
+		return 0, false
 	}
 
 	marks := map[mark]bool{}
@@ -241,59 +243,4 @@ func (w *diskWriter) removeUnfinishedPacks(age time.Duration) bool {
 		areGone = w.remove(name) && areGone
 	}
 	return areGone
-}
-
-// tidyList holds the packs that may be worth shrinking.
-type tidyList struct {
-	packs      []fileName
-	replacedBy int64 // Unix milliseconds; a record that was replaced later stays
-}
-
-// planTidying looks for space that can be regained at leisure.
-func (w *diskWriter) planTidying() {
-	w.removeUnfinishedPacks(keepUnfinished)
-
-	replacedBy := w.config.Now().Add(-keepReplaced).UnixMilli()
-	w.untidy = tidyList{w.packs.wasteful(replacedBy), replacedBy}
-	w.mayReclaim = true
-}
-
-// reclaim regains the space of dead records, so that no living one must go. It reports false if there is none to try.
-func (w *diskWriter) reclaim() bool {
-	if len(w.untidy.packs) == 0 && (w.mayReclaim || w.packs.hasNewWaste()) {
-		w.untidy = tidyList{w.packs.wasteful(anyTime), anyTime}
-		w.mayReclaim = false
-	}
-	return w.tidy()
-}
-
-// tidy shrinks or removes one pack in which at least half of the records are dead. It reports false if none is listed.
-func (w *diskWriter) tidy() bool {
-	if len(w.untidy.packs) == 0 {
-		return false
-	}
-	pack := w.untidy.packs[0]
-	w.untidy.packs = w.untidy.packs[1:]
-
-	// After any failure, the pack only keeps its space.
-	p, err := w.folder.openTable(pack)
-	if err != nil {
-		return true
-	}
-	defer p.Close()
-
-	var kept []packEntry
-	for _, e := range p.entries {
-		if e.mark != noMark && !w.hasNewerCopy(pack, e.mark, w.untidy.replacedBy) {
-			kept = append(kept, e)
-		}
-		w.queue.markWorking()
-	}
-
-	if len(kept) == 0 {
-		_ = w.removePack(pack, p.entries)
-	} else if 2*len(kept) <= len(p.entries) {
-		_ = w.rewritePack(p, kept)
-	}
-	return true
 }

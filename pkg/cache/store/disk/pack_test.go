@@ -239,13 +239,15 @@ func TestRemovalReachesAPackThatTheJournalLacks(t *testing.T) {
 	wantNoTrace(t, dir, "<lost0>")
 }
 
-func TestOfflineMirrorFindsANewPackAtOnce(t *testing.T) {
+func TestOtherMirrorsFindANewPackAtOnce(t *testing.T) {
 	dir := t.TempDir()
-	d, offline := openSynchronous(t, dir), openReadOnly(t, dir)
+	d := openSynchronous(t, dir)
 
-	for round := range 20 {
-		storetest.Absent(t, offline, "other")
-		allPresent(t, offline, putBatch(t, d, fmt.Sprint(round, " "), 8, 10)...)
+	for i, other := range []*disk.Store{openReadOnly(t, dir), openSynchronous(t, dir)} {
+		for round := range 20 {
+			storetest.Absent(t, other, "other")
+			allPresent(t, other, putBatch(t, d, fmt.Sprint(i, round, " "), 8, 10)...)
+		}
 	}
 }
 
@@ -311,7 +313,7 @@ func TestDamageInAPackCostsOnlyItsRecord(t *testing.T) {
 
 func TestDamagedRecordDoesNotGiveWayToAnOutdatedOne(t *testing.T) {
 	dir := t.TempDir()
-	d := openSynchronous(t, dir)
+	d := storetest.OpenDisk(t, disk.Config{Dir: dir, Synchronous: true, Now: inTwoHours})
 	putBatch(t, d, "id", 8, 100)
 	records := putBatch(t, d, "id", 8, 100)
 
@@ -452,7 +454,7 @@ func TestHitKeepsItsPack(t *testing.T) {
 
 	for round := range 40 {
 		putBatch(t, d, fmt.Sprint(round, " "), 40, 5000)
-		d.NoteUse(used[0].Key)
+		storetest.Present(t, d, used[round])
 		must(t, d.Flush(t.Context()))
 	}
 

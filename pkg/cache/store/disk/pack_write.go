@@ -40,8 +40,7 @@ func (w *diskWriter) planPacks(writes []*diskWrite) (packs [][]*diskWrite) {
 	}
 
 	for _, write := range short {
-		// A record that has a file keeps it. That file then is always the newest version, and a copy of the folder
-		// cannot miss the record on its way into a pack.
+		// A record that has a file keeps it. A copy of the folder then cannot miss the record on its way into a pack.
 		_, err := os.Lstat(w.folder.recordPath(write.name))
 		w.queue.markWorking()
 		if !isAbsent(err) {
@@ -114,10 +113,18 @@ func (w *diskWriter) rewritePack(p *packFile, kept []packEntry) error {
 	}
 
 	var records []packedRecord
+	damaged := map[mark]bool{}
 	for _, e := range kept {
 		if _, _, ok := decodeFrame(p.name, e.in(old)); ok {
 			records = append(records, packedRecord{e.mark, recordIn(p.name, e.in(old))})
+		} else {
+			damaged[e.mark] = true
 		}
+	}
+
+	// A damaged record has hidden its outdated copies so far.
+	if !w.clearOlder(p.name, damaged, clearingOf(damaged)) {
+		return errFileStays
 	}
 	content, entries := encodePack(p.name, records)
 

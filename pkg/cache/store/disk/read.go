@@ -60,7 +60,7 @@ func (d *Store) read(ctx context.Context, name fileName, key string) (*store.Res
 		d.noteWorkingRead()
 	case isAbsent(err):
 		d.noteWorkingRead()
-		return d.readPacked(ctx, name, key)
+		return d.readPacked(ctx, name, key, nil)
 	default:
 		d.noteFailedRead(err)
 		return nil, time.Time{}
@@ -77,6 +77,10 @@ func (d *Store) read(ctx context.Context, name fileName, key string) (*store.Res
 			d.queue.removeUnchanged(name, version)
 		}
 		return nil, time.Time{}
+	}
+
+	if newer, until := d.readPacked(ctx, name, key, r); newer != nil {
+		return newer, until
 	}
 
 	if isLong && !d.attachBody(ctx, r, &bodyFile{long, d, name}) {

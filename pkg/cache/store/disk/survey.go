@@ -91,11 +91,21 @@ func (d *Store) headOf(name fileName, buffer []byte) (RecordHead, time.Time, err
 		return RecordHead{}, time.Time{}, os.ErrNotExist
 	}
 
-	path := d.folder.recordPath(name)
-	start, size, err := readStart(path, buffer)
-	if isAbsent(err) {
+	if d.hasOutdatedFile(name) {
 		return d.packedHeadOf(name)
 	}
+
+	head, until, err := d.fileHeadOf(name, buffer)
+	if isAbsent(err) && !usageAt(d.folder.recordPath(name)).regular { // else only its long body is absent
+		return d.packedHeadOf(name)
+	}
+	return head, until, err
+}
+
+// fileHeadOf returns the record in the file of a name, and its expiry.
+func (d *Store) fileHeadOf(name fileName, buffer []byte) (RecordHead, time.Time, error) {
+	path := d.folder.recordPath(name)
+	start, size, err := readStart(path, buffer)
 	if err != nil {
 		return RecordHead{}, time.Time{}, err
 	}

@@ -69,6 +69,9 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 	if hasReplaced && write.body == nil {
 		w.removeBodyOf(write.name)
 	}
+	if err == nil {
+		w.replaceCopies(write)
+	}
 	return err
 }
 

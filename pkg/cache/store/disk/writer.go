@@ -44,8 +44,10 @@ type diskWriter struct {
 
 	needListing bool // of the packs
 	needTidying bool
-	mayReclaim  bool // replaced records may have been spared since reclaim last looked
-	untidy      tidyList
+	untidy      []fileName        // the packs that may be worth shrinking at leisure
+	postponed   map[fileName]bool // the packs that reclaim tries again after the next planTidying
+	// isCompared has the shards for which the index knows which packed records have a file too.
+	isCompared [diskShards]bool
 
 	// catchUpFailed leaves missed records alone for up to a second, or each hit would try a failing disk.
 	catchUpFailed bool
@@ -53,7 +55,7 @@ type diskWriter struct {
 
 func newDiskWriter(d *Store) *diskWriter {
 	return &diskWriter{Store: d, buffer: make([]byte, 0, ledgerBytes), needSurvey: true, needTidying: true,
-		unfinished: map[fileName]*unfinishedBody{}}
+		unfinished: map[fileName]*unfinishedBody{}, postponed: map[fileName]bool{}}
 }
 
 func (w *diskWriter) run() {
@@ -155,7 +157,12 @@ func (w *diskWriter) step() (more bool) {
 	}
 
 	w.removeAll(removals)
+
+	// Lookups would else list the directory for each pack.
+	w.follower.isWriting.Store(len(packs) > 0)
 	w.storeAll(writes, packs, cmp.Or(w.tellOwner(writes), err))
+	w.follower.isWriting.Store(false)
+
 	w.runJobs(jobs, err)
 
 	if file != nil {
@@ -190,8 +197,16 @@ func (w *diskWriter) lock() (*os.File, error) {
 		return nil, err
 	}
 
+	before := w.ledger
 	intact := w.ledger.read(file, w.buffer)
 	w.saved = w.ledger
+
+	// Another process may have given packed records a file.
+	for shard := range diskShards {
+		if w.ledger.shards[shard].changed != before.shards[shard].changed {
+			w.isCompared[shard] = false
+		}
+	}
 
 	switch {
 	case !intact:
@@ -242,8 +257,15 @@ func (w *diskWriter) markChangedShards(state shardState) {
 
 func (w *diskWriter) inspect(shard int, state shardState) {
 	s := &w.ledger.shards[shard]
-	if usageAt(w.folder.shardPath(shard)).changed != s.changed {
-		s.state = max(s.state, state)
+	if usageAt(w.folder.shardPath(shard)).changed == s.changed {
+		return
+	}
+	s.state = max(s.state, state)
+	w.isCompared[shard] = false
+
+	// Packs that were copied in may supersede files of any shard.
+	if shard == packShard {
+		clear(w.isCompared[:])
 	}
 }
 
@@ -342,8 +364,8 @@ func (w *diskWriter) account(shard int, before, after fileUsage) {
 
 	directory := usageAt(w.folder.shardPath(shard))
 	s.directory, s.changed = directory.bytes, directory.changed
-	if shard == packShard { // the process's own changes call for no listing
-		w.follower.directory = directory.changed
+	if shard == packShard {
+		w.follower.noteOwnChange(directory.changed)
 	}
 }
 

@@ -1,0 +1,74 @@
+package disk
+
+import (
+	"slices"
+
+	"mirrornet/pkg/cache/store"
+)
+
+// This file decides between a record's own file and its copies in packs.
+//
+// Within one folder the file is the newer, because a record that has a file keeps it. But somebody may copy newer packs
+// into the folder. A file's time tells only its last use, so the times of the responses decide.
+
+// supersedes reports whether a packed record counts in place of the one in its own file.
+func supersedes(packed, own *store.Response) bool { return packed.ResponseTime.After(own.ResponseTime) }
+
+// hasOutdatedFile reports whether a record has a file that its newest packed copy supersedes.
+func (d *Store) hasOutdatedFile(name fileName) bool {
+	if len(d.packs.copies(name.mark())) == 0 || !usageAt(d.folder.recordPath(name)).regular {
+		return false
+	}
+
+	own, _, ownErr := d.fileHeadOf(name, make([]byte, diskBlock))
+	packed, _, packedErr := d.packedHeadOf(name)
+	return ownErr == nil && packedErr == nil && supersedes(packed.Response, own.Response)
+}
+
+// hasNewerFile reports whether a packed record has been replaced by a file that can be read.
+func (d *Store) hasNewerFile(packed *store.Response) bool {
+	name := fileNameOf(packed.Key)
+	if !usageAt(d.folder.recordPath(name)).regular {
+		return false
+	}
+
+	own, _, err := d.fileHeadOf(name, make([]byte, diskBlock))
+	return err == nil && !supersedes(packed, own.Response)
+}
+
+// removeOutdatedFiles removes the files that would be served again if these records left their pack. It reports whether
+// they are gone.
+func (w *diskWriter) removeOutdatedFiles(p *packFile, entries []packEntry) bool {
+	for _, e := range entries {
+		frame, _ := p.readPart(e.offset, e.length) // a copy that cannot be read supersedes nothing
+		name := fileNameOf(store.DecodeKey(recordIn(p.name, frame)))
+
+		isGone := !w.hasOutdatedFile(name) || w.remove(name)
+		if !isGone {
+			return false
+		}
+	}
+	return true
+}
+
+// replaceCopies lets a file that has just been written count in place of the record's packed copies. They usually stay
+// until their space is needed.
+func (w *diskWriter) replaceCopies(write *diskWrite) {
+	m := write.name.mark()
+	w.packs.noteReplaced(m)
+
+	// The latest write counts, even if the clock has been set back.
+	copies := w.packs.copies(m)
+	isSuperseded := slices.ContainsFunc(copies, func(c packedCopy) bool {
+		found, err := w.folder.readCopy(c, m)
+		return err == nil && supersedes(found.response, write.response)
+	})
+	if !isSuperseded {
+		return
+	}
+
+	marks := map[mark]bool{m: true}
+	c := clearingOf(marks)
+	c.sparesFiles = true
+	w.clearUpTo(copies[0].pack, marks, c) // after a failure, the earlier version serves
+}
