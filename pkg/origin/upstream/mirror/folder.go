@@ -1,11 +1,9 @@
 package mirror
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/url"
 	"os"
@@ -89,12 +87,38 @@ func (f *cacheFolder) admitPacks() error {
 		return nil
 	}
 
-	f.version = versionWithPacks
-	err := f.keepIndex(nil)
-	if f.saved == versionWithPacks {
-		return nil
+	found, err := f.readOwnIndex()
+	if err != nil {
+		return err
 	}
-	return cmp.Or(err, fmt.Errorf("cannot write %s", mirrorFile))
+
+	// In a sticky folder, only its owner may replace the file. That is no fault, because the answers of other users then
+	// get a file each.
+	before := f.version
+	f.version = versionWithPacks
+	err = f.writeRecord(found, nil)
+	if err != nil {
+		f.version = before
+	}
+	return err
+}
+
+// readOwnIndex reads the index and adopts its releases. It returns an error if the folder is of another server.
+func (f *cacheFolder) readOwnIndex() (index, error) {
+	f.saved = 0
+
+	found, err := readIndex(f.dir)
+	if err != nil {
+		return found, err
+	}
+	if found.server != nil && identity(found.server) != identity(f.server) {
+		return found, otherServer(found.server.String(), f.server)
+	}
+
+	for _, r := range found.all() {
+		f.releases.add(r)
+	}
+	return found, nil
 }
 
 // keepIndex brings the index up to date. It returns an error if responses with these keys could not be found again.
@@ -112,18 +136,10 @@ func (f *cacheFolder) keepIndex(keys []string) error {
 		f.releases.add(*named)
 	}
 
-	found, err := readIndex(f.dir)
-	f.saved = 0
-	if err == nil && found.server != nil && identity(found.server) != identity(f.server) {
-		err = otherServer(found.server.String(), f.server)
-	}
+	found, err := f.readOwnIndex()
 	if err != nil {
 		f.report(err)
 		return err
-	}
-
-	for _, r := range found.all() {
-		f.releases.add(r)
 	}
 
 	markersErr := f.writeMarkers(found)

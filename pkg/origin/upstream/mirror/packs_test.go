@@ -1,7 +1,9 @@
 package mirror
 
 import (
+	"bytes"
 	"fmt"
+	"log/slog"
 	"path/filepath"
 	"testing"
 	"testing/synctest"
@@ -74,6 +76,30 @@ func TestFolderWithPacksKeepsItsVersion(t *testing.T) {
 		r.wantFormat(versionWithPacks, 1)
 		r.moveTo(116)
 		r.wantFormat(versionWithPacks, 1)
+	})
+}
+
+// A second user of a sticky folder cannot replace its record either.
+func TestRecordThatCannotAdmitPacksIsNoFault(t *testing.T) {
+	inRig(t, func(r *rig) {
+		r.start(Config{})
+		r.want("A", "115")
+		r.shutDown()
+
+		server, err := ParseURL(serverURL)
+		r.must(err)
+		var log bytes.Buffer
+		f := &cacheFolder{dir: r.dir, server: server, version: firstVersion,
+			logger: slog.New(slog.NewTextHandler(&log, nil))}
+
+		r.setFull(true)
+		packErr, fileErr := f.admitPacks(), f.keepIndex(nil)
+		r.setFull(false)
+
+		if packErr == nil || fileErr != nil || log.Len() > 0 {
+			r.t.Fatalf("a pack gets %v and a file %v, with the log %q; want only the pack refused", packErr, fileErr, &log)
+		}
+		r.wantFormat(firstVersion, 0)
 	})
 }
 
