@@ -38,7 +38,8 @@ func (m mark) bucket() int { return int(m >> (64 - bucketBits)) }
 func (m mark) firstSlot() slot { return slot(m<<bucketBits) >> markShift << markShift }
 
 func newSlot(pack int, e packEntry) slot {
-	return e.mark.firstSlot() | slot(pack)<<packShift | slot(e.offset/packAlign)<<lengthBits | slot((e.length-1)/lengthUnit)
+	place := slot(e.offset/packAlign)<<lengthBits | slot((e.length-1)/lengthUnit)
+	return e.mark.firstSlot() | slot(pack)<<packShift | place
 }
 
 func (s slot) hasMarkOf(other slot) bool { return s>>markShift == other>>markShift }
