@@ -143,14 +143,12 @@ func TestOutdatedFileNeverComesBack(t *testing.T) {
 	for name, isPackUsed := range map[string]bool{"eviction of the files": true, "eviction of the pack": false} {
 		t.Run(name, func(t *testing.T) {
 			dir, _, packed := mergedFolder(t, time.Hour)
-			hourAgo := time.Now().Add(-time.Hour)
-			must(t, os.Chtimes(packFiles(t, dir)[0], hourAgo, hourAgo))
 			d := storetest.OpenDisk(t, disk.Config{Dir: dir, Bytes: disk.MinBytes, Synchronous: true})
 
 			for round := range 30 {
 				putBatch(t, d, fmt.Sprint(round, " "), 40, 5000)
 				if isPackUsed {
-					storetest.Present(t, d, packed[0])
+					d.NoteUse(packed[0].Key)
 				}
 				must(t, d.Flush(t.Context()))
 			}

@@ -115,6 +115,28 @@ func (d *Store) awaitLoad(ctx context.Context) error {
 	return nil
 }
 
+// seemsUpToDate reports whether a miss needs no followForLookup. That saves the switch to another goroutine, which is
+// most of the cost. It looks only at a local file system, whose kernel has these two files in its cache.
+func (d *Store) seemsUpToDate() bool {
+	f := &d.follower
+	if d.folder.access == mayBlock {
+		return false
+	}
+
+	isLocked := f.mu.TryLock()
+	if !isLocked {
+		return false
+	}
+	position, directory := f.position, f.directory
+	hasUnread := len(f.unread) > 0
+	f.mu.Unlock()
+
+	if hasUnread || stampAt(d.folder.path(journalFile)).size != position {
+		return false
+	}
+	return f.isWriting.Load() || stampAt(d.folder.shardPath(packShard)).changed == directory
+}
+
 // followForLookup updates the index without the writer, which may be busy, or absent.
 func (d *Store) followForLookup(ctx context.Context) {
 	f, asked := &d.follower, time.Since(began)

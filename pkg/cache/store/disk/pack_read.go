@@ -44,7 +44,8 @@ func (d *Store) readPacked(ctx context.Context, name fileName, key string,
 	found, err := d.newestCopy(name, read)
 
 	// Another process may have just stored the record. A mirror would spend the upstream's limit on it, or fail.
-	if isAbsent(err) && own == nil && d.isMirror() && !isBehind {
+	isMiss := isAbsent(err) && own == nil
+	if isMiss && d.isMirror() && !isBehind && !d.seemsUpToDate() {
 		d.followForLookup(ctx)
 		found, err = d.newestCopy(name, read)
 	}

@@ -454,7 +454,7 @@ func TestHitKeepsItsPack(t *testing.T) {
 
 	for round := range 40 {
 		putBatch(t, d, fmt.Sprint(round, " "), 40, 5000)
-		storetest.Present(t, d, used[round])
+		d.NoteUse(used[0].Key)
 		must(t, d.Flush(t.Context()))
 	}
 
@@ -462,6 +462,23 @@ func TestHitKeepsItsPack(t *testing.T) {
 	storetest.Absent(t, d, "<unused0>")
 	if s := d.Stats(); du(t, dir) > disk.MinBytes || s.Evictions+uint64(s.Entries) != 42*40 {
 		t.Errorf("the folder takes %d bytes; %+v", du(t, dir), s)
+	}
+}
+
+func TestLookupCountsAsAUseOfItsPack(t *testing.T) {
+	dir := t.TempDir()
+	d := storetest.OpenDisk(t, disk.Config{Dir: dir, Bytes: disk.MinBytes, Synchronous: true})
+	records := putBatch(t, d, "id", 200, 5000)
+
+	pack, yesterday := packFiles(t, dir)[0], time.Now().Add(-24*time.Hour)
+	must(t, os.Chtimes(pack, yesterday, yesterday))
+	storetest.Present(t, d, records[0])
+	must(t, d.Flush(t.Context()))
+
+	info, err := os.Stat(pack)
+	must(t, err)
+	if time.Since(info.ModTime()) > time.Hour {
+		t.Errorf("the pack was last used at %v", info.ModTime())
 	}
 }
 
