@@ -15,7 +15,7 @@
 // record, and the log of SQLite does not work across hosts. The files pack_*.go describe the rest:
 //
 //   - Of a record's copies, the one in the newest pack counts. Its own file counts instead, unless that copy has a
-//     later response.
+//     later response, which happens when somebody copies packs into a mirror's folder.
 //   - A removal writes zeros over each copy, so it holds at once for all processes.
 //   - A mirror looks for new packs before it misses. Otherwise they become visible within a second.
 //   - A pack may be read while it is copied in. So it is mended only after an hour without a change, or by a removal.

@@ -23,8 +23,8 @@ type foundRecord struct {
 // and only a copy that supersedes it is returned.
 func (d *Store) readPacked(ctx context.Context, name fileName, key string,
 	own *store.Response) (*store.Response, time.Time) {
-	// Nobody merges an edge's folder with another, so its files serve at once after a start.
-	if own != nil && !d.isMirror() && !d.isIndexLoaded() {
+	// Nothing supersedes an edge's files, so they serve at once after a start.
+	if own != nil && !d.isMirror() {
 		return nil, time.Time{}
 	}
 	if !d.awaitIndex(ctx) {
@@ -62,7 +62,7 @@ func (d *Store) readPacked(ctx context.Context, name fileName, key string,
 		return nil, time.Time{}
 	case found.response.Key != key:
 		return nil, time.Time{}
-	case own != nil && !supersedes(found.response, own):
+	case own != nil && !d.supersedes(found.response, own):
 		return nil, time.Time{}
 	}
 

@@ -9,10 +9,13 @@ import (
 // This file decides between a record's own file and its copies in packs.
 //
 // Within one folder the file is the newer, because a record that has a file keeps it. But somebody may copy newer packs
-// into the folder. A file's time tells only its last use, so the times of the responses decide.
+// into a mirror's folder. A file's time tells only its last use, so the times of the responses decide. Only an edge
+// itself fills its folder, so its hits and purges need not compare the two.
 
 // supersedes reports whether a packed record counts in place of the one in its own file.
-func supersedes(packed, own *store.Response) bool { return packed.ResponseTime.After(own.ResponseTime) }
+func (d *Store) supersedes(packed, own *store.Response) bool {
+	return d.isMirror() && packed.ResponseTime.After(own.ResponseTime)
+}
 
 // hasOutdatedFile reports whether a record has a file that its newest packed copy supersedes.
 func (d *Store) hasOutdatedFile(name fileName) bool {
@@ -22,7 +25,7 @@ func (d *Store) hasOutdatedFile(name fileName) bool {
 
 	own, _, ownErr := d.fileHeadOf(name, make([]byte, diskBlock))
 	packed, _, packedErr := d.packedHeadOf(name)
-	return ownErr == nil && packedErr == nil && supersedes(packed.Response, own.Response)
+	return ownErr == nil && packedErr == nil && d.supersedes(packed.Response, own.Response)
 }
 
 // hasNewerFile reports whether a packed record has been replaced by a file that can be read.
@@ -33,12 +36,16 @@ func (d *Store) hasNewerFile(packed *store.Response) bool {
 	}
 
 	own, _, err := d.fileHeadOf(name, make([]byte, diskBlock))
-	return err == nil && !supersedes(packed, own.Response)
+	return err == nil && !d.supersedes(packed, own.Response)
 }
 
 // removeOutdatedFiles removes the files that would be served again if these records left their pack. It reports whether
 // they are gone.
 func (w *diskWriter) removeOutdatedFiles(p *packFile, entries []packEntry) bool {
+	if !w.isMirror() {
+		return true
+	}
+
 	for _, e := range entries {
 		frame, _ := p.readPart(e.offset, e.length) // a copy that cannot be read supersedes nothing
 		name := fileNameOf(store.DecodeKey(recordIn(p.name, frame)))
@@ -61,7 +68,7 @@ func (w *diskWriter) replaceCopies(write *diskWrite) {
 	copies := w.packs.copies(m)
 	isSuperseded := slices.ContainsFunc(copies, func(c packedCopy) bool {
 		found, err := w.folder.readCopy(c, m)
-		return err == nil && supersedes(found.response, write.response)
+		return err == nil && w.supersedes(found.response, write.response)
 	})
 	if !isSuperseded {
 		return
