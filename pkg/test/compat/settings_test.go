@@ -59,8 +59,7 @@ var settingExamples = map[string]string{
 }
 
 // hiddenSettings are missing from the help. The listings have them from earlier releases.
-var hiddenSettings = []string{"EDGE_FAST_PATH", "EDGE_LIMITS_TAKE_TURNS", "EDGE_CACHE_SHIELD_DETOUR",
-	"EDGE_CACHE_WARM_TIME", "EDGE_CACHE_WARM_BANDWIDTH"}
+var hiddenSettings = []string{"EDGE_FAST_PATH", "EDGE_LIMITS_TAKE_TURNS", "EDGE_CACHE_WARM_BANDWIDTH"}
 
 // TestSettings checks that every released setting is accepted as a flag, as a variable and in edge.yaml, together with
 // the released region files.
