@@ -132,17 +132,14 @@ func (w *Writer) removeOthers(dir string, named map[string]bool) error {
 	}
 
 	// Where no lock reaches other machines, the list may have files that a Writer there is committing, or has committed.
-	if err := nodelock.StopReplacements(string(w.root)); err != nil {
-		return err
-	}
-	if err := w.checkUnchanged(); err != nil {
+	if err := w.checkAlone(); err != nil {
 		return err
 	}
 
-	for _, p := range paths {
-		removeErr := os.Remove(w.join(p))
-		if !errors.Is(removeErr, fs.ErrNotExist) { // StopReplacements has removed the temporary files
-			err = errors.Join(err, removeErr)
+	for batch := range slices.Chunk(paths, removalBatch) {
+		err = errors.Join(err, w.remove(batch))
+		if errors.Is(err, nodelock.ErrOtherWriter) {
+			break
 		}
 	}
 	return err
