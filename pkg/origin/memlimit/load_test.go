@@ -89,7 +89,7 @@ func FuzzContainer(f *testing.F) {
 
 func TestLimitOfALoadFollowsTheHeap(t *testing.T) {
 	if FromEnvironment() != 0 {
-		t.Skip("GOMEMLIMIT is set")
+		t.Skip("GOMEMLIMIT is set: unset it to run this test")
 	}
 
 	const least = 32 << 20

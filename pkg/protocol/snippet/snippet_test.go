@@ -166,7 +166,7 @@ func TestPrograms(t *testing.T) {
 // The body may be longer than any argument of a program.
 func TestCurlSendsALongBody(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip(err)
+		t.Skip("install curl to run this test")
 	}
 
 	body := strings.Repeat(awkward, 5000)
