@@ -114,16 +114,31 @@ func newBrute(t *testing.T, dir, database, points string) *brute {
 	return b
 }
 
-func (b *brute) country(client netip.Addr) string {
-	// 6to4, Teredo and NAT64 addresses embed the client's IPv4 address. Teredo inverts its bits.
+// embeddedIPv4 returns the client behind an address of 6to4, Teredo or NAT64, and any other address unchanged.
+func embeddedIPv4(client netip.Addr) netip.Addr {
 	switch a := client.As16(); {
 	case netip.MustParsePrefix("2002::/16").Contains(client):
-		client = netip.AddrFrom4([4]byte(a[2:]))
-	case netip.MustParsePrefix("2001::/32").Contains(client):
-		client = netip.AddrFrom4([4]byte{^a[12], ^a[13], ^a[14], ^a[15]})
+		return netip.AddrFrom4([4]byte(a[2:]))
+	case netip.MustParsePrefix("2001::/32").Contains(client): // Teredo inverts the bits
+		return netip.AddrFrom4([4]byte{^a[12], ^a[13], ^a[14], ^a[15]})
 	case netip.MustParsePrefix("64:ff9b::/96").Contains(client):
-		client = netip.AddrFrom4([4]byte(a[12:]))
+		return netip.AddrFrom4([4]byte(a[12:]))
 	}
+	return client
+}
+
+// ruledAddress returns the address that rules see. It is the embedded one, unless a rule names the client's own.
+func (b *brute) ruledAddress(client netip.Addr) netip.Addr {
+	for _, p := range b.networks {
+		if p.Contains(client) {
+			return client
+		}
+	}
+	return embeddedIPv4(client)
+}
+
+func (b *brute) country(client netip.Addr) string {
+	client = embeddedIPv4(client)
 	for _, p := range b.special {
 		if p.Contains(client) {
 			return ""
@@ -171,6 +186,7 @@ func (b *brute) trip(country string, r bruteRegion) float64 {
 
 // nearest returns the region that a node in region self chooses for a client when all regions are healthy.
 func (b *brute) nearest(client netip.Addr, country, self string) string {
+	client = b.ruledAddress(client)
 	best, bestRule, bestFar := "", -1, 0.0
 	for _, r := range b.regions {
 		if r.State == "draining" || r.State == "retired" || b.matches(r.Avoid, client, country) > 0 {
@@ -218,7 +234,7 @@ func bruteFiles(t *testing.T, dir string) {
 		"cape":      "location: {lat: -33.92, lon: 18.42}\nstate: draining\n",
 		"dakar":     "location: {lat: 14.69, lon: -17.45}\nserves: {networks: [102.0.0.0/8]}\n",
 		"cairo":     "location: {lat: 30.04, lon: 31.24}\nstate: retired\nserves: {countries: [EG]}\n",
-		"lima":      "location: {lat: -12.05, lon: -77.04}\n",
+		"lima":      "location: {lat: -12.05, lon: -77.04}\nserves: {networks: [\"2002:6000::/20\"]}\n",
 		"anycast": "location: {lat: 0, lon: 0}\nserves: {networks: [0.0.0.0/1]}\navoid: {networks: [0.0.0.0/2, " +
 			"100.0.0.0/8]}\n",
 	} {
@@ -251,6 +267,9 @@ func TestRouteMillion(t *testing.T) {
 			networks = append(networks, p)
 		}
 	}
+	embedding := []netip.Prefix{netip.MustParsePrefix("2002::/16"), netip.MustParsePrefix("2001::/32"),
+		netip.MustParsePrefix("64:ff9b::/96")}
+
 	random := rand.New(rand.NewPCG(2026, 11))
 	file := filepath.Join(dir, "addresses")
 	f, err := os.Create(file)
@@ -270,6 +289,9 @@ func TestRouteMillion(t *testing.T) {
 			addrs[i] = netip.AddrFrom16(a16)
 		case 3:
 			p := networks[random.IntN(len(networks))]
+			if random.IntN(10) == 0 {
+				p = embedding[random.IntN(len(embedding))]
+			}
 			first := p.Addr().As16()
 			for bit := range p.Bits() {
 				mask := byte(0x80) >> (bit % 8)
