@@ -8,6 +8,7 @@ import (
 	"github.com/klauspost/compress/gzip"
 
 	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/genome/load/vcfscan"
 )
 
 // EstimateGenome returns the disk space that [Genome] needs. toFetch gives the sizes of the input files that have not
@@ -140,22 +141,23 @@ func compressedShare(text []byte) float64 {
 func (e *genomeEstimate) addVariants(path string) {
 	const (
 		usualExpansion, usualLine = 10, 500 // of Ensembl's files, which hold consequences
-		indexed, sortedName       = 15, 30  // bytes for each record
+		indexed, sortedName       = 15, 30  // bytes for each name
 		copiedExpansion           = 4
 	)
 
 	size, start := e.measure(path, usualExpansion)
 	text := size * start.expansion
 	records := text / averageLine(start, usualLine)
+	names := records * vcfscan.NamesPerRecord(start.wholeLines())
 
 	if start.bgzip {
-		e.disk.add(records*indexed, records*sortedName)
+		e.disk.add(names*indexed, names*sortedName)
 		return
 	}
 
 	// Any other file is sorted and copied, without its genotypes.
 	copied := min(text, records*usualLine)
-	e.disk.add(records*indexed+copied/copiedExpansion, records*sortedName+copied)
+	e.disk.add(names*indexed+copied/copiedExpansion, names*sortedName+copied)
 }
 
 func (e *genomeEstimate) addXrefs(path string) {

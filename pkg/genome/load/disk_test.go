@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genome/format/mysqldump"
+	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/util/shellquote"
 )
 
@@ -64,6 +65,7 @@ func TestEstimateLeavesPipesAlone(t *testing.T) {
 // FuzzDumpPreview covers the readers that look at a table before the load has checked it.
 func FuzzDumpPreview(f *testing.F) {
 	f.Add([]byte("1\t1\tspecies.production_name\tape\n2\t\\N\tassembly.default\tv1\n"))
+	f.Add([]byte("1\t4\t7\tA\tG,<DEL>\t.\t.\tRS=1|2\n"))
 	f.Add([]byte("\n\t\t\t\t\t\t\\"))
 	f.Add([]byte("\x1f\x8b\x08\x04\x00\x00\x00\x00\x00\xff\x06\x00BC\x02\x00\xff\xff\xff\xff"))
 
@@ -84,6 +86,9 @@ func FuzzDumpPreview(f *testing.F) {
 		}
 		if length := averageLine(start, 80); !(length >= 1) {
 			t.Errorf("a line of %v bytes", length)
+		}
+		if names := vcfscan.NamesPerRecord(text); !(names >= 1) {
+			t.Errorf("a record with %v names", names)
 		}
 
 		for _, m := range readMembers(bytes.NewReader(text)) {

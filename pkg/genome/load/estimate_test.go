@@ -10,13 +10,13 @@ import (
 
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/test/kit/sharedtest"
+	"mirrornet/pkg/test/kit/tabixtest"
 )
 
-// checkEstimate compares an estimate with the bytes at a load's target.
-func checkEstimate(t *testing.T, disk load.Disk, target string, tolerance float64) {
+// storedBytes returns the size of a load's target.
+func storedBytes(t *testing.T, target string) (stored int64) {
 	t.Helper()
 
-	var stored int64
 	err := filepath.WalkDir(target, func(_ string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
@@ -30,6 +30,12 @@ func checkEstimate(t *testing.T, disk load.Disk, target string, tolerance float6
 	if err != nil {
 		t.Fatal(err)
 	}
+	return stored
+}
+
+// checkEstimate compares an estimate with the bytes that a load has stored at its target.
+func checkEstimate(t *testing.T, disk load.Disk, target string, stored int64, tolerance float64) {
+	t.Helper()
 
 	ratio := float64(disk.Stored) / float64(stored)
 	t.Logf("%s: estimated %d bytes, stored %d: %.2f", filepath.Base(target), disk.Stored, stored, ratio)
@@ -52,7 +58,7 @@ func checkDumpEstimates(t *testing.T, from string, tolerance float64, targets ..
 		if _, err := load.Run(t.Context(), config); err != nil {
 			t.Fatal(err)
 		}
-		checkEstimate(t, disk, config.DB, tolerance)
+		checkEstimate(t, disk, config.DB, storedBytes(t, config.DB), tolerance)
 	}
 }
 
@@ -100,7 +106,40 @@ func TestEstimateOfRealGenomes(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			checkEstimate(t, disk, config.DB, 1.6)
+			checkEstimate(t, disk, config.DB, storedBytes(t, config.DB), 1.6)
 		}
+	}
+}
+
+func TestEstimateCountsEachNameOfAVariant(t *testing.T) {
+	skipWithDetector(t)
+	const records = 100_000
+
+	for name, columns := range map[string]string{
+		"one ID":  "rs%[1]d|C|T|.|.|RS=%[1]d",
+		"no ID":   ".|C|T|.|.|DP=%[1]d",
+		"ClinVar": "%[1]d|C|T|.|.|RS=%[1]d",
+		"two IDs": "rs%[1]d;COSV%[1]d|C|T|.|.|.",
+	} {
+		t.Run(name, func(t *testing.T) {
+			db := newFolder(t)
+			mustLoadGenome(t, genomeOf(t, ">2\n"+strings.Repeat("C", records)+"\n", load.GenomeConfig{DB: db}))
+			before := storedBytes(t, db)
+
+			var text strings.Builder
+			text.WriteString(vcfHeader)
+			for i := range records {
+				fmt.Fprintf(&text, "2|%d|%s\n", i+1, fmt.Sprintf(columns, 1_000_000+i))
+			}
+			path := filepath.Join(t.TempDir(), "known.vcf.gz")
+			tabixtest.Write(t, path, strings.ReplaceAll(text.String(), "|", "\t"), 1, 2, 2)
+
+			var disk load.Disk
+			mustAdd(t, load.AddConfig{DB: db, Variants: []string{path}, CheckDisk: func(d load.Disk) error {
+				disk = d
+				return nil
+			}})
+			checkEstimate(t, disk, db, storedBytes(t, db)-before, 1.3)
+		})
 	}
 }
