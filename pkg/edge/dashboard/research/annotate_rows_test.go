@@ -57,6 +57,16 @@ func TestRecordsPassTheSameGate(t *testing.T) {
 	})
 }
 
+func TestStrayQuotesBesideAQuotedCell(t *testing.T) {
+	const titles = "#CHROM;POS;ID;REF;ALT;Genes;Note;Size;Doctor\n7;1;.;A;C;APP;new;5;Lee\n"
+
+	checkSent(t, [][2]string{
+		{titles + `7;2;.;A;C;"APP;TP53";"weak;about 7";Lee`, "asks about quotes"},
+		{titles + `7;2;.;A;C;"APP;TP53";"weak;about 7";5;Lee`, "7 1 A C|7 2 A C"},
+		{titles + `7;2;.;A;C;"APP; TP53";"weak; about 7";5`, "7 1 A C|7 2 A C"},
+	})
+}
+
 func TestCodesForSeveralBases(t *testing.T) {
 	const titles = "#CHROM\tPOS\tID\tREF\tALT\n7\t1\t.\tA\tC\n"
 

@@ -197,10 +197,10 @@ export function mayJoinCells({number, cells, isQuoted}, layout) {
   const {separator, quotesAreText, titleRow, width, leastWidth = width} = layout;
   if (!isQuoted || quotesAreText !== undefined) return false;
 
-  // The row lacks just the cells that the quotes enclose. In a sentence, a space follows a comma.
-  if (cells.length < width && number > titleRow) {
-    const parts = split(cells.map((cell) => cell.replace(/[,;] /g, ' ')).join(separator), separator);
-    if (parts.length === width && (separator !== ' ' || cells.length > 1)) return true;
+  // The row lacks just the cells that all its quotes enclose, or one pair. In a sentence, a space follows a comma.
+  if (cells.length < width && number > titleRow && (separator !== ' ' || cells.length > 1)) {
+    const parts = cells.map((cell) => split(cell.replace(/[,;] /g, ' '), separator));
+    if (parts.flat().length === width || parts.some(({length}) => cells.length - 1 + length === width)) return true;
   }
 
   const tall = cells.filter((cell) => cell.includes('\n'));
