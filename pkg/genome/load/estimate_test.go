@@ -120,6 +120,7 @@ func TestEstimateCountsEachNameOfAVariant(t *testing.T) {
 		"no ID":   ".|C|T|.|.|DP=%[1]d",
 		"ClinVar": "%[1]d|C|T|.|.|RS=%[1]d",
 		"two IDs": "rs%[1]d;COSV%[1]d|C|T|.|.|.",
+		"repeats": "rs%[1]d;rs%[1]d|C|T,<DEL>|.|.|.",
 	} {
 		t.Run(name, func(t *testing.T) {
 			db := newFolder(t)

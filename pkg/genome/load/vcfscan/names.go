@@ -9,7 +9,7 @@ import (
 )
 
 // NamesPerRecord returns how many names [Scan] would index for the average record of some lines. That is about 2 for
-// ClinVar, whose records have an ID of their own and an rsID. It is 1 if the lines have no readable variant.
+// ClinVar, whose records have an ID of their own and an rsID. It is 1 if the lines have no readable record.
 func NamesPerRecord(lines []byte) float64 {
 	var record vcf.Record
 	var anywhere assembly.Sequence
@@ -21,15 +21,22 @@ func NamesPerRecord(lines []byte) float64 {
 			continue
 		}
 		variants, err := vcfstore.Append(nil, &record, &anywhere)
-		if err != nil || len(variants) == 0 {
+		if err != nil {
 			continue
 		}
-
 		vcfstore.NameByRS(variants)
-		records++
+
+		// A name has one row, even if the record's short and structural variant share it.
+		distinct := map[string]bool{}
 		for _, v := range variants {
-			names += float64(len(v.Names))
+			for _, name := range v.Names {
+				distinct[name] = true
+			}
 		}
+
+		// A reference block counts as one name, because a gVCF file may begin with nothing else.
+		records++
+		names += float64(max(len(distinct), 1))
 	}
 
 	if records == 0 {
