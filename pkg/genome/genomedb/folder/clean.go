@@ -136,7 +136,7 @@ func (w *Writer) removeOthers(dir string, named map[string]bool) error {
 		return err
 	}
 
-	for batch := range slices.Chunk(paths, removalBatch) {
+	for batch := range slices.Chunk(paths, removalBatch()) {
 		err = errors.Join(err, w.remove(batch))
 		if errors.Is(err, nodelock.ErrOtherWriter) {
 			break

@@ -6,14 +6,21 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"mirrornet/pkg/genome/genomedb/folder/nodelock"
 	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/writefile"
 )
 
-// removalBatch is the most files that a removal holds open.
-const removalBatch = 64
+// removalBatch returns the most files that a removal holds open. Each batch ends with a read of the whole manifest, so
+// it is large. But that read needs descriptors too, and so do the clients of a replica.
+func removalBatch() int {
+	var files syscall.Rlimit
+	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files) // cannot fail for this resource
+
+	return max(1, int(files.Cur/8))
+}
 
 // checkAlone stops the commits that other Writers have under way, and fails if one of them has committed.
 func (w *Writer) checkAlone() error {
@@ -28,8 +35,8 @@ func (w *Writer) checkAlone() error {
 func (w *Writer) remove(paths []string) (err error) {
 	held := map[string]*os.File{}
 	for _, p := range paths {
-		// A file that cannot be read must go all the same.
-		if f, err := os.Open(w.join(p)); err == nil {
+		// A file that cannot be read must go all the same. Without O_NONBLOCK, opening a named pipe waits for a writer.
+		if f, err := os.OpenFile(w.join(p), os.O_RDONLY|syscall.O_NONBLOCK, 0); err == nil {
 			defer f.Close()
 			held[p] = f
 		}

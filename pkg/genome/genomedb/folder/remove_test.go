@@ -3,6 +3,8 @@ package folder
 import (
 	"errors"
 	"os"
+	"strconv"
+	"syscall"
 	"testing"
 
 	"mirrornet/pkg/genome/genomedb/folder/nodelock"
@@ -26,4 +28,31 @@ func TestRemovalKeepsWhatAnotherWriterHasCommitted(t *testing.T) {
 		t.Error("the leftover is back")
 	}
 	wantAfterClean(t, other, 0, "ape", "dog")
+}
+
+func TestCleanHasMoreLeftoversThanDescriptors(t *testing.T) {
+	const descriptors = 40
+
+	w := lock(t, t.TempDir())
+	put(t, w, "ape_core", "ape")
+	for i := range 2 * descriptors {
+		add(t, w, "cat_core", strconv.Itoa(i))
+	}
+
+	var usual syscall.Rlimit
+	must(t, syscall.Getrlimit(syscall.RLIMIT_NOFILE, &usual))
+	must(t, syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: descriptors, Max: usual.Max}))
+	defer syscall.Setrlimit(syscall.RLIMIT_NOFILE, &usual)
+
+	wantAfterClean(t, w, 0, "ape")
+}
+
+func TestCleanRemovesANamedPipe(t *testing.T) {
+	w := lock(t, t.TempDir())
+	put(t, w, "ape_core", "ape")
+
+	leftover := w.Path(add(t, w, "cat_core", "cat").File)
+	must(t, errors.Join(os.Remove(leftover), syscall.Mkfifo(leftover, 0o644)))
+
+	wantAfterClean(t, w, 0, "ape")
 }
