@@ -168,7 +168,7 @@ func flappingLink(r *round) {
 	}})
 	r.t.expecting(func(h home) []string { return append(without(victim)(h), nearest(h, sites)[0]) })
 	wait(75 * time.Second)
-	r.steady(begin)
+	r.steady(begin, r.in(victim)...)
 	moved := 0
 	last := map[string]string{}
 	for _, d := range decisions() {
@@ -185,8 +185,14 @@ func flappingLink(r *round) {
 
 // steady checks that no node saw another node change state more than once a minute. Changes of origins move no client,
 // so they are only logged.
-func (r *round) steady(since time.Time) {
+//
+// A node that was cut off believes the other regions as soon as it returns, so the outages that it excuses do not count.
+func (r *round) steady(since time.Time, cutOff ...*host) {
 	all := r.changes(r.nodes, since)
+	for _, h := range cutOff {
+		all = slices.DeleteFunc(all, func(c change) bool { return c.node == h.name && c.isExcused })
+	}
+
 	most, c := mostPerMinute(all, "edge")
 	ofOrigins, o := mostPerMinute(all, "origin")
 	r.logf("changes within a minute: %d at most of one node (%s of %s); %d of one origin (%s of %s)",

@@ -120,12 +120,14 @@ type change struct {
 	node, target, kind string
 	state              string
 	before             string // empty for a process's first verdict on the target
+	isExcused          bool   // the node has since learned that this outage was its own
 }
 
 // verdicts returns the health verdicts in a node's log.
 func (w *World) verdicts(h *host) (all []change) {
 	text, _ := os.ReadFile(w.at(h, "edge.log")) // a node that never ran has no verdicts
-	latest := map[string]change{}
+
+	latest := map[string]int{} // by target, the index in all
 
 	for line := range bytes.Lines(text) {
 		if bytes.Contains(line, []byte(`"msg":"serving"`)) {
@@ -133,8 +135,8 @@ func (w *World) verdicts(h *host) (all []change) {
 		}
 
 		var l struct {
-			Time              time.Time
-			Msg, Target, Kind string
+			Time                   time.Time
+			Msg, Target, Kind, Why string
 		}
 		if !bytes.Contains(line, []byte(`"msg":"health: `)) || json.Unmarshal(line, &l) != nil {
 			continue
@@ -144,8 +146,16 @@ func (w *World) verdicts(h *host) (all []change) {
 			l.Kind = "edge"
 		}
 
-		latest[l.Target] = change{l.Time, h.name, l.Target, l.Kind, l.Msg[len("health: "):], latest[l.Target].state}
-		all = append(all, latest[l.Target])
+		// Only the early end of a hold gives a reason. It excuses the outage before it too.
+		c := change{at: l.Time, node: h.name, target: l.Target, kind: l.Kind, state: l.Msg[len("health: "):],
+			isExcused: l.Why != ""}
+		if i, found := latest[l.Target]; found {
+			c.before = all[i].state
+			all[i].isExcused = all[i].isExcused || c.isExcused
+		}
+
+		latest[l.Target] = len(all)
+		all = append(all, c)
 	}
 	return all
 }
