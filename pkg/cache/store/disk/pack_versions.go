@@ -58,24 +58,32 @@ func (w *diskWriter) removeOutdatedFiles(p *packFile, entries []packEntry) bool 
 	return true
 }
 
-// replaceCopies lets a file that has just been written count in place of the record's packed copies. They usually stay
-// until their space is needed.
-func (w *diskWriter) replaceCopies(write *diskWrite) {
-	m := write.name.mark()
-	w.packs.noteReplaced(m)
+// hasOutdatedCopies reports whether a record has packed copies, and a file that counts in their place.
+func (d *Store) hasOutdatedCopies(name fileName) bool {
+	newest, _, err := d.packedHeadOf(name)
+	return err == nil && d.hasNewerFile(newest.Response)
+}
 
-	// The latest write counts, even if the clock has been set back.
-	copies := w.packs.copies(m)
-	isSuperseded := slices.ContainsFunc(copies, func(c packedCopy) bool {
-		found, err := w.folder.readCopy(c, m)
-		return err == nil && w.supersedes(found.response, write.response)
+// isSuperseded reports whether a packed copy would count in place of a write's file. That happens when the clock has
+// been set back. Other copies stay until their space is needed.
+func (d *Store) isSuperseded(write *diskWrite) bool {
+	m := write.name.mark()
+
+	return slices.ContainsFunc(d.packs.copies(m), func(c packedCopy) bool {
+		found, err := d.folder.readCopy(c, m)
+		return err == nil && d.supersedes(found.response, write.response)
 	})
-	if !isSuperseded {
-		return
+}
+
+// removeCopies removes a record from all packs, and keeps its file. It reports whether the copies are gone.
+func (w *diskWriter) removeCopies(name fileName) bool {
+	copies := w.packs.copies(name.mark())
+	if len(copies) == 0 {
+		return true
 	}
 
-	marks := map[mark]bool{m: true}
+	marks := map[mark]bool{name.mark(): true}
 	c := clearingOf(marks)
 	c.sparesFiles = true
-	w.clearUpTo(copies[0].pack, marks, c) // after a failure, the earlier version serves
+	return w.clearUpTo(copies[0].pack, marks, c)
 }

@@ -65,14 +65,26 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 		return err
 	}
 
+	// The present file hides outdated copies, and the new one would not. So they go first, or a kill brings one back.
+	isSuperseded := w.isSuperseded(write)
+	if isSuperseded && w.hasOutdatedCopies(write.name) && !w.removeCopies(write.name) {
+		return errFileStays
+	}
+
 	hasReplaced, err := w.place(write.name, write.record)
+	if err != nil {
+		return err
+	}
 	if hasReplaced && write.body == nil {
 		w.removeBodyOf(write.name)
 	}
-	if err == nil {
-		w.replaceCopies(write)
+	w.packs.noteReplaced(write.name.mark())
+
+	// The latest write counts. A copy that is still there was the current version, so it had to stay until now.
+	if isSuperseded {
+		w.removeCopies(write.name) // after a failure, that version serves
 	}
-	return err
+	return nil
 }
 
 // admit makes room for a file of the given size, or returns why there is none.
