@@ -215,7 +215,7 @@ func (m *diskModel) step() {
 	default:
 		event = "restarts"
 		m.start()
-		d, other = m.processes[0], m.processes[1]
+		d, other, before = m.processes[0], m.processes[1], 0
 	}
 	m.counts[event]++
 	m.history = append(m.history, fmt.Sprintf("%s by process %d, at version %d", event, i, m.version))
@@ -345,7 +345,24 @@ func (m *diskModel) copyIn() string {
 	return "copies"
 }
 
+// countCopiedPacks does what the tier does within a minute, or at its next write to the packs' directory. The count may
+// show that the tier is past its own limit, where a mirror evicts too.
+func (m *diskModel) countCopiedPacks() {
+	d := storetest.OpenDisk(m.T, m.config)
+	must(m, d.Flush(m.Context()))
+	must(m, d.Close())
+
+	if d.Stats().Evictions > 0 {
+		m.mayHaveLost()
+	}
+}
+
 func (m *diskModel) changeOnFullDisk(d *disk.Store) string {
+	// Only the full disk may be left as a cause of evictions.
+	if m.config.KeepWhenFull {
+		m.countCopiedPacks()
+	}
+
 	if os.WriteFile(m.filler, make([]byte, 6<<20), 0o644) == nil {
 		m.Fatal("the disk is not full")
 	}
@@ -363,7 +380,7 @@ func (m *diskModel) changeOnFullDisk(d *disk.Store) string {
 	}
 
 	if m.config.KeepWhenFull && d.Stats().Evictions != before {
-		m.Fatal("a full disk has made a mirror evict")
+		m.Fatalf("a full disk has made a mirror evict: %+v", d.Stats())
 	}
 	return "full disks"
 }
