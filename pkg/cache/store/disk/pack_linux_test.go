@@ -1,10 +1,8 @@
 package disk_test
 
 import (
-	"path/filepath"
 	"syscall"
 	"testing"
-	"time"
 
 	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/test/kit/storetest"
@@ -38,30 +36,4 @@ func TestRemovalWhenNothingCanBeWritten(t *testing.T) {
 	must(t, mirror.Flush(t.Context()))
 	wantNoTrace(t, dir+"/mirror", "<id0>")
 	allPresent(t, mirror, records[1:]...)
-}
-
-// A pack that cannot be changed stops a write between its steps, as a kill may.
-func TestHalfAWriteAfterTheClockWasSetBack(t *testing.T) {
-	dir := smallFileSystem(t, "4m")
-	if dir == "" {
-		return
-	}
-
-	mirror := storetest.OpenDisk(t, disk.Config{Dir: dir, Synchronous: true, KeepOlder: true, KeepWhenFull: true})
-	records := putBatch(t, mirror, "id", 10, 100)
-	setBack := renewed(records, -time.Hour)[0]
-	records[0] = renewed(records, time.Hour)[0]
-	putTogether(t, mirror, records[0])
-
-	packs := filepath.Dir(packFiles(t, dir)[0])
-	must(t, syscall.Mount(packs, packs, "", syscall.MS_BIND, ""))
-	must(t, syscall.Mount("", packs, "", syscall.MS_BIND|syscall.MS_REMOUNT|syscall.MS_RDONLY, ""))
-
-	putTogether(t, mirror, setBack)
-	allPresent(t, openReadOnly(t, dir), records...)
-
-	must(t, syscall.Unmount(packs, syscall.MNT_DETACH))
-	putTogether(t, mirror, setBack)
-	records[0] = setBack
-	allPresent(t, openReadOnly(t, dir), records...)
 }

@@ -28,7 +28,7 @@ func (d *Store) hasOutdatedFile(name fileName) bool {
 	return ownErr == nil && packedErr == nil && d.supersedes(packed.Response, own.Response)
 }
 
-// hasNewerFile reports whether a packed record has been replaced by a file that can be read.
+// hasNewerFile reports whether a packed record may go, because a file that can be read counts in its place.
 func (d *Store) hasNewerFile(packed *store.Response) bool {
 	name := fileNameOf(packed.Key)
 	if !usageAt(d.folder.recordPath(name)).regular {
@@ -36,7 +36,12 @@ func (d *Store) hasNewerFile(packed *store.Response) bool {
 	}
 
 	own, _, err := d.fileHeadOf(name, make([]byte, diskBlock))
-	return err == nil && !d.supersedes(packed, own.Response)
+	if err != nil || d.supersedes(packed, own.Response) {
+		return false
+	}
+
+	// This copy may hide an older one that would supersede the file.
+	return !d.hasLaterCopy(name, own.Response)
 }
 
 // removeOutdatedFiles removes the files that would be served again if these records left their pack. It reports whether
@@ -58,21 +63,24 @@ func (w *diskWriter) removeOutdatedFiles(p *packFile, entries []packEntry) bool 
 	return true
 }
 
-// hasOutdatedCopies reports whether a record has packed copies, and a file that counts in their place.
-func (d *Store) hasOutdatedCopies(name fileName) bool {
-	newest, _, err := d.packedHeadOf(name)
-	return err == nil && d.hasNewerFile(newest.Response)
+// hasLaterCopy reports whether any packed copy of a record supersedes own, or would once the newer copies are gone.
+// Unless packs were copied in, that happens only when the clock has been set back.
+func (d *Store) hasLaterCopy(name fileName, own *store.Response) bool {
+	return d.isMirror() && slices.ContainsFunc(d.packs.copies(name.mark()), func(c packedCopy) bool {
+		found, err := d.folder.readCopy(c, name.mark())
+		return err == nil && d.supersedes(found.response, own)
+	})
 }
 
-// isSuperseded reports whether a packed copy would count in place of a write's file. That happens when the clock has
-// been set back. Other copies stay until their space is needed.
-func (d *Store) isSuperseded(write *diskWrite) bool {
-	m := write.name.mark()
+// wouldReviveCopy reports whether a record's present file hides a copy that would supersede the file of a write.
+func (d *Store) wouldReviveCopy(write *diskWrite) bool {
+	isHidden := usageAt(d.folder.recordPath(write.name)).regular && !d.hasOutdatedFile(write.name)
+	if !isHidden {
+		return false
+	}
 
-	return slices.ContainsFunc(d.packs.copies(m), func(c packedCopy) bool {
-		found, err := d.folder.readCopy(c, m)
-		return err == nil && d.supersedes(found.response, write.response)
-	})
+	newest, _, err := d.packedHeadOf(write.name)
+	return err == nil && d.supersedes(newest.Response, write.response)
 }
 
 // removeCopies removes a record from all packs, and keeps its file. It reports whether the copies are gone.

@@ -65,9 +65,9 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 		return err
 	}
 
-	// The present file hides outdated copies, and the new one would not. So they go first, or a kill brings one back.
-	isSuperseded := w.isSuperseded(write)
-	if isSuperseded && w.hasOutdatedCopies(write.name) && !w.removeCopies(write.name) {
+	// Outdated copies go before the file that hides them, or a kill would bring one back.
+	hasLaterCopy := w.hasLaterCopy(write.name, write.response)
+	if hasLaterCopy && w.wouldReviveCopy(write) && !w.removeCopies(write.name) {
 		return errFileStays
 	}
 
@@ -80,9 +80,9 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 	}
 	w.packs.noteReplaced(write.name.mark())
 
-	// The latest write counts. A copy that is still there was the current version, so it had to stay until now.
-	if isSuperseded {
-		w.removeCopies(write.name) // after a failure, that version serves
+	// The latest write counts, even if the clock has been set back. Other copies stay until their space is needed.
+	if hasLaterCopy {
+		w.removeCopies(write.name) // after a failure, the earlier version may serve
 	}
 	return nil
 }
