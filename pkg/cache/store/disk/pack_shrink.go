@@ -127,7 +127,7 @@ func (w *diskWriter) reclaimIn(pack fileName) (isSettled bool) {
 		if e.mark == noMark || w.hasNewerCopy(pack, e.mark, anyTime) {
 			continue
 		}
-		if r, _, ok := decodeFrame(pack, e.in(content)); ok && w.hasNewerFile(r) {
+		if r, _, ok := decodeFrame(pack, e.in(content)); ok && w.yieldToFile(pack, r) {
 			continue
 		}
 

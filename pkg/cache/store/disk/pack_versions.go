@@ -28,20 +28,24 @@ func (d *Store) hasOutdatedFile(name fileName) bool {
 	return ownErr == nil && packedErr == nil && d.supersedes(packed.Response, own.Response)
 }
 
-// hasNewerFile reports whether a packed record may go, because a file that can be read counts in its place.
-func (d *Store) hasNewerFile(packed *store.Response) bool {
+// yieldToFile reports whether a record may leave a pack, because a file that can be read counts in its place.
+func (w *diskWriter) yieldToFile(pack fileName, packed *store.Response) bool {
 	name := fileNameOf(packed.Key)
-	if !usageAt(d.folder.recordPath(name)).regular {
+	if !usageAt(w.folder.recordPath(name)).regular {
 		return false
 	}
 
-	own, _, err := d.fileHeadOf(name, make([]byte, diskBlock))
-	if err != nil || d.supersedes(packed, own.Response) {
+	own, _, err := w.fileHeadOf(name, make([]byte, diskBlock))
+	if err != nil || w.supersedes(packed, own.Response) {
 		return false
 	}
 
-	// This copy may hide an older one that would supersede the file.
-	return !d.hasLaterCopy(name, own.Response)
+	// This copy hides an older one that would supersede the file, so that one goes first.
+	if w.hasLaterCopy(name, own.Response) {
+		marks, c := clearingOfCopies(name)
+		return w.clearOlder(pack, marks, c)
+	}
+	return true
 }
 
 // removeOutdatedFiles removes the files that would be served again if these records left their pack. It reports whether
@@ -83,15 +87,21 @@ func (d *Store) wouldReviveCopy(write *diskWrite) bool {
 	return err == nil && d.supersedes(newest.Response, write.response)
 }
 
-// removeCopies removes a record from all packs, and keeps its file. It reports whether the copies are gone.
+// removeCopies removes a record from all packs. It reports whether the copies are gone.
 func (w *diskWriter) removeCopies(name fileName) bool {
 	copies := w.packs.copies(name.mark())
 	if len(copies) == 0 {
 		return true
 	}
 
+	marks, c := clearingOfCopies(name)
+	return w.clearUpTo(copies[0].pack, marks, c)
+}
+
+// clearingOfCopies returns the clearing that removes a record from packs, and keeps its file.
+func clearingOfCopies(name fileName) (map[mark]bool, clearing) {
 	marks := map[mark]bool{name.mark(): true}
 	c := clearingOf(marks)
 	c.sparesFiles = true
-	return w.clearUpTo(copies[0].pack, marks, c)
+	return marks, c
 }

@@ -53,12 +53,15 @@ func TestHalfAWriteAfterTheClockWasSetBack(t *testing.T) {
 		isFileDamaged bool
 		written       int
 		want          string
+		areCopiesDead bool
 	}{
-		"the copy is current":           {packed: []int{0}, written: -60, want: "minute 0"},
-		"a file hides the copy":         {packed: []int{0}, files: []int{60}, written: -60, want: "minute 60"},
-		"a damaged file hides the copy": {packed: []int{0}, files: []int{60}, isFileDamaged: true, written: -60, want: "miss"},
-		"a copy hides a later one":      {packed: []int{120, 0}, written: 4, want: "minute 4"},
-		"both hide a later copy":        {packed: []int{120, 0}, files: []int{3}, written: 4, want: "minute 4"},
+		"the copy is current":   {packed: []int{0}, written: -60, want: "minute 0"},
+		"a file hides the copy": {packed: []int{0}, files: []int{60}, written: -60, want: "minute 60", areCopiesDead: true},
+		"a damaged file hides the copy": {packed: []int{0}, files: []int{60}, isFileDamaged: true, written: -60,
+			want: "miss"},
+		"a copy hides a later one": {packed: []int{120, 0}, written: 4, want: "minute 4", areCopiesDead: true},
+		"both hide a later copy": {packed: []int{120, 0}, files: []int{3}, written: 4, want: "minute 4",
+			areCopiesDead: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := filepath.Join(root, name)
@@ -103,6 +106,9 @@ func TestHalfAWriteAfterTheClockWasSetBack(t *testing.T) {
 			// The space of the dead copies is needed now.
 			putMany(t, mirror, "filler", 50, 100_000)
 			wantServed("the tier has filled", c.want)
+			if c.areCopiesDead {
+				wantNoTrace(t, dir, "minute 0")
+			}
 
 			mirror.Delete(t.Context(), "filler0")
 			putTogether(t, mirror, versionAt(c.written))
