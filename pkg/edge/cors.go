@@ -31,17 +31,22 @@ func exposedHeaders(limitsClients bool) string {
 	return names
 }
 
-// exposeRateLimits lets a website that may read a response also read its X-RateLimit headers. A "*" does not cover them
-// in a request with credentials, and a mirrored site knows nothing of them.
-func exposeRateLimits(h http.Header) {
+// hidesRateLimits reports whether a website may read a response, but not its X-RateLimit headers. A "*" does not cover
+// them in a request with credentials, and a mirrored site knows nothing of them.
+func hidesRateLimits(h http.Header) bool {
 	if len(h["Access-Control-Allow-Origin"]) == 0 {
+		return false
+	}
+	return !strings.Contains(strings.Join(h["Access-Control-Expose-Headers"], ", "), ratelimit.HeaderNames)
+}
+
+// exposeRateLimits lets a website that may read a response also read its X-RateLimit headers.
+func exposeRateLimits(h http.Header) {
+	if !hidesRateLimits(h) {
 		return
 	}
 
 	exposed := strings.Join(h["Access-Control-Expose-Headers"], ", ")
-	if strings.Contains(exposed, ratelimit.HeaderNames) {
-		return
-	}
 	h.Set("Access-Control-Expose-Headers", strings.TrimPrefix(exposed+", "+ratelimit.HeaderNames, ", "))
 }
 

@@ -96,6 +96,8 @@ type allowance struct {
 	held  heldMemory         // newExchange gives it the request as it was sent
 	cost  *costs.Miss        // nil unless the request has needed another server
 	block func() error       // see blocker.of
+
+	isPage bool // the request reads the path of a page, so a hit does not count against the rate limit
 }
 
 // serving holds the way to the response. [apiServer.serve] sets it.

@@ -26,8 +26,8 @@ import (
 // A target is a path with its query. It is part of a hit's alias key, but not of a redirect's. A stored response ends
 // when it expires, or is replaced or deleted (fast_path_writes.go).
 //
-// An alias serves only clients of one routing class, which get the same routing decision (fast_path_class.go). All
-// aliases end when the generation changes.
+// An alias serves only clients of one routing class, which get the same routing decision (fast_path_class.go). It
+// holds nothing of a client's rate limit (fast_path_limit.go). All aliases end when the generation changes.
 type aliases struct {
 	bodiesInStore bool         // Deps.AliasHeads: an alias keeps only the header; the store has the body
 	onUse         func(string) // Deps.AliasUsed
@@ -96,6 +96,10 @@ type aliasMetrics struct {
 	subject  usage.Subject    // zero for a redirect
 	entry    warm.ID          // zero for a redirect
 	cacheKey string           // for Deps.AliasUsed, or empty
+
+	// These are for a client with a rate limit; see fast_path_limit.go.
+	isPage    bool // see [allowance]
+	hidesRate bool // see [hidesRateLimits]
 }
 
 // newMetrics returns the data that countResponse needs for an alias, and its size in bytes.

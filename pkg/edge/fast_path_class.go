@@ -9,21 +9,23 @@ import (
 )
 
 // class returns a client's routing class. Clients of one class get the same decision for the same request, unless
-// they steer. A client whose hits count against a rate limit has none, and takes the normal path.
+// they steer.
 //
-// The client's country and its class of clients select only the counters of its usage, so they split no alias.
+// The client's country and its class of clients select only its rate limit and the counters of its usage, so they split
+// no alias.
 func (al *aliases) class(peer netip.AddrPort) fastpath.Classification {
 	generation := al.generation.Load()
 	client := al.clients.at(peer)
 
 	rules := al.admission.rules.Load()
 	class := rules.classOf(client)
+	var limit fastpath.Limit
 	if !rules.MissesOnly && rules.counts(client, class) {
-		return fastpath.Classification{Generation: generation, Bypass: true}
+		limit = &hitLimit{account: class.limiter.Account(client)}
 	}
 
 	query := route.Query{Client: client, Place: al.locator.Locate(client)}
-	return fastpath.Classification{Generation: generation, Data: class.usage.In(query.Place.Country),
+	return fastpath.Classification{Generation: generation, Limit: limit, Data: class.usage.In(query.Place.Country),
 		Class: al.combine(func(ds *dataset) uint32 { return ds.topology.Snapshot().Router.Way(query) })}
 }
 

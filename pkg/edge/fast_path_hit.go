@@ -216,6 +216,7 @@ func (al *aliases) addHit(rec *recorder, ex *exchange, p *plan, resp *httpcache.
 
 	metrics, size := al.newMetrics(ex.outcome, rec.status)
 	metrics.subject = ex.subject
+	metrics.isPage, metrics.hidesRate = ex.isPage, hidesRateLimits(rec.header)
 	metrics.entry = al.recency.ID(resp.Entry.Key)
 	if al.onUse != nil {
 		metrics.cacheKey = strings.Clone(resp.Entry.Key)

@@ -112,8 +112,10 @@ func (rules *admissionRules) counts(client netip.Addr, class classRules) bool {
 
 // admitRequest counts a request that may be a hit. A client over its limit still gets the pages.
 func (ad *admission) admitRequest(r *http.Request, ex *exchange) error {
+	ex.isPage = isRead(r) && isPage(r.URL.Path)
+
 	rules := ad.rules.Load()
-	if rules.MissesOnly || (isRead(r) && isPage(r.URL.Path)) {
+	if rules.MissesOnly || ex.isPage {
 		return nil
 	}
 

@@ -242,7 +242,7 @@ func TestConfigurations(t *testing.T) {
 		t.Skip("benchmark: starts the peers")
 	}
 	for _, change := range []setup{{}, {Large: true, Logs: true}, {Memcached: true}, {Redirects: true},
-		{Real: true, Stale: true}} {
+		{Real: true, Stale: true}, {Limit: true}} {
 		change.CacheMB = 64
 		dir := t.TempDir()
 		s := &server{setup: change, Dir: dir, Addr: "127.0.0.1:8080", Host: "127.0.0.1", Port: "8080",

@@ -50,6 +50,10 @@ func clientRows() []row {
 			goal: 1, stretch: 1.2},
 		{name: "python", title: "HTTPS, the headers of Python's requests", setup: https, headers: pythonHeaders,
 			goal: 1, stretch: 1.2},
+		{name: "limit", title: "cleartext, each hit counts against a rate limit; nginx has limit_req",
+			setup: setup{Limit: true}, only: []string{"nginx"}, goal: 1},
+		{name: "limit-h2", title: "the same over HTTP/2, 4 streams per connection",
+			setup: setup{Limit: true, TLS: true, HTTP2: true}, only: []string{"nginx"}, goal: 0.7, stretch: 1},
 		// HAProxy's cache ignores Range.
 		{name: "range", title: "a range of 100 bytes", kind: budget, setup: setup{Range: true}, goal: 30,
 			headers: []string{fmt.Sprintf("Range: bytes=0-%d", rangeSize-1)}, only: []string{"nginx", "varnish", floorName}},

@@ -49,10 +49,10 @@ All servers use loopback and a temporary directory in memory. They are stopped a
 and after -limit.
 
 The benchmark needs nginx-light, haproxy, varnish and memcached. Without -genomes DIR, it uses the
-sample. It also measures a mirror's stored answers. "-rows all" adds HTTPS, HTTP/2, HTTP/3, cookies
-and ranges, and needs wrk, caddy, hitch and nghttp2-client. "-rows disk-full -entries 100000"
-measures a restart with a full disk tier. "-baseline DIR" compares with the programs of another
-version.`
+sample. It also measures a mirror's stored answers. "-rows all" adds HTTPS, HTTP/2, HTTP/3, cookies,
+rate limits and ranges, and needs wrk, caddy, hitch and nghttp2-client. "-rows disk-full -entries
+100000" measures a restart with a full disk tier. "-baseline DIR" compares with the programs of
+another version.`
 
 // options are the flags.
 type options struct {

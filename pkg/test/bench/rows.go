@@ -64,6 +64,7 @@ type setup struct {
 	HTTP2     bool // clients use HTTP/2
 	HTTP3     bool // clients use HTTP/3
 	Balancer  bool // a trusted proxy names the clients, and the edge locates them
+	Limit     bool // each request counts against a rate limit that no client reaches
 	Range     bool // clients request a range
 	Stale     bool // the stored response is always stale
 }

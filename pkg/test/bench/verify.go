@@ -59,6 +59,10 @@ func (s *server) verifyTargets(ctx context.Context, row row, n int) error {
 		if err != nil {
 			return fmt.Errorf("GET %s: %w", target, err)
 		}
+
+		if s.Limit && isEdge(s.name) && resp.Header.Get("X-RateLimit-Remaining") == "" {
+			return fmt.Errorf("GET %s: the request has not counted against the rate limit", target)
+		}
 	}
 	return nil
 }

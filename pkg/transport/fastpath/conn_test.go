@@ -122,16 +122,6 @@ func TestOtherTransports(t *testing.T) {
 			t.Error("accepted without a table")
 		}
 	})
-	t.Run("class", func(t *testing.T) {
-		s := serve(t, true, func(_ *http.Server, c *Config) {
-			c.Class = func(netip.AddrPort) Classification { return Classification{Bypass: true} }
-		})
-		s.warm(t, "/a")
-		s.warm(t, "/a")
-		if s.hits.Load() != 0 {
-			t.Error("the fast path served an ineligible client")
-		}
-	})
 }
 
 // If a partial header ends exactly at the end of net/http's buffer, the empty buffer is not a request boundary.

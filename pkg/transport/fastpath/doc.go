@@ -25,6 +25,9 @@
 //   - For most headers of proxies, too, only their presence is part of the key; see [AppendForwardedKey]. A trusted
 //     proxy's X-Forwarded-For selects the client's class for each request.
 //
+// A client with a rate limit shares the aliases of its class. Its [Limit] counts each hit, and adds the header lines
+// with its own figures. Refusals are the handler's.
+//
 // The key also holds the scheme and the protocol, so an alias crosses neither. A link ([Config.Link]) is read and
 // written like HTTPS, but its scheme is http.
 //

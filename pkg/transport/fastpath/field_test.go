@@ -34,7 +34,8 @@ var responseHeaders = strings.Fields(`Accept-Ranges Age Alt-Svc Cache-Status Cac
 	Ensembl-Data Ensembl-Release Expires Last-Modified Link Location Referrer-Policy Repr-Digest Retry-After Server-Timing
 	Surrogate-Control Timing-Allow-Origin Vary X-Content-Type-Options X-Frame-Options X-Rate-Limit X-Ratelimit X-Runtime
 	Ensembl-Fingerprint Ensembl-Input Ensembl-Missing Ensembl-Source X-RateLimit-Limit X-Squid-Error
-	X-Ensembl-Rest-Version X-RateLimit-Period X-RateLimit-Remaining X-RateLimit-Reset X-Accel-Buffering`)
+	X-Ensembl-Rest-Version X-RateLimit-Period X-RateLimit-Remaining X-RateLimit-Reset X-Accel-Buffering
+	X-Ratelimit-Limit X-Ratelimit-Period X-Ratelimit-Remaining X-Ratelimit-Reset`)
 
 // unlocated reads headers for a warning, on both paths, and never affects a response.
 const unlocated = "pkg/route/unlocated"

@@ -69,7 +69,7 @@ func (c *conn) senderOf(forwardedFor []byte, now time.Time) (sender, bool) {
 		from.client = netip.AddrPortFrom(named, 0)
 		from.Classification = c.l.Class(from.client)
 	}
-	return from, !from.Bypass && from.Generation == generation
+	return from, from.Generation == generation
 }
 
 // namedClient returns the client in X-Forwarded-For if the peer may name one, or the zero Addr.

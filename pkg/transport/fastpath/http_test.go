@@ -240,7 +240,11 @@ func TestGeneration(t *testing.T) {
 				t.Errorf("classified %v", client)
 			}
 			asked.Add(1)
-			return Classification{Class: class.Load(), Generation: generation.Load(), Bypass: !serves.Load()}
+			result := Classification{Class: class.Load(), Generation: generation.Load()}
+			if !serves.Load() {
+				result.Limit = new(allowance)
+			}
+			return result
 		}
 	})
 	s.warm(t, "/a")

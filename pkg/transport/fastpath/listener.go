@@ -60,7 +60,7 @@ type Config struct {
 // Classification is the result of Config.Class.
 type Classification struct {
 	Class      uint32
-	Bypass     bool   // the client gets no alias until the generation changes
+	Limit      Limit  // nil unless the client's hits count against a rate limit
 	Generation uint64 // for which the result is valid
 	Data       any    // for use by Config.Hit
 }

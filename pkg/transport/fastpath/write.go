@@ -20,6 +20,7 @@ type responseBatch struct {
 	raw     []byte // the text of request
 	from    sender // of request
 	key     []byte
+	lines   []byte // that the sender's limit adds to the response to request
 	out     []byte
 	records []byte // encrypted output
 	timed   bool   // the write deadline is set
@@ -63,23 +64,17 @@ func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest ve
 			break
 		}
 		a := c.find(batch, at)
-		var body []byte
-		if a != nil {
-			if a.Alike == nil {
-				body = a.Body
-			}
-			if a.Fetch != nil {
-				var ok bool
-				body, ok = a.Fetch()
-				if !ok {
-					a = nil
-				}
-			}
-		}
 		if a == nil {
 			rest = leave
 			break
 		}
+
+		body, ok := batch.accept(a)
+		if !ok {
+			rest = leave
+			break
+		}
+
 		batch.raw = b[used : used+n]
 		used += n
 		if err = c.add(fd, batch, a, body, at); err != nil {
@@ -92,6 +87,30 @@ func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest ve
 	batch.request, batch.raw = head[[]byte]{}, nil // they point into net/http's buffer
 	c.l.buffers.Put(batch)
 	return used, rest, err
+}
+
+// accept counts the batch's current request against its client's limit, and returns the body of its alias. If ok is
+// false, nothing is counted, and the handler gets the request.
+func (batch *responseBatch) accept(a *Alias) (body []byte, ok bool) {
+	// The limit comes first, so that a client beyond it causes no read of the store.
+	batch.lines, ok = batch.from.admit(batch.lines[:0], a)
+	if !ok {
+		return nil, false
+	}
+
+	// A redirect's body is written with its head.
+	if a.Alike != nil {
+		return nil, true
+	}
+	if a.Fetch == nil {
+		return a.Body, true
+	}
+
+	body, ok = a.Fetch()
+	if !ok {
+		batch.from.takeBack()
+	}
+	return body, ok
 }
 
 // find returns the alias for batch.request, or nil.
@@ -107,6 +126,11 @@ func (c *conn) find(batch *responseBatch, now time.Time) *Alias {
 	a, cookie := c.l.Table.Get(batch.key, batch.from.Class, batch.from.Generation, now), batch.request.cookie
 	if a != nil && (cookie == nil || (a.Cookie != nil && a.Cookie(cookie))) {
 		return a
+	}
+
+	// Only the handler knows whether a redirect counts against a limit.
+	if batch.from.Limit != nil {
+		return nil
 	}
 	if c.l.Table.alike.Load() == 0 {
 		return nil
@@ -133,7 +157,7 @@ func (c *conn) add(fd uintptr, batch *responseBatch, a *Alias, body []byte, at t
 	if a.Alike != nil {
 		batch.out, length = a.appendRedirect(batch.out, batch.request.target)
 	} else {
-		batch.out = a.appendHead(batch.out, at)
+		batch.out = addLines(a.appendHead(batch.out, at), batch.lines)
 	}
 	if len(body) <= maxCopied {
 		batch.out = append(batch.out, body...)

@@ -293,9 +293,10 @@ func TestFastPathFollowsTheClasses(t *testing.T) {
 	}
 
 	// These hits record the alias.
-	for left := 8; left > 4; left-- {
+	for left := 8; left > 5; left-- {
 		want("a limited client", limited, fmt.Sprintf("200, %d of 9 in 3600 s", left), false)
 	}
+	want("a limited client", limited, "200, 5 of 9 in 3600 s", true)
 	want("a class without a limit", free, "200", true)
 
 	consortium.PerHour = new(2)

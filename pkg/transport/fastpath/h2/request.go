@@ -68,6 +68,7 @@ func (c *conn) serve(stream uint32, r *request) bool {
 	s.response, body = match.AppendHead(s.response[:0])
 	s.block = appendBlock(s.block[:0], s.response)
 	if len(s.block) > minFrameSize || !c.out.respond(stream, s.block, body) {
+		match.Abandon()
 		return false
 	}
 	copy(s.request[len(r.method)+len(" ")+len(r.path):], " HTTP/2.0")

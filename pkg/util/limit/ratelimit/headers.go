@@ -20,8 +20,33 @@ func (v Verdict) Report(h http.Header) {
 		return
 	}
 
-	h.Set("X-RateLimit-Limit", strconv.Itoa(v.Limit))
-	h.Set("X-RateLimit-Remaining", strconv.Itoa(v.Remaining))
-	h.Set("X-RateLimit-Reset", strconv.Itoa(int(math.Ceil(v.Reset.Seconds()))))
-	h.Set("X-RateLimit-Period", strconv.Itoa(int(v.Period/time.Second)))
+	for _, f := range v.fields() {
+		h.Set(f.name, strconv.Itoa(f.value))
+	}
+}
+
+// AppendLines appends the headers of [Verdict.Report] as lines of HTTP/1.1.
+func (v Verdict) AppendLines(b []byte) []byte {
+	for _, f := range v.fields() {
+		b = append(b, f.name...)
+		b = append(b, ": "...)
+		b = strconv.AppendInt(b, int64(f.value), 10)
+		b = append(b, "\r\n"...)
+	}
+	return b
+}
+
+// field is a header. Its name is spelt as net/http sends it.
+type field struct {
+	name  string
+	value int
+}
+
+func (v Verdict) fields() [4]field {
+	return [...]field{
+		{"X-Ratelimit-Limit", v.Limit},
+		{"X-Ratelimit-Period", int(v.Period / time.Second)},
+		{"X-Ratelimit-Remaining", v.Remaining},
+		{"X-Ratelimit-Reset", int(math.Ceil(v.Reset.Seconds()))},
+	}
 }

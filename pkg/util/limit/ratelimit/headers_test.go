@@ -28,3 +28,15 @@ func TestReportKeepsTheNearerLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestLinesEqualTheReport(t *testing.T) {
+	verdict := Verdict{Limit: 10, Period: time.Hour, Remaining: 4, Reset: 1500 * time.Millisecond}
+	h := http.Header{}
+	verdict.Report(h)
+
+	var want strings.Builder
+	h.Write(&want)
+	if got := string(verdict.AppendLines(nil)); got != want.String() {
+		t.Errorf("got %q, want %q", got, want.String())
+	}
+}

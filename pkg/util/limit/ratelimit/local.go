@@ -51,6 +51,18 @@ func (l *Local) Add(_ context.Context, name string, forget time.Duration) (int, 
 	return c.n, nil
 }
 
+// subtract undoes an Add, unless its counter has been dropped since.
+func (l *Local) subtract(name string) {
+	s := l.shard(name)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if c, ok := s.names[name]; ok {
+		c.n--
+		s.names[name] = c
+	}
+}
+
 // Has reports whether an unexpired counter exists for name.
 func (l *Local) Has(name string) bool {
 	s, now := l.shard(name), l.now()

@@ -115,14 +115,17 @@ type Verdict struct {
 
 // Take counts a request from client and decides whether it is allowed.
 func (l *Limiter) Take(ctx context.Context, client netip.Addr) Verdict {
-	now := l.Now()
-	id := l.name(client)
-	v := Verdict{Allowed: true}
+	v, _ := l.take(ctx, l.name(client), l.Now())
+	return v
+}
+
+// take is Take for the client with that hashed identifier. It also returns the windows in which the request has
+// counted, which end with the one that rejects it.
+func (l *Limiter) take(ctx context.Context, id string, now time.Time) (v Verdict, counted []Window) {
+	v.Allowed = true
 	for i, w := range l.Windows {
-		began := now.Truncate(w.Period)
-		ends := began.Add(w.Period).Sub(now)
-		name := id + ":" + strconv.Itoa(int(w.Period/time.Second)) + ":" + strconv.FormatInt(began.Unix(), 36)
-		n := l.count(ctx, name, w)
+		ends := now.Truncate(w.Period).Add(w.Period).Sub(now)
+		n := l.count(ctx, w.counterOf(id, now), w)
 		if i == 0 {
 			v.Limit = w.Requests
 			v.Remaining = max(0, w.Requests-n)
@@ -132,11 +135,21 @@ func (l *Limiter) Take(ctx context.Context, client netip.Addr) Verdict {
 		if n > w.Requests {
 			v.Allowed, v.Message = false, w.Message
 			v.RetryAfter = (ends + time.Second - 1).Truncate(time.Second) + w.Penalty
-			return v
+			return v, l.Windows[:i+1]
 		}
 	}
-	return v
+	return v, l.Windows
 }
+
+// counterOf names the counter of a client's requests in the period around now.
+func (w Window) counterOf(id string, now time.Time) string {
+	began := now.Truncate(w.Period)
+	return id + ":" + strconv.Itoa(int(w.Period/time.Second)) + ":" + strconv.FormatInt(began.Unix(), 36)
+}
+
+// localName returns a counter's name in this process. Refused requests count too, so a new limit begins with a new
+// count: otherwise a client that had kept trying would gain nothing from a higher one.
+func (w Window) localName(counter string) string { return counter + ":" + strconv.Itoa(w.Requests) }
 
 // count increments a counter and returns its value. It skips the shared counter for a client that is already over the
 // limit.
@@ -157,10 +170,9 @@ func (l *Limiter) count(ctx context.Context, name string, w Window) int {
 	return n
 }
 
-// countLocally is count without the shared counter. Refused requests count too, so a new limit begins with a new count:
-// otherwise a client that had kept trying would gain nothing from a higher one.
+// countLocally is count without the shared counter.
 func (l *Limiter) countLocally(ctx context.Context, name string, w Window) int {
-	n, _ := l.Local.Add(ctx, name+":"+strconv.Itoa(w.Requests), w.Period) // never fails
+	n, _ := l.Local.Add(ctx, w.localName(name), w.Period) // never fails
 	return n
 }
 
