@@ -23,6 +23,7 @@ const (
 	mirrorArchive  = "mirror.tar.zst"
 	nodeArchive    = "node.tar.zst"
 	filesArchive   = "files.tar.zst"
+	packsArchive   = "packs.tar.zst"
 )
 
 // answersFile lies in an archive. It has the responses that the release gave from the other files, by target.

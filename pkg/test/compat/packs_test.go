@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -32,14 +31,13 @@ func (m *machine) lookUp(address string, ids []string) (answers map[string]any) 
 	return answers
 }
 
-// wantEachID asks for each ID alone, because the edge may have stored the whole batch too. Without isSure, an error
-// will do.
-func (m *machine) wantEachID(address string, want map[string]any, isSure bool) {
+// wantEachID asks for each ID alone, because the edge may have stored the whole batch too.
+func (m *machine) wantEachID(address string, want map[string]any) {
 	m.t.Helper()
 
 	for id, answer := range want {
 		got := m.lookUp(address, []string{id})
-		if (isSure || got != nil) && !reflect.DeepEqual(got[id], answer) {
+		if !reflect.DeepEqual(got[id], answer) {
 			m.t.Errorf("%s gives %v, want %v", id, got, answer)
 		}
 	}
@@ -49,6 +47,14 @@ func (m *machine) packs(folder string) []string {
 	paths, err := filepath.Glob(filepath.Join(m.dir, folder, "responses-v1/9a/9ac4ed5e7a01*"))
 	must(m.t, err)
 	return paths
+}
+
+func (m *machine) wantOnePack(folder string) {
+	m.t.Helper()
+
+	if packs := m.packs(folder); len(packs) != 1 {
+		m.t.Fatalf("%s has the packs %q, want one", folder, packs)
+	}
 }
 
 // packAtEdge has a running edge write a pack, and returns the answers in it.
@@ -89,7 +95,7 @@ func TestHandoverWithPacks(t *testing.T) {
 	stopOrigin()
 
 	m.run(now, "restart")
-	m.wantEachID(m.edge, want, true)
+	m.wantEachID(m.edge, want)
 
 	// The new process removes a record from the pack of the old one.
 	purged := packedIDs[0]
@@ -103,13 +109,13 @@ func TestHandoverWithPacks(t *testing.T) {
 
 	m.run(now, "restart")
 	delete(want, purged)
-	m.wantEachID(m.edge, want, true)
+	m.wantEachID(m.edge, want)
 	if got := m.lookUp(m.edge, []string{purged}); got != nil {
 		t.Errorf("the purged %s gives %v", purged, got)
 	}
 }
 
-// A released edge may miss what is packed, but gives no wrong answer. Its purges hold for the packs too.
+// A released edge answers from this version's packs, and its purges hold for them.
 func TestPacksOfAnEdgeAfterRollback(t *testing.T) { withLatest(t, rollBackEdgeWithPacks) }
 
 func rollBackEdgeWithPacks(t *testing.T, before, now version) {
@@ -122,66 +128,50 @@ func rollBackEdgeWithPacks(t *testing.T, before, now version) {
 	stopOrigin()
 
 	stop = m.startEdge(before, diskFlags...)
-	m.wantEachID(m.edge, want, false)
+	m.wantEachID(m.edge, want)
 	stop()
 
 	stop = m.startEdge(now, diskFlags...)
-	m.wantEachID(m.edge, want, true)
+	m.wantEachID(m.edge, want)
 	stop()
 
 	purged := packedIDs[0]
 	stopOrigin = m.startSample(now)
 	stop = m.startEdge(before, diskFlags...)
-	m.wantEachID(m.edge, want, true)
+	m.wantEachID(m.edge, want)
 	m.run(before, "purge", "--url", "/lookup/id/"+purged)
 	stop()
 	stopOrigin()
 
 	m.startEdge(now, diskFlags...)
 	delete(want, purged)
-	m.wantEachID(m.edge, want, true)
+	m.wantEachID(m.edge, want)
 	if got := m.lookUp(m.edge, []string{purged}); got != nil {
 		t.Errorf("the purged %s gives %v", purged, got)
 	}
 }
 
-// A mirror's folder may be the only copy, so a release that cannot read its packs must refuse it and leave it alone.
+// A mirror's folder may be the only copy, so a rollback and the next upgrade must lose nothing of its packs.
 func TestPacksOfAMirrorAfterRollback(t *testing.T) { withLatest(t, rollBackMirrorWithPacks) }
 
 func rollBackMirrorWithPacks(t *testing.T, before, now version) {
-	const lastWithoutPacks = "0.12.0"
-
 	server, m := newMachine(t), newMachine(t)
 	server.startSample(now)
 	upstream := "--upstream=http://" + server.origin
 
-	// The upgrade page tells to copy the folder.
 	stop := m.startMirror(before, upstream)
 	single := m.bodies(sharedTargets...)
 	stop()
-	must(t, os.CopyFS(filepath.Join(m.dir, "copy"), os.DirFS(filepath.Join(m.dir, "mirror"))))
 
 	stop = m.startMirror(now, upstream)
 	want := m.lookUp(m.origin, packedIDs)
 	stop()
-	if len(m.packs("mirror")) != 1 {
-		t.Fatalf("the folder has the packs %q, want one", m.packs("mirror"))
+	m.wantOnePack("mirror")
+
+	for _, v := range []version{before, now} {
+		stop = m.startMirror(v, "--offline")
+		m.wantEachID(m.origin, want)
+		m.wantBodies(single)
+		stop()
 	}
-
-	if before.number == lastWithoutPacks {
-		for _, source := range []string{upstream, "--offline"} {
-			_, err := m.output(before.origin, "serve", "--listen", m.origin, "--cache-dir=mirror", source)
-			if !strings.Contains(fmt.Sprint(err), "a newer program has written mirror.json") {
-				t.Errorf("%s with %s gives %v, want a refusal", before.number, source, err)
-			}
-		}
-	}
-
-	stop = m.startMirror(now, "--offline")
-	m.wantEachID(m.origin, want, true)
-	m.wantBodies(single)
-	stop()
-
-	m.startMirror(before, "--offline", "--cache-dir=copy")
-	m.wantBodies(single)
 }

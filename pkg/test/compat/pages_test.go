@@ -56,8 +56,7 @@ const (
 	foreignLine = "7-43810-T-A\n"
 )
 
-// TestPagesBeforeReleasedOrigin uses this version's pages before an origin of the latest release. They must work, or
-// ask for its upgrade.
+// TestPagesBeforeReleasedOrigin uses this version's pages before an origin of the latest release.
 func TestPagesBeforeReleasedOrigin(t *testing.T) { withLatest(t, usePagesBeforeOrigin) }
 
 func usePagesBeforeOrigin(t *testing.T, before, now version) {
@@ -67,9 +66,6 @@ func usePagesBeforeOrigin(t *testing.T, before, now version) {
 	m.startSample(before)
 	m.startEdge(now)
 	m.wantHits(m.bodies(geneLookup)) // the edge has found its origin
-
-	// That release has added the verdict of /vep, and the column item of /table.
-	needsUpgrade := before.predates("0.12.0")
 
 	for name, c := range map[string]struct{ list, selector, words string }{
 		"a right list":        {oneRecord, "#table tbody", "p.Val776Phe"},
@@ -81,13 +77,7 @@ func usePagesBeforeOrigin(t *testing.T, before, now version) {
 			p := openPage(t, browser, "http://"+m.edge+"/?page=annotate&species=homo_sapiens")
 			p.shows("#destination", "This server")
 			p.choose("list.txt", c.list)
-
-			if !needsUpgrade {
-				p.shows(c.selector, c.words)
-				return
-			}
-			p.shows("#job", "upgrade the origin")
-			p.shows("#results:empty", "")
+			p.shows(c.selector, c.words)
 		})
 	}
 
@@ -99,12 +89,7 @@ func usePagesBeforeOrigin(t *testing.T, before, now version) {
 		p.shows("#own-rows", "NOSUCH")
 		p.run(`document.querySelector('#convert').click()`)
 		p.shows("#answer", "Found 1 of 2")
-
-		if needsUpgrade {
-			p.shows("#old-origin:not([hidden])", "upgrade")
-		} else {
-			p.shows("#download-list", "my table")
-		}
+		p.shows("#download-list", "my table")
 	})
 }
 

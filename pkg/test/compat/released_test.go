@@ -24,10 +24,13 @@ const repository = "../../.."
 const (
 	firstRelease      = "0.1.0"
 	firstWithPurges   = "0.2.0"
-	firstWithFolders  = "0.3.0" // data folders, a mirror's folder, a disk tier and revisions
-	firstWithGzip     = "0.4.0" // gzip records, and stored bodies over 16 MiB
-	firstWithRotation = "0.4.0" // rotated keys in the state folder
-	firstWithParts    = "0.5.0" // stored ranges of files
+	firstWithFolders  = "0.3.0"  // data folders, a mirror's folder, a disk tier and revisions
+	firstWithGzip     = "0.4.0"  // gzip records, and stored bodies over 16 MiB
+	firstWithRotation = "0.4.0"  // rotated keys in the state folder
+	firstWithParts    = "0.5.0"  // stored ranges of files
+	firstWithPacks    = "0.13.0" // answers that share a file
+	firstWithDefaults = "0.13.0" // shared settings and classes of clients in a revision
+	firstWithSpared   = "0.13.0" // origin data keep
 )
 
 // releaseLine matches a version and its commit in releases.txt.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/bradfitz/gomemcache/memcache"
 
+	"mirrornet/pkg/cache/batch/elements"
 	"mirrornet/pkg/test/kit/storetest"
 )
 
@@ -182,6 +183,9 @@ func (m *machine) startLastingSample(v version) {
 		if strings.Contains(resp.Request.URL.Path, "/id/") {
 			resp.Header.Set("Cache-Control", freshForDecades)
 		}
+		if resp.Header.Get("Content-Type") == elements.MediaType {
+			return makeResultsLast(resp)
+		}
 		return nil
 	}
 	startServer(m.t, m.origin, proxy.ServeHTTP)
@@ -196,6 +200,10 @@ func (m *member) revise(v version, title string) string {
 	m.env = []string{"SUDO_USER=operator\n"} // the author ends at the line break, before the host's name
 
 	m.putRegions("next", title)
+	if !v.predates(firstWithDefaults) {
+		m.put("next/network.yaml", networkFile+"defaults: {limits: {per_hour: 55000}}\n"+
+			"clients: {campus: {networks: [198.51.100.0/24], per_second: 200}}\n")
+	}
 	m.run(v, "regions", "apply", "next", "--yes")
 	return m.status().Applied
 }

@@ -1,6 +1,8 @@
 package compat_test
 
 import (
+	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -86,6 +88,20 @@ func (m *machine) pull(v version, replica string) {
 	m.execute(v.origin, "pull", "data/", "--db", replica, "--public-key", m.read("publish.pub"))
 }
 
+// A historyRow is a release of the folder data.
+type historyRow struct {
+	Serial int64
+	Kept   bool
+}
+
+// history returns the releases of the folder data, the latest first.
+func (m *machine) history(v version) []historyRow {
+	var listed struct{ Releases []historyRow }
+	text := m.execute(v.origin, "data", "history", "--db", "data/", "--output", "json")
+	must(m.t, json.Unmarshal([]byte(text), &listed))
+	return listed.Releases
+}
+
 // storeLoads keeps a genome from GFF3 as a single file, as a published folder with its keys, and as a replica.
 func storeLoads(t *testing.T, v version) {
 	m := newMachine(t)
@@ -95,6 +111,9 @@ func storeLoads(t *testing.T, v version) {
 	}
 	m.publish(v)
 	m.pull(v, "replica/")
+	if !v.predates(firstWithSpared) {
+		m.execute(v.origin, "data", "keep", fmt.Sprint(m.history(v)[0].Serial), "--db", "data/")
+	}
 
 	stop := m.startOrigin(v, "--db", "data/")
 	m.putAnswers(m.bodies("/lookup/id/G1?expand=1", "/sequence/id/P1", "/xrefs/id/G1", "/variation/yeti/rs1",
@@ -121,6 +140,12 @@ func checkLoads(t *testing.T, r release, now version) {
 	}
 	m.execute(now.origin, "publish", "--db", "data/", "--key-file", "publish.key")
 	m.pull(now, "replica/")
+
+	if !r.predates(firstWithSpared) {
+		if rows := m.history(now); len(rows) != 2 || !rows[1].Kept {
+			t.Errorf("the history is %+v, want the new publication and the spared one", rows)
+		}
+	}
 
 	for _, db := range []string{"replica/", "genome.sqlite"} {
 		m.wantAnswers(now, db)

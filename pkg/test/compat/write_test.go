@@ -30,6 +30,7 @@ func TestWriteRelease(t *testing.T) {
 		{"loads", firstWithFolders, storeLoads},
 		{"mirror", firstWithFolders, storeMirror},
 		{"files", firstWithFolders, storeFiles},
+		{"packs", firstWithPacks, storePacks},
 	} {
 		if !v.predates(step.first) {
 			t.Run(step.name, func(t *testing.T) {
