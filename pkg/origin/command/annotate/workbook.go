@@ -5,10 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"unicode/utf16"
@@ -47,7 +44,7 @@ func newWorkbook(out io.Writer) *workbook {
 	return book
 }
 
-// finish writes the workbook, unless there is a cause to give it up. It removes the library's temporary file.
+// finish writes the workbook, unless there is a cause to give it up.
 func (w *workbook) finish(cause error) error {
 	w.CloseWithError(cause)
 	return w.result()
@@ -61,17 +58,18 @@ func writeWorkbook(out io.Writer, tsv io.Reader) (cutCells, error) {
 	if err != nil {
 		return cutCells{}, err
 	}
+	defer s.xml.close()
+
 	if err := s.addAll(tsv); err != nil {
 		return cutCells{}, err
 	}
 
-	extent, err := s.finish()
+	rows, err := s.finish()
 	if err != nil {
 		return cutCells{}, err
 	}
 
-	file.SetZipWriter(func(out io.Writer) excelize.ZipWriter { return newArchive(out, extent) })
-	return s.cut, file.Write(out)
+	return s.cut, writeArchive(out, file, rows)
 }
 
 func (s *sheet) addAll(tsv io.Reader) error {
@@ -98,23 +96,28 @@ const sheetName = "Annotated"
 
 // sheet writes the rows of a table, of which the first has the titles. All have the same number of cells.
 type sheet struct {
-	*excelize.StreamWriter
-	file       *excelize.File
+	file       *excelize.File // has all but the rows
+	xml        rowsXML
 	titleStyle int
 	styles     map[string]int // by the format of their numbers
 
-	// These hold the cells of the latest row below the titles.
-	texts   []string
-	values  []any
-	isBound []bool // see [spreadsheet.Number]
-	isCut   []bool
-
-	titles   []string
-	hasNotes bool // some row has a further cell, with the texts of its bounds
+	columns  []column // one for each title, and a last one for the texts of a row's bounds
+	hasNotes bool     // some row uses that last one
 	cut      cutCells
 
 	rows       int
 	lineColumn int // has the line of the input, by which the user finds a faulty cell
+}
+
+// column has the cell of the latest row.
+type column struct {
+	letters string // as in AB
+	title   string
+
+	text    string
+	xml     cellXML
+	isBound bool // see [spreadsheet.Number]
+	isCut   bool
 }
 
 func newSheet(file *excelize.File) (s *sheet, err error) {
@@ -133,11 +136,11 @@ func newSheet(file *excelize.File) (s *sheet, err error) {
 		return nil, err
 	}
 
-	if s.StreamWriter, err = file.NewStreamWriter(sheetName); err != nil {
-		return nil, err
-	}
-	return s, s.SetPanes(&excelize.Panes{Freeze: true, YSplit: 1, TopLeftCell: "A2", ActivePane: "bottomLeft"})
+	return s, file.SetPanes(sheetName, &excelize.Panes{Freeze: true, YSplit: 1, TopLeftCell: "A2",
+		ActivePane: "bottomLeft"})
 }
+
+var errTooWide = fmt.Errorf("a workbook holds at most %s; %s", words.Count(excelize.MaxColumns, "column"), useTSV)
 
 func (s *sheet) add(cells []string) error {
 	s.rows++
@@ -145,7 +148,7 @@ func (s *sheet) add(cells []string) error {
 	case s.rows > excelize.TotalRows:
 		return fmt.Errorf("a workbook holds at most %s; %s", words.Count(excelize.TotalRows, "row"), useTSV)
 	case len(cells) > excelize.MaxColumns:
-		return fmt.Errorf("a workbook holds at most %s; %s", words.Count(excelize.MaxColumns, "column"), useTSV)
+		return errTooWide
 	}
 
 	if s.rows == 1 {
@@ -154,39 +157,47 @@ func (s *sheet) add(cells []string) error {
 
 	var written []string
 	for i, cell := range cells {
+		c := &s.columns[i]
+
 		// The rows of one variant share most cells.
-		if cell != s.texts[i] {
+		if cell != c.text {
 			if err := checkCell(cell); err != nil {
 				return fmt.Errorf("column %d of line %s %w", i+1, cells[s.lineColumn], err)
 			}
-			if err := s.set(i, cell); err != nil {
+			if err := s.set(c, cell); err != nil {
 				return err
 			}
 		}
 
-		if s.isBound[i] {
-			written = append(written, s.titles[i]+" is "+cell)
+		if c.isBound {
+			written = append(written, c.title+" is "+cell)
 		}
-		if s.isCut[i] {
+		if c.isCut {
 			s.cut.add(cells[s.lineColumn])
 		}
 	}
 
-	// The titles are written before the need for this cell is known, so it names its columns itself.
-	values := s.values
-	if written != nil {
-		note, _ := fitted(strings.Join(written, "; "))
-		values, s.hasNotes = append(slices.Clip(values), note), true
+	if written == nil {
+		return s.xml.add(s.rows, s.columns[:len(cells)])
 	}
-	return blameTempFolder(s.SetRow("A"+strconv.Itoa(s.rows), values))
+	if len(s.columns) > excelize.MaxColumns {
+		return errTooWide
+	}
+
+	// The titles are written before the need for this cell is known, so it names its columns itself.
+	note, _ := fitted(strings.Join(written, "; "))
+	s.columns[len(cells)].xml.setText(note, plainStyle)
+	s.hasNotes = true
+	return s.xml.add(s.rows, s.columns)
 }
 
 func (s *sheet) addTitles(titles []string) error {
-	s.texts, s.values = make([]string, len(titles)), make([]any, len(titles))
-	s.isBound, s.isCut = make([]bool, len(titles)), make([]bool, len(titles))
-	s.titles = slices.Clone(titles)
+	s.columns = make([]column, len(titles)+1)
+	for i := range s.columns {
+		s.columns[i].letters, _ = excelize.ColumnNumberToName(i + 1) // add uses none beyond Excel's last
+	}
 
-	row := make([]any, len(titles))
+	row := slices.Clone(s.columns)
 	for i, title := range titles {
 		if err := checkCell(title); err != nil {
 			return fmt.Errorf("column %d of the line of the titles %w", i+1, err)
@@ -196,13 +207,15 @@ func (s *sheet) addTitles(titles []string) error {
 		if title == "LINE" || title == "vep_LINE" {
 			s.lineColumn = i
 		}
+
+		s.columns[i].title = title
 		shown, _ := fitted(title)
-		row[i] = excelize.Cell{StyleID: s.titleStyle, Value: shown}
+		row[i].xml.setText(shown, s.titleStyle)
 	}
-	return s.SetRow("A1", row)
+	return s.xml.add(s.rows, row)
 }
 
-// checkCell refuses a text that the library would change in silence. Its error is a predicate.
+// checkCell refuses a text that XML cannot hold. Its error is a predicate.
 func checkCell(text string) error {
 	isNoXML := func(r rune) bool { return (r < ' ' && r != '\t' && r != '\n') || r == 0xFFFE || r == 0xFFFF }
 
@@ -266,69 +279,64 @@ func (c cutCells) sentence() string {
 }
 
 // set gives a column of the current row its text.
-func (s *sheet) set(column int, text string) (err error) {
+func (s *sheet) set(c *column, text string) error {
 	number, isNumber := spreadsheet.ParseNumber(text)
-	s.texts[column] = text
-	s.isBound[column], s.isCut[column] = number.IsBound, false
+	c.text = text
+	c.isBound, c.isCut = number.IsBound, false
 
 	switch {
 	case text == "":
-		s.values[column] = nil
+		c.xml = c.xml[:0]
 	case isNumber:
-		s.values[column], err = s.value(number)
-	default:
-		s.values[column], s.isCut[column] = fitted(text)
-	}
-	return err
-}
-
-// value returns what the library takes for a number.
-func (s *sheet) value(number spreadsheet.Number) (any, error) {
-	if number.Format == "" {
-		return int64(number.Value), nil
-	}
-
-	style, isKnown := s.styles[number.Format]
-	if !isKnown {
-		// A number that is wider than its column would show as ####.
-		var err error
-		style, err = s.file.NewStyle(&excelize.Style{CustomNumFmt: new(number.Format),
-			Alignment: &excelize.Alignment{ShrinkToFit: true}})
+		style, err := s.styleOf(number.Format)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		s.styles[number.Format] = style
+		c.xml.setNumber(number.Value, style)
+	default:
+		text, c.isCut = fitted(text)
+		c.xml.setText(text, plainStyle)
 	}
-	return excelize.Cell{StyleID: style, Value: number.Value}, nil
+	return nil
 }
 
-// finish gives the titles their filter buttons, and ends the sheet. It returns the range of the cells.
-func (s *sheet) finish() (extent string, _ error) {
+// styleOf returns the style that shows a number in a format.
+func (s *sheet) styleOf(format string) (int, error) {
+	if format == "" {
+		return plainStyle, nil
+	}
+	if style, isKnown := s.styles[format]; isKnown {
+		return style, nil
+	}
+
+	// A number that is wider than its column would show as ####.
+	style, err := s.file.NewStyle(&excelize.Style{CustomNumFmt: new(format),
+		Alignment: &excelize.Alignment{ShrinkToFit: true}})
+	s.styles[format] = style
+	return style, err
+}
+
+// finish gives the titles their filter buttons, and returns the XML of the rows.
+func (s *sheet) finish() (io.Reader, error) {
 	// A cell outside the filter's range would stay behind when the rows are sorted.
-	width := max(len(s.values), 1)
+	width := max(len(s.columns)-1, 1)
 	if s.hasNotes {
 		width++
 	}
 
 	lastCell, err := excelize.CoordinatesToCellName(width, max(s.rows, 1))
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 
-	extent = "A1:" + lastCell
+	extent := "A1:" + lastCell
 	if err := s.file.AutoFilter(sheetName, extent, nil); err != nil {
-		return "", err
+		return nil, err
 	}
-	return extent, blameTempFolder(s.Flush())
-}
 
-// blameTempFolder explains a failure of the file in which the library collects the rows. It may be on another disk than
-// the output. err may be nil.
-func blameTempFolder(err error) error {
-	failed, ok := errors.AsType[*fs.PathError](err)
-	if !ok {
-		return err
+	// In its mode read_only, openpyxl reads only the declared range.
+	if err := s.file.SetSheetDimension(sheetName, extent); err != nil {
+		return nil, err
 	}
-	return fmt.Errorf("a workbook's rows are collected in the temporary folder %s: %w. Make room there, or name "+
-		"another folder in TMPDIR", filepath.Dir(failed.Path), failed.Err)
+	return s.xml.all()
 }

@@ -4,91 +4,85 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/flate"
+	"errors"
+	"hash/crc32"
 	"io"
-	"strconv"
-	"strings"
+	"io/fs"
+
+	"github.com/xuri/excelize/v2"
 )
 
-// This file mends two things in the sheet that excelize streams, which has no setting for them.
+// This file puts the rows into the ZIP file of a workbook. excelize writes all the rest, but would take most of the
+// command's time for the cells.
 
-// archive is the ZIP file of a workbook.
-type archive struct {
-	*zip.Writer
-	extent string // the range of the sheet's cells
-}
+const (
+	sheetPart = "xl/worksheets/sheet1.xml"
+	endOfRows = "</sheetData>"
+)
 
-// newArchive compresses at the lowest level. The default would take twice as long, to save a sixth of the bytes.
-func newArchive(out io.Writer, extent string) archive {
-	a := archive{zip.NewWriter(out), extent}
-	a.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
-		return flate.NewWriter(w, flate.BestSpeed)
-	})
-	return a
-}
-
-// Create implements excelize.ZipWriter.
-func (a archive) Create(name string) (io.Writer, error) {
-	w, err := a.Writer.Create(name)
-	if err != nil || !strings.HasPrefix(name, "xl/worksheets/sheet") {
-		return w, err
+// writeArchive writes a workbook whose only sheet is empty, and gives that sheet the XML of its rows.
+func writeArchive(out io.Writer, file *excelize.File, rows io.Reader) error {
+	written, err := file.WriteToBuffer()
+	if err != nil {
+		return err
 	}
-	return &sheetMender{out: w, extent: a.extent}, nil
-}
-
-// sheetMender passes on the XML of a sheet. A user's text has no < there, so it cannot look like a tag.
-type sheetMender struct {
-	out    io.Writer
-	extent string // "" once it is declared
-
-	waiting []byte // follows the last end tag
-	mended  []byte
-}
-
-func (m *sheetMender) Write(p []byte) (int, error) {
-	m.waiting = append(m.waiting, p...)
-
-	// A piece must not end within a number. The sheet itself ends with an end tag.
-	lastTag := bytes.LastIndex(m.waiting[:bytes.LastIndexByte(m.waiting, '>')+1], []byte("</"))
-	if lastTag < 0 {
-		return len(p), nil
-	}
-	end := lastTag + bytes.IndexByte(m.waiting[lastTag:], '>') + 1
-	piece := m.waiting[:end]
-
-	// In its mode read_only, openpyxl reads only the declared range.
-	const declared = `<dimension ref="A1"`
-	if m.extent != "" && bytes.Contains(piece, []byte(declared)) {
-		piece = bytes.Replace(piece, []byte(declared), []byte(`<dimension ref="`+m.extent+`"`), 1)
-		m.extent = ""
+	empty, err := zip.NewReader(bytes.NewReader(written.Bytes()), int64(written.Len()))
+	if err != nil {
+		return err
 	}
 
-	m.mended = appendWithExponents(m.mended[:0], piece)
-	m.waiting = append(m.waiting[:0], m.waiting[end:]...)
-	_, err := m.out.Write(m.mended)
-	return len(p), err
-}
+	emptySheet, err := fs.ReadFile(empty, sheetPart)
+	if err != nil {
+		return err
+	}
+	end := bytes.Index(emptySheet, []byte(endOfRows))
+	if end < 0 {
+		return errors.New("the workbook's sheet has no place for rows")
+	}
+	filledSheet := io.MultiReader(bytes.NewReader(emptySheet[:end]), rows, bytes.NewReader(emptySheet[end:]))
 
-// appendWithExponents appends XML with its long numbers shortened. excelize spells 3.6e-260 with all its zeros, and
-// Excel calls such a workbook damaged.
-func appendWithExponents(b, xml []byte) []byte {
-	const tag, longestPlain = "<v>", 24
-
-	for {
-		before, after, found := bytes.Cut(xml, []byte(tag))
-		b = append(b, before...)
-		if !found {
-			return b
-		}
-		b, xml = append(b, tag...), after
-
-		length := bytes.IndexByte(after, '<')
-		if length <= longestPlain {
+	archive := zip.NewWriter(out)
+	if err := addPart(archive, sheetPart, filledSheet); err != nil {
+		return err
+	}
+	for _, part := range empty.File {
+		if part.Name == sheetPart {
 			continue
 		}
-
-		number, err := strconv.ParseFloat(string(after[:length]), 64)
-		if err == nil {
-			b, xml = strconv.AppendFloat(b, number, 'E', -1, 64), after[length:]
+		if err := archive.Copy(part); err != nil {
+			return err
 		}
 	}
+	return archive.Close()
+}
+
+// addPart compresses a part before it writes its header. Excel calls a workbook damaged if a part exceeds 4 GiB, and
+// that header does not say so.
+func addPart(archive *zip.Writer, name string, content io.Reader) error {
+	// The default level would take twice as long, to save a sixth of the bytes.
+	var compressed bytes.Buffer
+	compressor, err := flate.NewWriter(&compressed, flate.BestSpeed)
+	if err != nil {
+		return err
+	}
+
+	checksum := crc32.NewIEEE()
+	size, err := io.Copy(io.MultiWriter(compressor, checksum), content)
+	if err != nil {
+		return blameTempFolder(err)
+	}
+	if err := compressor.Close(); err != nil {
+		return err
+	}
+
+	const withDeflate = 20 // version 2.0 of ZIP
+	part, err := archive.CreateRaw(&zip.FileHeader{Name: name, Method: zip.Deflate, CRC32: checksum.Sum32(),
+		CreatorVersion: withDeflate, ReaderVersion: withDeflate,
+		CompressedSize64: uint64(compressed.Len()), UncompressedSize64: uint64(size)})
+	if err != nil {
+		return err
+	}
+
+	_, err = compressed.WriteTo(part)
+	return err
 }

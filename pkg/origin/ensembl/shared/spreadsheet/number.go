@@ -58,7 +58,7 @@ func ParseNumber(text string) (Number, bool) {
 		return Number{}, false
 	}
 
-	// The library of workbooks would cut the further digits off, without rounding.
+	// Excel would cut the further digits off, without rounding.
 	if digits > mostDigits {
 		value, _ = strconv.ParseFloat(strconv.FormatFloat(value, 'e', mostDigits-1, 64), 64)
 	}
