@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -36,7 +37,7 @@ var fileNames = map[role][]string{
 	proteins:     {"pep.fa.bgz", "pep.fa.gz"},
 	descriptions: {"genes.gff3.gz", "genes.gff3.bgz"},
 	xrefs:        {"xref.tsv.gz"},
-	variants:     {"variation.vcf.gz"},
+	variants:     {"variation.vcf.gz"}, // see [paths.variantFile] for other names
 }
 
 const (
@@ -136,9 +137,15 @@ func (s *Site) plan(ctx context.Context, r Request, unversioned string) ([]file,
 		}
 	}
 
-	if r.Variants {
-		_, err = p.require(ctx, variants, set.variation.of(variants))
+	if !r.Variants {
+		return p.files, nil
 	}
+
+	vcf, err := set.variation.variantFile()
+	if err != nil {
+		return nil, err
+	}
+	_, err = p.require(ctx, variants, vcf)
 	return p.files, err
 }
 
@@ -209,6 +216,29 @@ func (p paths) of(r role) (list []string) {
 		}
 	}
 	return list
+}
+
+var vcfName = regexp.MustCompile(`(?i)\.vcf(\.b?gz)?$`)
+
+// variantFile is like of for the variants, whose file may have any name. An index of that file may stand beside it.
+func (p paths) variantFile() ([]string, error) {
+	if usual := p.of(variants); usual != nil {
+		return usual, nil
+	}
+
+	var names, listed []string
+	for _, name := range slices.Sorted(maps.Keys(p)) {
+		if vcfName.MatchString(name) && p[name] != "" {
+			names, listed = append(names, name), append(listed, p[name])
+		}
+	}
+
+	// With only one of them, the variants of the others would look novel.
+	if len(names) > 1 {
+		return nil, fmt.Errorf("the index lists several VCF files for this gene set: %.300q; leave out --with-variants, "+
+			"and add those that you need with --variants", strings.Join(names, ", "))
+	}
+	return listed, nil
 }
 
 // require is like add, but one of the candidates must exist.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"fmt"
+	"path"
 	"strings"
 	"testing"
 )
@@ -99,5 +100,35 @@ func TestUnreadableListCountsAsNone(t *testing.T) {
 
 	if !strings.Contains(s.notes, "no checksum for genes.gtf.gz") || !strings.Contains(s.notes, "skipped 1 odd line") {
 		t.Errorf("the notes are %q, want the unverified file and the odd line", s.notes)
+	}
+}
+
+func TestVariantsUnderAnyName(t *testing.T) {
+	for _, c := range []struct{ listed, want, problem string }{
+		{listed: "short_variant-dbSNP.vcf.gz", want: "short_variant-dbSNP.vcf.gz"},
+		{listed: "eva.vcf.bgz eva.vcf.bgz.csi README", want: "eva.vcf.bgz"},
+		{listed: "eva.vcf.gz variation.vcf.gz", want: "variation.vcf.gz"},
+		{listed: "eva.vcf.gz dbSNP.vcf.gz", problem: "dbSNP.vcf.gz, eva.vcf.gz"},
+		{listed: "variation.gvf.gz", problem: "lists no variants"},
+	} {
+		s := newTestSite(t)
+		entry := func(name string) string { return fmt.Sprintf("%q: %q", name, path.Dir(vcfPath)[1:]+"/"+name) }
+
+		s.change(func() {
+			var entries []string
+			for name := range strings.FieldsSeq(c.listed) {
+				entries = append(entries, entry(name))
+				s.files[path.Dir(vcfPath)+"/"+name] = name
+			}
+			s.files["/species.json"] = strings.Replace(s.files["/species.json"], entry("variation.vcf.gz"),
+				strings.Join(entries, ", "), 1)
+		})
+
+		files, err := s.download(t, true)
+		if c.problem == "" {
+			wantFile(t, files.Variants, c.want)
+		} else if !strings.Contains(fmt.Sprint(err), c.problem) {
+			t.Errorf("%s: got %v, want an error with %q", c.listed, err, c.problem)
+		}
 	}
 }
