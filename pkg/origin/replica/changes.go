@@ -19,6 +19,9 @@ import (
 type Changes struct {
 	Species []SpeciesChange  `json:"changes"` // sorted by name
 	Dropped []DroppedRelease `json:"dropped"`
+
+	// Unchanged has each species if none changes. Such a folder may be a backup, which the replicas then go back to.
+	Unchanged map[string]*SpeciesState `json:"unchanged,omitempty"`
 }
 
 // SpeciesChange describes a species whose databases change. The cross-species databases count as the species multi.
@@ -70,6 +73,13 @@ func Preview(ctx context.Context, c PublishConfig) (Changes, error) {
 	}
 
 	changes := Changes{Species: changedSpecies(ctx, snapshot, before), Dropped: []DroppedRelease{}}
+	if len(changes.Species) == 0 {
+		changes.Unchanged = map[string]*SpeciesState{}
+		for owner, databases := range byOwner(before) {
+			changes.Unchanged[owner] = stateOf(ctx, snapshot, databases)
+		}
+	}
+
 	for _, r := range history.LostByPublishing(snapshot.Manifest, !c.NoHistory) {
 		changes.Dropped = append(changes.Dropped, DroppedRelease{r.Serial, r.Date})
 	}

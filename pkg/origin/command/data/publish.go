@@ -3,6 +3,8 @@ package data
 import (
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -37,8 +39,8 @@ only new files. Until it has ended, replicas get the previous publication.
 keeps the previous publication for "origin data rollback", and drops older ones
 unless "origin data keep" has spared them.
 
-The output lists the species that change, and the releases that are dropped. Its
-last line is the public key that replicas need.
+The output lists the species that change, or all if none does, and the releases
+that are dropped. Its last line is the public key that replicas need.
 
 The key file is a minisign secret key. A folder's first publication makes it if it
 does not exist.`,
@@ -95,8 +97,11 @@ does not exist.`,
 // describeChanges lists what a publication changes. drops is the verb for a release that leaves the history.
 func describeChanges(changes replica.Changes, drops string) string {
 	var text strings.Builder
-	if len(changes.Species) == 0 {
-		text.WriteString("no species changes\n")
+	if len(changes.Unchanged) > 0 {
+		text.WriteString("the folder is as it was last published; replicas with later data go back to this:\n")
+	}
+	for _, species := range slices.Sorted(maps.Keys(changes.Unchanged)) {
+		fmt.Fprintf(&text, "  %s: %s\n", species, describeState(changes.Unchanged[species], ""))
 	}
 
 	for _, change := range changes.Species {
