@@ -16,13 +16,14 @@ import (
 // forwardUnlessEmpty forwards a request that reads a lab's own files. The response names what it lacks of them. If it is
 // empty and the local one is not, the client gets the local one.
 func (c *combined) forwardUnlessEmpty(w http.ResponseWriter, r *http.Request, m match, try *localTry) {
-	far := holdEmpty(w, try.gap.Own.Read)
-	c.handler.forward(far, c.rewound(r), c.state, m, c.handler.cfg.Upstream)
+	server, missing := c.serverFor(try)
+	far := hold(w, longestEmpty, missing)
+	c.handler.forward(far, c.rewound(r), c.state, m, server)
 
 	if far.isEmpty() && try.mayStandIn() && r.Method != http.MethodHead {
 		c.preferred = true
 
-		near := holdEmpty(w, nil)
+		near := hold(w, longestEmpty, nil)
 		takeAge(near.header, far.header) // the server may have an answer by now
 		c.tryLocal(near, c.rewound(r))
 
@@ -49,9 +50,10 @@ func missingIn(head http.Header) []string {
 	return strings.Fields(strings.ReplaceAll(head.Get(header.Missing), ",", " "))
 }
 
-// emptyHolder holds a response back until it is too long to be an empty list, or is released.
-type emptyHolder struct {
+// holder holds a response back until it is too long, or is released.
+type holder struct {
 	client  http.ResponseWriter
+	limit   int      // the most bytes that are held
 	missing []string // is added to a successful response
 
 	status   int
@@ -63,22 +65,22 @@ type emptyHolder struct {
 // longestEmpty is more than the bytes of an empty list in any format for programs.
 const longestEmpty = 4 << 10
 
-func holdEmpty(client http.ResponseWriter, missing []string) *emptyHolder {
-	return &emptyHolder{client: client, missing: missing, header: client.Header().Clone()}
+func hold(client http.ResponseWriter, limit int, missing []string) *holder {
+	return &holder{client: client, limit: limit, missing: missing, header: client.Header().Clone()}
 }
 
-func (h *emptyHolder) Header() http.Header { return h.header }
+func (h *holder) Header() http.Header { return h.header }
 
-func (h *emptyHolder) WriteHeader(status int) {
+func (h *holder) WriteHeader(status int) {
 	if h.status == 0 && status >= http.StatusOK {
 		h.status = status
 	}
 }
 
-func (h *emptyHolder) Write(b []byte) (int, error) {
+func (h *holder) Write(b []byte) (int, error) {
 	h.WriteHeader(http.StatusOK)
 
-	if !h.released && len(h.held)+len(b) <= longestEmpty {
+	if !h.released && len(h.held)+len(b) <= h.limit {
 		h.held = append(h.held, b...)
 		return len(b), nil
 	}
@@ -88,7 +90,7 @@ func (h *emptyHolder) Write(b []byte) (int, error) {
 }
 
 // FlushError flushes the response, unless it is held back.
-func (h *emptyHolder) FlushError() error {
+func (h *holder) FlushError() error {
 	if !h.released {
 		return nil
 	}
@@ -96,10 +98,10 @@ func (h *emptyHolder) FlushError() error {
 }
 
 // Unwrap lets http.ResponseController set the connection's deadlines.
-func (h *emptyHolder) Unwrap() http.ResponseWriter { return h.client }
+func (h *holder) Unwrap() http.ResponseWriter { return h.client }
 
 // release sends the client what is held.
-func (h *emptyHolder) release() {
+func (h *holder) release() {
 	if h.released || h.status == 0 {
 		return
 	}
@@ -116,7 +118,7 @@ func (h *emptyHolder) release() {
 }
 
 // isEmpty reports whether the finished response is a success without any value.
-func (h *emptyHolder) isEmpty() bool {
+func (h *holder) isEmpty() bool {
 	if h.released || h.status != http.StatusOK {
 		return false
 	}

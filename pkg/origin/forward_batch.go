@@ -80,7 +80,8 @@ func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, whole *loc
 		}
 	}
 
-	far := record(c.handler.cfg.Upstream, partOf(r, call, remote))
+	server, missingOwn := c.serverFor(whole)
+	far := record(server, partOf(r, call, remote))
 	if s.ofOtherRelease(far.header) {
 		writeError(w, r, s, apispec.JSON, errNewRelease)
 		return
@@ -118,7 +119,7 @@ func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, whole *loc
 
 	if missing := near.header.Get(header.Missing); missing != "" {
 		markProvisional(w.Header(), missing)
-		addMissing(w.Header(), whole.gap.Own.Read)
+		addMissing(w.Header(), missingOwn)
 	}
 	addMissing(w.Header(), missingIn(far.header))
 	setSuccessHeaders(w, s, call.Request, ensembl.Answer{}, etag(call.Format, joined))

@@ -8,8 +8,8 @@ import (
 	"mirrornet/pkg/util/lists"
 )
 
-// These values of Ensembl-Missing stand for the files that a lab has added to a species.
-const ownVariants, ownXrefs = "local-variants", "local-xrefs"
+// OwnVariants and ownXrefs are the values of Ensembl-Missing for the files that a lab has added to a species.
+const OwnVariants, ownXrefs = "local-variants", "local-xrefs"
 
 // Own tells how a request concerns the variants, cross-references and scores that a lab has added.
 type Own struct {
@@ -36,7 +36,7 @@ func ownOf(r *request) Own {
 			switch {
 			case data == datakind.VariantIDs && nameIsUnknown:
 			case datakind.IsInVCF(data) && hasOwnVariants(s):
-				own.Read = append(own.Read, ownVariants)
+				own.Read = append(own.Read, OwnVariants)
 			case datakind.IsXrefs(data) && s.Core().HasAddedXrefs():
 				own.Read = append(own.Read, ownXrefs)
 			}
@@ -60,8 +60,9 @@ func (c *Coverage) HidingEndpoints() (list []string) {
 			continue
 		}
 
+		// The JSON of /vep gains the lab's variants, and --no-forward would cost it those of the upstream server.
 		if hasOwnVariants(s) {
-			list = append(list, "vep", "variant_recoder", "variation", "overlap", "info")
+			list = append(list, "variant_recoder", "variation", "overlap", "info")
 		}
 		if hasOwnVariants(s) && s.Name == "homo_sapiens" {
 			list = append(list, "ga4gh")

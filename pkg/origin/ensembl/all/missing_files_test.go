@@ -199,12 +199,13 @@ func compareWithLabAlone(t *testing.T, alone *origin.Handler, beside, keeping ht
 
 func checkWhoAnswersALab(t *testing.T, s *site) {
 	for _, tt := range []struct{ request, source, has, missing string }{
-		{"/vep/human/region/1:131/C", "upstream", "rs3", "local-variants"},
-		{"/vep/human/region/1:131/C?xref_refseq=1", "upstream", "NM_1", "local-variants, local-xrefs"},
+		{"/vep/human/region/1:131/C", "upstream", "rs3.*lab1", ""},
+		{"/vep/human/region/1:131/C?content-type=text/xml", "upstream", "rs3", "local-variants"},
+		{"/vep/human/region/1:131/C?xref_refseq=1", "upstream", "lab1.*NM_1", "local-xrefs"},
 		{"/vep/human/region/1:131/C?LOEUF=1&strict=1", "local", "0.1717", "variation"},
 		{"/vep/human/id/lab1", "local", "lab1", "variation"},
 		{"/variant_recoder/human/lab1", "local", "lab1", "variation"},
-		{`/vep/human/id {"ids":["lab2","rs6"]}`, "local, upstream", "lab2.*rs6", "local-variants"},
+		{`/vep/human/id {"ids":["lab2","rs6"]}`, "local, upstream", "lab2.*rs6", "variation"},
 		{"/overlap/region/human/1:131-131?feature=variation", "upstream", "rs3", "local-variants"},
 		{"/overlap/region/human/1:170-170?feature=variation", "local", "lab2", "variation"},
 		{"/overlap/region/human/1:170-170?feature=variation&content-type=text/x-gff3", "local", "lab2", "variation"},
@@ -235,13 +236,13 @@ func checkWhoAnswersALab(t *testing.T, s *site) {
 		s.expect(t, questionOf(request), http.StatusBadRequest, "local")
 	}
 
-	q := questionOf(`/vep/human/id {"ids":["rs3"]}`)
+	q := questionOf(`/vep/human/id?xref_refseq=1&known_variants=0 {"ids":["rs3"]}`)
 	q.header[header.Elements] = elements.Whole
 
 	content, _ := elements.Content(q.ask(s).Result())
 	encoded, _ := io.ReadAll(content)
 	results, err := elements.Decode(encoded, 1)
-	if err != nil || !strings.Contains(results[0].Header.Get(header.Missing), "local-variants") {
-		t.Errorf("the elements of %s are %v (%v), want one that lacks the lab's variants", q, results, err)
+	if err != nil || !strings.Contains(results[0].Header.Get(header.Missing), "local-xrefs") {
+		t.Errorf("the elements of %s are %v (%v), want one that lacks the lab's cross-references", q, results, err)
 	}
 }
