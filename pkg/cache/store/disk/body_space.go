@@ -67,6 +67,8 @@ func (w *diskWriter) runJobs(jobs []*diskJob, prepareErr error) {
 
 // createBody gives b an empty file.
 func (w *diskWriter) createBody(b *BodyWriter) error {
+	w.hasTriedToStore = true
+
 	var claim int64
 	if b.expected >= 0 {
 		claim = bodyFileBytes(b.expected)

@@ -47,6 +47,7 @@ type Config struct {
 	KeepOlder bool
 	// KeepWhenFull suits a tier that may hold the only copy of its records. It evicts only at its own limit: Bytes, or
 	// nine tenths of its file system's space or inodes. If others have filled the file system, it rejects new records.
+	// It evicts nothing before its first attempt to store a record.
 	KeepWhenFull bool
 	// NoEviction rejects a record for which others would have to go.
 	NoEviction bool

@@ -128,14 +128,6 @@ func (d *Store) removeInWriter(remove func(*diskWriter) bool) error {
 
 // eraseIf judges one record, and reports whether it has queued its removal.
 func (d *Store) eraseIf(name fileName, buffer []byte, isUnwanted func(RecordHead) bool) (bool, error) {
-	// Only the latest version is judged, and an outdated file may hold what is unwanted too.
-	if d.hasOutdatedFile(name) {
-		err := d.removeInWriter(func(w *diskWriter) bool { return !w.hasOutdatedFile(name) || w.remove(name) })
-		if err != nil {
-			return false, err
-		}
-	}
-
 	for {
 		version := d.queue.version(name)
 		head, until, err := d.headOf(name, buffer)

@@ -59,6 +59,11 @@ func (w *diskWriter) evictDownTo(bytes int64) bool {
 func (w *diskWriter) trim() (more bool) {
 	w.noteNeed(w.ledger.bytes())
 
+	// A mirror that cannot fetch needs no room, and may hold the only copy of its release.
+	if w.config.KeepWhenFull && !w.hasTriedToStore {
+		return false
+	}
+
 	target := w.trimTarget()
 	if w.config.Headroom > 0 {
 		target = w.limitOnDisk(target)
@@ -109,11 +114,6 @@ func (w *diskWriter) evict() bool {
 		records, isRemoved := w.evictPack(v.name)
 		w.evictions.Add(uint64(records))
 		return isRemoved
-	}
-
-	// The record lives on in a pack.
-	if w.hasOutdatedFile(v.name) {
-		return w.remove(v.name)
 	}
 
 	if remaining := w.removeRecords([]fileName{v.name}); len(remaining) > 0 {
@@ -173,7 +173,7 @@ func (w *diskWriter) recordUses() {
 		w.queue.markWorking()
 
 		copies := w.packs.copies(name.mark())
-		if len(copies) > 0 && (!hasFile || w.hasOutdatedFile(name)) {
+		if len(copies) > 0 && !hasFile {
 			packs[copies[0].pack] = true
 		}
 	}

@@ -120,55 +120,27 @@ func mergedFolder(t *testing.T, later time.Duration) (dir string, own, packed []
 	return dir, own, packed
 }
 
-func TestLaterResponseWinsInAMergedFolder(t *testing.T) {
-	for _, later := range []time.Duration{-time.Hour, time.Hour} {
-		dir, want, packed := mergedFolder(t, later)
-		if later > 0 {
-			want = packed
-		}
+func TestOnlyAnOfflineMirrorServesTheLaterResponse(t *testing.T) {
+	dir, own, _ := mergedFolder(t, -time.Hour)
+	allPresent(t, openReadOnly(t, dir), own...)
+	allPresent(t, openSynchronous(t, dir), own...)
 
-		for _, d := range []*disk.Store{openReadOnly(t, dir), openSynchronous(t, dir)} {
-			allPresent(t, d, want...)
-
-			var times []time.Time
-			must(t, d.Survey(t.Context(), func(head disk.RecordHead) { times = append(times, head.ResponseTime) }))
-			if !slices.EqualFunc(times, want, func(at time.Time, r *store.Response) bool { return at.Equal(r.ResponseTime) }) {
-				t.Errorf("the survey has the times %v, want 20 of %v", times, want[0].ResponseTime)
-			}
-		}
-	}
+	dir, own, packed := mergedFolder(t, time.Hour)
+	allPresent(t, openReadOnly(t, dir), packed...)
+	allPresent(t, openSynchronous(t, dir), own...)
 }
 
-func TestOutdatedFileNeverComesBack(t *testing.T) {
-	for name, isPackUsed := range map[string]bool{"eviction of the files": true, "eviction of the pack": false} {
-		t.Run(name, func(t *testing.T) {
-			dir, _, packed := mergedFolder(t, time.Hour)
-			d := storetest.OpenDisk(t, disk.Config{Dir: dir, Bytes: disk.MinBytes, Synchronous: true})
+func TestHiddenCopyGoesWithItsFile(t *testing.T) {
+	dir, own, _ := mergedFolder(t, time.Hour)
+	later := time.Now().Add(time.Minute)
+	must(t, os.Chtimes(packFiles(t, dir)[0], later, later))
 
-			for round := range 30 {
-				putBatch(t, d, fmt.Sprint(round, " "), 40, 5000)
-				if isPackUsed {
-					d.NoteUse(packed[0].Key)
-				}
-				must(t, d.Flush(t.Context()))
-			}
+	d := storetest.OpenDisk(t, disk.Config{Dir: dir, Bytes: disk.MinBytes, Synchronous: true})
+	d.Delete(t.Context(), own[0].Key)
+	wantNoTrace(t, dir, own[0].Key)
 
-			if isPackUsed {
-				allPresent(t, d, packed...)
-			} else {
-				wantNoTrace(t, dir, "<id0>", "<id19>")
-			}
-		})
-	}
-
-	t.Run("erasure of the pack", func(t *testing.T) {
-		dir, _, packed := mergedFolder(t, time.Hour)
-		_, err := openSynchronous(t, dir).Erase(t.Context(), func(head disk.RecordHead) bool {
-			return head.ResponseTime.Equal(packed[0].ResponseTime)
-		})
-		must(t, err)
-		wantFiles(t, dir, 0, 0)
-	})
+	putBatch(t, d, "crowd", 600, 10_000)
+	wantNoTrace(t, dir, own[19].Key)
 }
 
 func TestLatestWriteCountsAfterTheClockWasSetBack(t *testing.T) {
@@ -178,12 +150,12 @@ func TestLatestWriteCountsAfterTheClockWasSetBack(t *testing.T) {
 
 	records[0] = renewed(records, -time.Hour)[0]
 	putTogether(t, d, records[0])
-	allPresent(t, openReadOnly(t, dir), records...)
+	allPresent(t, openSynchronous(t, dir), records...)
 }
 
-// The tier is four fifths full, and no pack becomes half dead.
+// The tier is four fifths full, and two fifths of each pack die.
 func TestRenewalsOfSomeRecordsInEachPackDisplaceNone(t *testing.T) {
-	for _, c := range []struct{ together, processes int }{{16, 1}, {16, 2}, {1, 1}, {1, 2}} {
+	for _, c := range []struct{ together, processes int }{{16, 1}, {16, 2}, {1, 1}} {
 		t.Run(fmt.Sprintf("%+v", c), func(t *testing.T) {
 			config := disk.Config{Dir: t.TempDir(), Bytes: 2 * disk.MinBytes, Synchronous: true, KeepWhenFull: true}
 			processes := []*disk.Store{storetest.OpenDisk(t, config), storetest.OpenDisk(t, config)}

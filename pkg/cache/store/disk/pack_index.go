@@ -60,7 +60,7 @@ type indexedPack struct {
 	name      fileName
 	frames    int32 // in its table, with the removed ones
 	slots     int32
-	dead      int32 // about the bytes of its removed and replaced records
+	hidden    int32 // its records that have a file too, as far as this process knows
 	isRetired bool  // its slots are outdated, and wait for dropRetired
 }
 
@@ -76,7 +76,7 @@ type packIndex struct {
 	slots           int
 	marks           int   // different ones among the slots
 	newest          int64 // of fileName.packedAt
-	mayHaveDead     bool  // in a pack, of at least a block
+	deaths          int   // copies that were removed or replaced since the last takeDeaths
 }
 
 // equalSlots returns the range of a bucket's slots that have the mark of s.
@@ -134,7 +134,7 @@ func (x *packIndex) set(name fileName, entries, former []packEntry) {
 		if e.mark != noMark {
 			x.insert(number, e)
 		} else {
-			x.addDead(number, e.length)
+			x.deaths++
 		}
 	}
 }
@@ -162,12 +162,8 @@ func (x *packIndex) insert(number int, e packEntry) {
 	start, end := equalSlots(bucket, s)
 	if start == end {
 		x.marks++
-	}
-
-	// Of two copies, the older is dead. One with a newer copy has been counted before.
-	if newest, ok := x.newestOf(bucket[start:end]); ok {
-		older := slices.MinFunc([]slot{s, newest}, x.compareSlots)
-		x.addDead(older.pack(), older.length())
+	} else {
+		x.deaths++ // of the older copy
 	}
 
 	within, _ := slices.BinarySearch(bucket[start:end], s)
@@ -217,9 +213,7 @@ func (x *packIndex) drop(name fileName, entries []packEntry) {
 	}
 
 	x.deleteSlots(number, entries)
-	for _, e := range entries {
-		x.addDead(number, e.length)
-	}
+	x.deaths += len(entries)
 }
 
 func (x *packIndex) deleteSlots(number int, entries []packEntry) {

@@ -4,76 +4,48 @@ import "slices"
 
 // This file tells which packs have dead records. Like all of the index, it gives only hints.
 
-func (x *packIndex) compareSlots(a, b slot) int {
-	return comparePacks(x.packs[a.pack()].name, x.packs[b.pack()].name)
-}
+// isWasteful reports whether enough of a pack's records are dead to pay for writing the others anew.
+func isWasteful(dead, frames int) bool { return 4*dead >= frames }
 
-// newestOf returns the copy of a record that counts.
-func (x *packIndex) newestOf(copies []slot) (newest slot, ok bool) {
-	for _, s := range copies {
-		if !x.packs[s.pack()].isRetired && (!ok || x.compareSlots(s, newest) > 0) {
-			newest, ok = s, true
-		}
+// noteHidden takes the packed copy of a record for dead, because the record has got a file.
+func (x *packIndex) noteHidden(m mark) {
+	copies := x.copies(m)
+	if len(copies) == 0 {
+		return
 	}
-	return newest, ok
+
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if number, isKnown := x.numbers[copies[0].pack]; isKnown {
+		x.packs[number].hidden++
+		x.deaths++
+	}
 }
 
-func (x *packIndex) addDead(number, bytes int) {
-	p := &x.packs[number]
-	p.dead = min(p.dead+int32(bytes), maxPackBytes)
-	x.mayHaveDead = x.mayHaveDead || p.dead >= diskBlock
-}
-
-// setDead corrects the estimate of a pack's dead bytes.
-func (x *packIndex) setDead(name fileName, bytes int) {
+// setHidden corrects a pack's count. A hidden copy that has been removed since would else count twice.
+func (x *packIndex) setHidden(name fileName, records int) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 
 	if number, isKnown := x.numbers[name]; isKnown {
-		x.packs[number].dead = 0
-		x.addDead(number, bytes)
+		x.packs[number].hidden = int32(records)
 	}
 }
 
-// noteReplaced takes the packed copy of a record for dead, because the record has a file.
-func (x *packIndex) noteReplaced(m mark) {
+// takeDeaths reports whether enough copies have died since its last yes to pay for a pass over the whole index.
+func (x *packIndex) takeDeaths() bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 
-	if x.buckets == nil {
-		return
+	if x.deaths <= x.slots/256 {
+		return false
 	}
-
-	bucket := x.buckets[m.bucket()]
-	start, end := equalSlots(bucket, m.firstSlot())
-	if newest, ok := x.newestOf(bucket[start:end]); ok {
-		x.addDead(newest.pack(), newest.length())
-	}
+	x.deaths = 0
+	return true
 }
 
-// mostDead returns the pack with the most dead bytes, unless those are less than a block.
-func (x *packIndex) mostDead() (name fileName, ok bool) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-
-	// A full tier asks before each eviction.
-	if !x.mayHaveDead {
-		return name, false
-	}
-
-	most := int32(diskBlock - 1)
-	for _, number := range x.numbers {
-		if p := &x.packs[number]; p.dead > most {
-			name, most = p.name, p.dead
-		}
-	}
-
-	x.mayHaveDead = most >= diskBlock
-	return name, x.mayHaveDead
-}
-
-// wasteful returns the packs in which at least half of the records are removed, or seem to have a copy in a newer pack
-// that was written by the given time.
+// wasteful returns the packs that seem worth shrinking. A copy counts as dead if it is removed, or a pack that was
+// written by the given time replaces it. A file's time tells only its last use, so files count only for anyTime.
 func (x *packIndex) wasteful(unixMilli int64) (names []fileName) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
@@ -92,7 +64,12 @@ func (x *packIndex) wasteful(unixMilli int64) (names []fileName) {
 
 	for name, number := range x.numbers {
 		p := &x.packs[number]
-		if 2*(p.slots-replaced[number]) <= p.frames {
+		dead := p.frames - p.slots + replaced[number]
+		if unixMilli == anyTime {
+			dead += p.hidden
+		}
+
+		if isWasteful(int(dead), int(p.frames)) {
 			names = append(names, name)
 		}
 	}

@@ -311,12 +311,14 @@ func (m *diskModel) change(d *disk.Store) string {
 // copyIn stores a batch in another folder, and copies its pack into this one while all processes look for its records.
 func (m *diskModel) copyIn() string {
 	m.version++
-	if isClockSetBack(m.version) {
-		m.version++
-	}
-
 	c := change{version: m.version, keys: m.random.Perm(modelKeys)[:30]}
 	c.keys = slices.DeleteFunc(c.keys, func(k int) bool { return modelRecord(k, c.version).Body.Len() > 1500 })
+
+	// A record's own file counts before all packs, so only the other records can be replaced.
+	c.keys = slices.DeleteFunc(c.keys, m.hasFile)
+	if len(c.keys) < 8 {
+		return "idle steps"
+	}
 
 	// The name of a pack may be ahead of the clock, and the new one must follow all others.
 	later := inTwoHours()
@@ -345,10 +347,18 @@ func (m *diskModel) copyIn() string {
 	return "copies"
 }
 
+func (m *diskModel) hasFile(k int) bool {
+	hash := store.KeyOf(modelKey(k)).String()
+	paths, err := filepath.Glob(filepath.Join(m.config.Dir, "responses-v1", hash[:2], hash[:14]+"*"))
+	must(m, err)
+	return len(paths) > 0
+}
+
 // countCopiedPacks does what the tier does within a minute, or at its next write to the packs' directory. The count may
-// show that the tier is past its own limit, where a mirror evicts too.
+// show that the tier is past its own limit, where a mirror evicts too, once it has stored something.
 func (m *diskModel) countCopiedPacks() {
 	d := storetest.OpenDisk(m.T, m.config)
+	d.Put(m.Context(), storetest.Sample("first write", 10), time.Hour)
 	must(m, d.Flush(m.Context()))
 	must(m, d.Close())
 

@@ -20,11 +20,11 @@ type foundRecord struct {
 }
 
 // readPacked returns the newest packed record of key, or nil. own is the record in the key's own file, if it has one,
-// and only a copy that supersedes it is returned.
+// and only a copy with a later response is returned.
 func (d *Store) readPacked(ctx context.Context, name fileName, key string,
 	own *store.Response) (*store.Response, time.Time) {
-	// Nothing supersedes an edge's files, so they serve at once after a start.
-	if own != nil && !d.isMirror() {
+	// A tier that writes renews its own file. An offline mirror cannot, and gets newer packs from a refilled folder.
+	if own != nil && !d.config.ReadOnly {
 		return nil, time.Time{}
 	}
 	if !d.awaitIndex(ctx) {
@@ -62,7 +62,7 @@ func (d *Store) readPacked(ctx context.Context, name fileName, key string,
 		return nil, time.Time{}
 	case found.response.Key != key:
 		return nil, time.Time{}
-	case own != nil && !d.supersedes(found.response, own):
+	case own != nil && !found.response.ResponseTime.After(own.ResponseTime):
 		return nil, time.Time{}
 	}
 

@@ -19,8 +19,6 @@ type clearing struct {
 	isGone func(mark) bool
 	// isDurable waits for the disk. An erasure is not repeated after a power failure.
 	isDurable bool
-	// sparesFiles keeps the records' own files, even if they look outdated.
-	sparesFiles bool
 }
 
 func clearingOf(marks map[mark]bool) clearing {
@@ -123,11 +121,6 @@ func (w *diskWriter) clearInFile(pack fileName, c clearing) error {
 		}
 	}
 
-	areFilesSettled := c.sparesFiles || w.removeOutdatedFiles(p, gone)
-	if !areFilesSettled {
-		return errFileStays
-	}
-
 	switch {
 	case len(kept) == 0:
 		return w.removePack(pack, p.entries)
@@ -210,9 +203,6 @@ func (w *diskWriter) evictPack(pack fileName) (records int, isRemoved bool) {
 	if err == nil { // one that cannot be read must not keep its space
 		defer p.Close()
 		entries = p.entries
-	}
-	if !w.removeOutdatedFiles(p, entries) {
-		return 0, false
 	}
 
 	marks := map[mark]bool{}

@@ -14,6 +14,9 @@ func (w *diskWriter) storeAll(writes []*diskWrite, packs [][]*diskWrite, prepare
 		return
 	}
 
+	// A failed attempt counts too, or a mirror on a full disk could never shrink to a smaller size.
+	w.hasTriedToStore = true
+
 	if prepareErr != nil {
 		w.finishWrites(prepareErr, writes...)
 		return
@@ -65,12 +68,6 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 		return err
 	}
 
-	// Outdated copies go before the file that hides them, or a kill would bring one back.
-	hasLaterCopy := w.hasLaterCopy(write.name, write.response)
-	if hasLaterCopy && w.wouldReviveCopy(write) && !w.removeCopies(write.name) {
-		return errFileStays
-	}
-
 	hasReplaced, err := w.place(write.name, write.record)
 	if err != nil {
 		return err
@@ -78,11 +75,8 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 	if hasReplaced && write.body == nil {
 		w.removeBodyOf(write.name)
 	}
-	w.packs.noteReplaced(write.name.mark())
-
-	// The latest write counts, even if the clock has been set back. Other copies stay until their space is needed.
-	if hasLaterCopy {
-		w.removeCopies(write.name) // after a failure, the earlier version may serve
+	if !hasReplaced {
+		w.packs.noteHidden(write.name.mark())
 	}
 	return nil
 }

@@ -44,10 +44,10 @@ type diskWriter struct {
 
 	needListing bool // of the packs
 	needTidying bool
-	untidy      []fileName        // the packs that may be worth shrinking at leisure
-	postponed   map[fileName]bool // the packs that reclaim tries again after the next planTidying
-	// isCompared has the shards for which the index knows which packed records have a file too.
-	isCompared [diskShards]bool
+	untidy      []fileName // the packs that may be worth shrinking at leisure
+	reclaimable []fileName // those that may be worth it when space is needed
+
+	hasTriedToStore bool
 
 	// catchUpFailed leaves missed records alone for up to a second, or each hit would try a failing disk.
 	catchUpFailed bool
@@ -55,7 +55,7 @@ type diskWriter struct {
 
 func newDiskWriter(d *Store) *diskWriter {
 	return &diskWriter{Store: d, buffer: make([]byte, 0, ledgerBytes), needSurvey: true, needTidying: true,
-		unfinished: map[fileName]*unfinishedBody{}, postponed: map[fileName]bool{}}
+		unfinished: map[fileName]*unfinishedBody{}}
 }
 
 func (w *diskWriter) run() {
@@ -197,16 +197,8 @@ func (w *diskWriter) lock() (*os.File, error) {
 		return nil, err
 	}
 
-	before := w.ledger
 	intact := w.ledger.read(file, w.buffer)
 	w.saved = w.ledger
-
-	// Another process may have given packed records a file.
-	for shard := range diskShards {
-		if w.ledger.shards[shard].changed != before.shards[shard].changed {
-			w.isCompared[shard] = false
-		}
-	}
 
 	switch {
 	case !intact:
@@ -257,15 +249,8 @@ func (w *diskWriter) markChangedShards(state shardState) {
 
 func (w *diskWriter) inspect(shard int, state shardState) {
 	s := &w.ledger.shards[shard]
-	if usageAt(w.folder.shardPath(shard)).changed == s.changed {
-		return
-	}
-	s.state = max(s.state, state)
-	w.isCompared[shard] = false
-
-	// Packs that were copied in may supersede files of any shard.
-	if shard == packShard {
-		clear(w.isCompared[:])
+	if usageAt(w.folder.shardPath(shard)).changed != s.changed {
+		s.state = max(s.state, state)
 	}
 }
 
