@@ -265,9 +265,8 @@ func (c *call) beforeFetch(ctx context.Context) error {
 
 	limit := time.Now().Add(doubtWait)
 	for m.knownRelease.Load().inDoubt {
-		away := m.knownRelease.Load().away()
-		if away != "" {
-			return &failure{http.StatusServiceUnavailable, "the upstream API is away: " + away, idleInterval}
+		if k := m.knownRelease.Load(); k.away() != "" {
+			return awayError(k.Name, k.other)
 		}
 		if time.Now().After(limit) {
 			return errInDoubt
@@ -285,6 +284,21 @@ func (c *call) beforeFetch(ctx context.Context) error {
 		return errOtherRelease
 	}
 	return nil
+}
+
+// awayError returns the error of a pinned mirror whose server has another release.
+func awayError(pinned, other string) *failure {
+	// The server may not have got the release yet, or one of its machines lags.
+	if precedes(other, pinned) {
+		return &failure{http.StatusServiceUnavailable, fmt.Sprintf(
+			"the upstream API still has release %.20s, and the mirror is pinned to %s", other, pinned), idleInterval}
+	}
+
+	// A later try would fail too.
+	return &failure{status: http.StatusServiceUnavailable, message: fmt.Sprintf("The mirror is pinned to release %s, "+
+		"which has left the upstream API, so it cannot fetch or renew this answer. The upstream has release %.20s. "+
+		"If a purge by prefix has withdrawn the answer, the mirror's operator can serve it again with --offline.",
+		pinned, other)}
 }
 
 // missingOffline returns the error of an offline mirror that lacks c's response.

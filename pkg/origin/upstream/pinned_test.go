@@ -2,9 +2,12 @@ package upstream
 
 import (
 	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
+	"mirrornet/pkg/cache/httpcache"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/protocol/header"
 	"mirrornet/pkg/test/sim/standin"
@@ -39,6 +42,26 @@ func TestPinnedMirrorTreatsAnotherReleaseAsAway(t *testing.T) {
 			m.wantResults(m.get("/lookup/id/B"), 1)
 			m.SetState(standin.Down)
 			m.wantResults(m.get("/lookup/id/A"), 1)
+		})
+	}
+}
+
+func TestPinnedMirrorInvitesARetryOnlyIfItsReleaseMayCome(t *testing.T) {
+	for release, mayCome := range map[int]bool{114: true, 116: false} {
+		withMirror(t, standin.Config{}, func(c *Config) { c.Mirror.Pinned = "115" }, func(m *mirrored) {
+			m.wantResults(m.get("/lookup/id/A"), 1)
+			m.SetRelease(release, nil)
+			time.Sleep(2 * idleInterval)
+
+			purged := m.get("/lookup/id/A", "Cache-Control", "no-cache, "+httpcache.NoFallbackDirective)
+			for _, w := range []*httptest.ResponseRecorder{purged, m.get("/lookup/id/B"), m.post(batchEndpoints[0], "A B")} {
+				m.wantStatus(w, http.StatusServiceUnavailable)
+
+				invitesRetry := w.Header().Get("Retry-After") != ""
+				if invitesRetry != mayCome || strings.Contains(w.Body.String(), "--offline") == mayCome {
+					m.Errorf("with release %d: %v %s", release, w.Header(), w.Body)
+				}
+			}
 		})
 	}
 }
