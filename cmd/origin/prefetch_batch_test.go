@@ -109,6 +109,28 @@ func TestPrefetchedBatchesWorkOffline(t *testing.T) {
 	}
 }
 
+func TestPrefetchedHGVSNamesWorkInAnyBatch(t *testing.T) {
+	t.Parallel()
+
+	const target = "/vep/human/hgvs?canonical=1"
+	names := []string{"ENST00000288602:c.1799del", "7:g.43810del", "wibble", "7:g.43815del"}
+	server, dir := startSampleServer(t, unlimited), t.TempDir()
+
+	code, output := prefetchFrom(t.Context(), server, dir, strings.Join(names, "\n"), "--endpoint", target)
+	if code != 3 {
+		t.Fatalf("exit code %d:\n%s", code, output)
+	}
+
+	offline := openOffline(t, dir)
+	for _, batch := range [][]string{{names[1]}, {names[3], names[0]}, {names[0], names[1], names[0]}} {
+		body, _ := json.Marshal(map[string][]string{"hgvs_notations": batch})
+		want, got := askJSON(server, target, string(body)), askJSON(offline, target, string(body))
+		if got.Code != http.StatusOK || got.Body.String() != want.Body.String() {
+			t.Errorf("%s: %d %.200s\nwant %.200s", body, got.Code, got.Body, want.Body)
+		}
+	}
+}
+
 func TestPrefetchReportsRejectedBatch(t *testing.T) {
 	t.Parallel()
 

@@ -10,9 +10,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/all"
 	"mirrornet/pkg/origin/flagvalue"
 	"mirrornet/pkg/origin/upstream"
+	"mirrornet/pkg/origin/upstream/batches"
 	"mirrornet/pkg/origin/upstream/mirror"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/util/cli"
@@ -130,15 +132,22 @@ func (cfg UpstreamFlags) Check() error {
 	return cfg.queue.check(cfg.URL)
 }
 
+// MirrorIndex returns the endpoints by which a mirror stores its answers.
+func MirrorIndex(limits ensembl.Limits) (*apispec.Index, error) {
+	spec, err := origin.Catalogue(origin.Config{Modules: all.Modules(), Limits: limits})
+	if err != nil {
+		return nil, err
+	}
+
+	batches.Declare(spec)
+	return apispec.NewIndex(spec)
+}
+
 // Open returns the mirror. It uses the logger, the metrics and the limits of config. The caller closes the mirror.
 func (cfg UpstreamFlags) Open(
 	ctx context.Context, config origin.Config, labels map[string]string,
 ) (*mirror.Mirror, error) {
-	spec, err := origin.Catalogue(origin.Config{Modules: all.Modules(), Limits: config.Limits})
-	if err != nil {
-		return nil, err
-	}
-	index, err := apispec.NewIndex(spec)
+	index, err := MirrorIndex(config.Limits)
 	if err != nil {
 		return nil, err
 	}

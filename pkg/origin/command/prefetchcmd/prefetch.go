@@ -10,12 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirrornet/pkg/origin"
 	"mirrornet/pkg/origin/command/datasource"
-	"mirrornet/pkg/origin/ensembl/all"
+	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/upstream/mirror"
 	"mirrornet/pkg/origin/upstream/prefetch"
-	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/observe"
 )
@@ -140,12 +138,8 @@ func (cfg config) run(ctx context.Context, files []string) error {
 }
 
 func (cfg config) readList(ctx context.Context, files []string) (*prefetch.List, error) {
-	spec, err := origin.Catalogue(origin.Config{Modules: all.Modules()})
-	if err != nil {
-		return nil, err
-	}
-
-	cfg.list.Index, err = apispec.NewIndex(spec)
+	var err error
+	cfg.list.Index, err = datasource.MirrorIndex(ensembl.Limits{})
 	if err != nil {
 		return nil, err
 	}

@@ -71,6 +71,23 @@ var rules = map[string]*Rule{
 // RuleOf returns the rule for the path of a POST endpoint, or nil.
 func RuleOf(path string) *Rule { return rules[path] }
 
+// Declare lets a mirror with this catalogue split batches of HGVS names, as it splits those of variant IDs. The public
+// catalogue must not declare that, because an edge cannot tell which results depend on their list.
+func Declare(c *apispec.Catalogue) {
+	byID := map[string]*apispec.Endpoint{}
+	for i := range c.Endpoints {
+		byID[c.Endpoints[i].ID] = &c.Endpoints[i]
+	}
+
+	elements := *byID["vep_id_post"].Body.Elements
+	elements.Get, elements.Param = "vep_hgvs_get", "hgvs_notation"
+
+	// Other catalogues share the declared body.
+	hgvs := byID["vep_hgvs_post"]
+	hgvs.Body = new(*hgvs.Body)
+	hgvs.Body.Elements = &elements
+}
+
 // SharesWithGet reports whether the results of a batch with these options and the responses to GET may stand for each
 // other.
 func (rule *Rule) SharesWithGet(options apispec.Values) bool {
