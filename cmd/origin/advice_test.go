@@ -164,6 +164,8 @@ var adviceCases = []adviceCase{
 		fails: `tr G N <$FILES/known.vcf >n.vcf && origin load --variants n.vcf --db data/`},
 	{name: "lost VCF file", covers: "RemoveVariantFiles", setUp: loadAndLoseVCF, gives: "Added to",
 		fails: "origin load --variants $FILES/known.vcf --db data/"},
+	{name: "lost copy of a VCF file", covers: "RenewVariantFile", get: "/variation/homo_sapiens/rs1", gives: "mappings",
+		setUp: loadAndLoseCopy, values: map[string]string{"VCF": "lost.vcf.gz"}},
 	{name: "VCF files of one name", covers: "RemoveVariantFileByPath", gives: "known.vcf",
 		before: loadGTF + " --variants $FILES/known.vcf && sed s/rs1/rs2/ $FILES/known.vcf >known.vcf",
 		fails:  "! origin load --variants known.vcf --db data/ 2>&1 | grep warning >&2",
@@ -524,10 +526,21 @@ func (sh *shell) get(target string) (status int, body string) {
 
 // loadAndLoseVCF loads a file that is read in place, and deletes it.
 func loadAndLoseVCF(sh *shell) {
+	writeBgzip(sh, "lost one.vcf.gz")
+	sh.must("MIRRORNET_MOST_COPIED=1 " + loadGTF + " --variants 'lost one.vcf.gz' && rm 'lost one.vcf.gz'")
+}
+
+// loadAndLoseCopy loads a file, and deletes the folder's copy of it.
+func loadAndLoseCopy(sh *shell) {
+	writeBgzip(sh, "lost.vcf.gz")
+	sh.must(loadGTF + " --variants lost.vcf.gz && rm data/linked/*")
+}
+
+// writeBgzip writes the known variants of adviceFiles.
+func writeBgzip(sh *shell, name string) {
 	sh.must("cp $FILES/known.vcf text")
 	text, err := os.ReadFile(filepath.Join(sh.dir, "text"))
 	must(sh.t, err)
 
-	tabixtest.Write(sh.t, filepath.Join(sh.dir, "lost one.vcf.gz"), string(text), 1, 2, 2)
-	sh.must(loadGTF + " --variants 'lost one.vcf.gz' && rm 'lost one.vcf.gz'")
+	tabixtest.Write(sh.t, filepath.Join(sh.dir, name), string(text), 1, 2, 2)
 }

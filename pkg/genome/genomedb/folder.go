@@ -69,7 +69,7 @@ func (f *dataFolder) database(s manifest.Database, logger *slog.Logger) (*Databa
 		meta: s.Meta, content: s.Fingerprint, assembly: s.Assembly, position: s.Position, skipped: s.Skipped,
 		deferred: s.Deferred, missing: s.Meta[missingKey], ensemblLacks: s.Meta[loadlog.LacksKey]}
 	for _, vcf := range s.VariantFiles() {
-		d.vcfs = append(d.vcfs, linkedfile.Source{Name: vcf.Name})
+		d.vcfs = append(d.vcfs, linkedfile.Source{Name: vcf.Name, IsOwned: vcf.Linked.IsOwned()})
 	}
 
 	path := f.snapshot.Path(s.File)
@@ -101,7 +101,7 @@ func (f *dataFolder) database(s manifest.Database, logger *slog.Logger) (*Databa
 
 		if !d.vcfs[i].File.Present() {
 			logger.Warn("a VCF file is missing or changed, so requests for its variants will fail; put the loaded "+
-				"file there or into the data folder", "database", s.Name, "file", vcf.Linked.Absolute)
+				"file back, or load it again", "database", s.Name, "file", vcf.Linked.Absolute)
 		}
 	}
 	return d, d.readRelease()

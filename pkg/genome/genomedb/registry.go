@@ -93,7 +93,7 @@ type part func(owner, kind string) bool
 func (p part) has(owner, kind string) bool { return p == nil || p(owner, kind) }
 
 // OpenPart is like [Open] for some databases of a folder or single file. It succeeds even if the files of the others,
-// or the index of stable IDs, are missing.
+// the index of stable IDs or a VCF file are missing.
 func OpenPart(ctx context.Context, path string, isWanted func(owner, kind string) bool) (*Registry, error) {
 	r := &Registry{pool: newPool(), part: isWanted}
 	if err := r.openStorage(Config{SQLite: path}, r.pool); err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genome/genomedb/schema/loadlog"
@@ -23,6 +24,27 @@ type SourceFile struct {
 	Site   string `json:"site,omitempty"` // of a table, if its folders tell: main, or a division such as plants
 	Bytes  int64  `json:"bytes"`
 	SHA256 string `json:"sha256"` // of the bytes before decompression, in hexadecimal
+
+	// CopySHA256 is that of the folder's copy of a VCF file, which lacks the header. It is empty for any other file.
+	CopySHA256 string `json:"-"`
+}
+
+// storedSource is a value of [SourceKey]. Its field sha256 describes the file that is read, because every version of
+// the loader takes the manifest's checksum from there, and deletes the copies that the manifest does not name.
+type storedSource struct {
+	SourceFile
+	Original string `json:"original_sha256,omitempty"` // that of the user's file, if a copy is read
+}
+
+// MetaValue returns the file's value of [SourceKey].
+func (f SourceFile) MetaValue() string {
+	stored := storedSource{SourceFile: f}
+	if f.CopySHA256 != "" {
+		stored.SHA256, stored.Original = f.CopySHA256, f.SHA256
+	}
+
+	text, _ := json.Marshal(stored) // strings and numbers cannot fail
+	return string(text)
 }
 
 // Sources returns the files from which the database was loaded. The list is empty if no loader recorded them.
@@ -40,11 +62,29 @@ func (d *Database) Sources() ([]SourceFile, error) {
 		list = "[" + strings.Join(meta[SourceKey], ",") + "]"
 	}
 
-	var files []SourceFile
-	if err := json.Unmarshal([]byte(list), &files); err != nil {
+	var stored []storedSource
+	if err := json.Unmarshal([]byte(list), &stored); err != nil {
 		return nil, fmt.Errorf("genomedb: %s: the list of source files is damaged, load it again: %w", d.Name, err)
 	}
+
+	files := make([]SourceFile, len(stored))
+	for i, s := range stored {
+		files[i] = s.SourceFile
+		if s.Original != "" {
+			files[i].SHA256, files[i].CopySHA256 = s.Original, s.SHA256
+		}
+	}
 	return files, nil
+}
+
+// VariantSources describes the VCF files of a variation database, in their order. If it does not list them itself, they
+// all came with the genes, and the core database does.
+func VariantSources(core, variation *Database) ([]SourceFile, error) {
+	sources, err := variation.Sources()
+	if err == nil && len(sources) == 0 {
+		sources, err = core.Sources()
+	}
+	return slices.DeleteFunc(sources, func(s SourceFile) bool { return s.Role != "variants" }), err
 }
 
 // siteKey is the key of a manifest's meta values that has the result of [Database.site]. So a partial replica knows it

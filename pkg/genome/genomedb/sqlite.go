@@ -125,7 +125,7 @@ func (f *singleFile) list(ctx context.Context, logger *slog.Logger) ([]*Database
 	}
 
 	for _, d := range list {
-		if err := d.openVariantFiles(ctx, f.path); err != nil {
+		if err := d.openVariantFiles(ctx, f.path, f.part == nil); err != nil {
 			for _, opened := range list {
 				opened.close()
 			}

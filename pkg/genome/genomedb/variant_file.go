@@ -27,12 +27,10 @@ func (d *Database) VariantFiles() []linkedfile.Source { return d.vcfs }
 
 // AdviceForLostVariantFile ends a message of the API about a VCF file that is missing or changed.
 func (d *Database) AdviceForLostVariantFile() string {
-	const restore = "The operator of this server can restore the file"
-
 	if d.inFolder == nil {
-		return restore + " or load the species again with --variants"
+		return "The operator of this server can restore the file or load the species again with --variants"
 	}
-	return restore + ". Or, before loading the wanted files again, the operator can " + advice.RemoveVariants(d.Owner, "")
+	return advice.RenewVariantFile(d.Owner)
 }
 
 // readVariantFiles returns the VCF files of a database.
@@ -75,8 +73,8 @@ func (d *Database) readVariantFiles(ctx context.Context) (files []manifest.VCF, 
 	return files, err
 }
 
-// openVariantFiles finds and verifies the VCF files of a database in a single file.
-func (d *Database) openVariantFiles(ctx context.Context, genomeFile string) error {
+// openVariantFiles finds the VCF files of a database in a single file, and verifies them if it is to be served.
+func (d *Database) openVariantFiles(ctx context.Context, genomeFile string, verifies bool) error {
 	files, err := d.readVariantFiles(ctx)
 	if err != nil {
 		return err
@@ -86,13 +84,17 @@ func (d *Database) openVariantFiles(ctx context.Context, genomeFile string) erro
 		source, linked := linkedfile.Source{Name: file.Name}, file.Linked
 		if linked != nil {
 			want := linkedfile.Identity{Bytes: linked.Size, Digest: linked.Digest}
-			source.File, err = linkedfile.Open(ctx, want, linkedfile.Paths(genomeFile, linked.Relative, linked.Absolute))
+			source.File = linkedfile.New(want, linkedfile.Paths(genomeFile, linked.Relative, linked.Absolute))
 		}
-		if err != nil {
+		d.vcfs = append(d.vcfs, source)
+
+		if linked == nil || !verifies {
+			continue
+		}
+		if err := source.File.Check(ctx); err != nil {
 			return fmt.Errorf("the variants of %s are read from %s, and %w: put the loaded file there or beside the "+
 				"genome file, or load the species again with --variants", d.Owner, linked.Absolute, err)
 		}
-		d.vcfs = append(d.vcfs, source)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/load/organism"
+	"mirrornet/pkg/genome/load/urlfile"
 	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/util/lists"
 )
@@ -23,7 +24,9 @@ type AddConfig struct {
 	// Variants are VCF files. Each replaces the loaded file with its content, or its own earlier version. The others
 	// stay. The species must not have a variation dump.
 	Variants []string
-	// Older tells what becomes of a loaded VCF file whose path differs from a new one's only by a date or a version.
+	// Source names the data of Variants. If it is empty, a file gets the name of the one that it replaces, or none.
+	Source string
+	// Older tells what becomes of a loaded VCF file that is an older version of a new one.
 	Older vcfscan.Older
 	// Xrefs are tables as in [GenomeConfig]. All loaded cross-references stay.
 	Xrefs []string
@@ -34,6 +37,9 @@ type AddConfig struct {
 	Chains []ChainFile
 	// Homologies replace the earlier files of the same species and collection. The others stay.
 	Homologies []HomologyFile
+
+	// Downloads is as in [GenomeConfig].
+	Downloads *urlfile.Set
 
 	// CheckDisk, if not nil, gets the estimate before the large files are read. Its error ends the load.
 	CheckDisk func(Disk) error
@@ -68,9 +74,6 @@ func Add(ctx context.Context, c AddConfig) (report AddReport, err error) {
 	if err := a.measureInputs(); err != nil {
 		return report, err
 	}
-	if err := a.readChains(ctx); err != nil {
-		return report, err
-	}
 
 	if err := a.lockForGenome(ctx); err != nil {
 		return report, err
@@ -84,6 +87,8 @@ func Add(ctx context.Context, c AddConfig) (report AddReport, err error) {
 	if err := a.publish(ctx, loaded); err != nil {
 		return report, err
 	}
+
+	a.removeDownloads()
 	return a.summary(), nil
 }
 
@@ -91,10 +96,11 @@ func Add(ctx context.Context, c AddConfig) (report AddReport, err error) {
 func (c AddConfig) CheckFiles() error { return newAddition(c).measureInputs() }
 
 func newAddition(c AddConfig) *addition {
-	return &addition{older: c.Older, genomeLoader: &genomeLoader{
+	return &addition{genomeLoader: &genomeLoader{
 		loader: newLoader(Config{DB: c.DB, Progress: c.Progress}),
 		config: GenomeConfig{DB: c.DB, Species: c.Species, MoreVariants: c.Variants, MoreXrefs: c.Xrefs,
-			Descriptions: c.Descriptions, Chains: c.Chains, Homologies: c.Homologies},
+			Descriptions: c.Descriptions, Chains: c.Chains, Homologies: c.Homologies, Source: c.Source,
+			Older: c.Older, Downloads: c.Downloads},
 	}}
 }
 
@@ -106,8 +112,9 @@ type addition struct {
 	earlier      *genomedb.Registry
 	species      *genomedb.Species // nil if the files need none
 	keptVariants []string
-	older        vcfscan.Older
-	unwanted     []string // see [RemoveVariantsConfig.Files]
+	genome       *variantGenome // nil until the VCF files are planned
+	plan         *vcfscan.Plan  // nil if the species has no loaded VCF files
+	unwanted     []string       // see [RemoveVariantsConfig.Files]
 }
 
 // writeAll writes a new version of each database that gets a file.
@@ -122,13 +129,8 @@ func (a *addition) writeAll(ctx context.Context, checkDisk func(Disk) error) (al
 	if err := a.findSpecies(); err != nil {
 		return nil, err
 	}
-	if err := a.checkVersions(ctx); err != nil {
+	if err := a.prepareInputs(ctx, checkDisk); err != nil {
 		return nil, err
-	}
-	if checkDisk != nil && a.needsGenes() {
-		if err := a.checkSpace(ctx, checkDisk); err != nil {
-			return nil, err
-		}
 	}
 
 	if !a.compact {
@@ -150,6 +152,33 @@ func (a *addition) writeAll(ctx context.Context, checkDisk func(Disk) error) (al
 	return all, nil
 }
 
+// prepareInputs does all that may refuse the load before its work begins.
+func (a *addition) prepareInputs(ctx context.Context, checkDisk func(Disk) error) error {
+	// A dry run ends with the check of the disk. It tells of an older file too, unless that takes a download.
+	hasDownloads := len(a.config.Downloads.Sizes()) > 0
+	if !hasDownloads {
+		if err := a.planVariants(ctx); err != nil {
+			return err
+		}
+	}
+
+	if checkDisk != nil && a.needsGenes() {
+		if err := a.checkSpace(ctx, checkDisk); err != nil {
+			return err
+		}
+	}
+
+	if hasDownloads {
+		if err := a.download(ctx); err != nil {
+			return err
+		}
+		if err := a.planVariants(ctx); err != nil {
+			return err
+		}
+	}
+	return a.readChains(ctx)
+}
+
 func (a *addition) publish(ctx context.Context, loaded []Loaded) error {
 	if a.compact {
 		a.change.onlyAdds = true
@@ -167,7 +196,7 @@ func (a *addition) needsGenes() bool {
 }
 
 func (a *addition) findSpecies() (err error) {
-	onlyHomologies := !a.needsGenes() && len(a.chains) == 0 // their files name the species
+	onlyHomologies := !a.needsGenes() && len(a.config.Chains) == 0 // their files name the species
 	if onlyHomologies && a.config.Species == "" {
 		return nil
 	}
@@ -230,12 +259,10 @@ func (a *addition) fileOf(db *genomedb.Database) string {
 
 // checkSpace gives check the disk space for the variants and the new core database.
 func (a *addition) checkSpace(ctx context.Context, check func(Disk) error) error {
-	e := genomeEstimate{compact: a.compact}
+	e := newGenomeEstimate(a.config, nil)
 	vcfs, tables := a.config.variantFiles(), a.config.xrefFiles()
 
-	for _, path := range vcfs {
-		e.addVariants(path)
-	}
+	e.addVariants(vcfs)
 	for _, path := range tables {
 		e.addXrefs(path)
 	}
@@ -255,12 +282,9 @@ func (a *addition) checkSpace(ctx context.Context, check func(Disk) error) error
 			return err
 		}
 
-		const sorted = 2 // bytes that wait in the sorters, for each stored one
-		e.disk.Needed += size + sorted*size
+		e.disk.Needed += size + sortedVariants*size
 	}
-
-	e.disk.addTarget(a.config.DB, false, nil)
-	return check(e.disk)
+	return check(e.finish())
 }
 
 // rewrittenBytes returns the size of what a new version of a database repeats. In a single file, the DNA stays.

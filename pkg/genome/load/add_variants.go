@@ -9,7 +9,8 @@ import (
 	"mirrornet/pkg/genome/load/geneset"
 	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/genome/reader/assembly"
-	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/genome/reader/vcfstore"
+	"mirrornet/pkg/util/lists"
 )
 
 // addVariants writes the variation database of a loaded species with further VCF files, if there are any. The core
@@ -30,81 +31,56 @@ func (a *addition) addVariants(ctx context.Context) (loaded []Loaded, err error)
 	if err != nil {
 		return nil, err
 	}
-	for _, file := range index.Files {
-		if file.Kept != nil {
-			a.keptVariants = append(a.keptVariants, file.Kept.Name)
-		}
-	}
+	a.keptVariants = keptNames(index)
 
 	database := vcfscan.Database{Release: variantRelease(a.species.Core()), Sources: sources}
 	return a.writeVariantTables(ctx, a.species.Name, database, index, sources)
 }
 
-// scanVariants returns the index of the new files and of the loaded ones that stay.
-func (a *addition) scanVariants(ctx context.Context) (*vcfscan.Index, error) {
-	core := a.species.Core()
-	genome, err := readLoadedGenome(ctx, core)
+// planVariants decides which loaded VCF files stay, and fails if that is unclear.
+func (a *addition) planVariants(ctx context.Context) (err error) {
+	if len(a.config.variantFiles())+len(a.unwanted) == 0 {
+		return nil
+	}
+
+	a.genome, err = readLoadedGenome(ctx, a.species.Core())
+	if err != nil {
+		return err
+	}
+
+	a.plan, err = a.planRemoval(ctx)
+	if err != nil || a.plan == nil {
+		return err
+	}
+	return a.plan.Add(ctx, a.scanConfig(a.species.Assembly, a.genome, ""), a.config.Older, nil)
+}
+
+// planRemoval returns a plan in which only the unwanted files go. It is nil if the species has no VCF files.
+func (a *addition) planRemoval(ctx context.Context) (*vcfscan.Plan, error) {
+	variation, _ := a.species.Database("variation")
+	if !vcfstore.Holds(variation) {
+		return nil, nil
+	}
+
+	plan, err := a.newPlan(ctx, a.species.Core(), variation, a.unwanted)
 	if err != nil {
 		return nil, err
 	}
+	return plan, lists.Each(a.unwanted, plan.Drop)
+}
 
+// scanVariants returns the index of the new files and of the loaded ones that stay.
+func (a *addition) scanVariants(ctx context.Context) (*vcfscan.Index, error) {
 	tempDir, err := a.tempDir()
 	if err != nil {
 		return nil, err
 	}
-	config := a.scanConfig(a.species.Assembly, genome, tempDir)
+	config := a.scanConfig(a.species.Assembly, a.genome, tempDir)
 
-	loaded, err := a.loadedVariants()
-	if err != nil {
-		return nil, err
-	}
-	if loaded == nil {
+	if a.plan == nil {
 		return vcfscan.Scan(ctx, config)
 	}
-	return vcfscan.Extend(ctx, config, *loaded)
-}
-
-// loadedVariants describes the species' VCF files, and what the operator wants of them. It returns nil if there are none.
-func (a *addition) loadedVariants() (*vcfscan.Loaded, error) {
-	variation, found := a.species.Database("variation")
-	if !found || len(variation.VariantFiles()) == 0 {
-		return nil, nil
-	}
-
-	sources, err := variantSources(a.species.Core(), variation)
-	if err != nil {
-		return nil, err
-	}
-
-	var loaded []string
-	for _, f := range variation.VariantFiles() {
-		loaded = append(loaded, f.Name)
-	}
-
-	replaced := func(name, path string) { a.note("%s replaces the earlier variants of %s", path, name) }
-	howToDrop := func(name string) string {
-		if name == "" {
-			return advice.RemoveVariants(a.species.Name, a.target)
-		}
-		return howToRemoveFile(a.species.Name, a.target, name, loaded, a.unwanted)
-	}
-	return &vcfscan.Loaded{DB: variation, Sources: sources, Older: a.older, Unwanted: a.unwanted, Replaced: replaced,
-		HowToDrop: howToDrop}, nil
-}
-
-// checkVersions fails before any work if it is unclear whether a new VCF file replaces a loaded one.
-func (a *addition) checkVersions(ctx context.Context) error {
-	if len(a.config.variantFiles()) == 0 {
-		return nil
-	}
-
-	loaded, err := a.loadedVariants()
-	if err != nil || loaded == nil {
-		return err
-	}
-
-	_, err = loaded.Going(ctx, a.config.variantFiles())
-	return err
+	return a.plan.Extend(ctx, config, nil)
 }
 
 // tempDir returns a directory that the end of the load removes.

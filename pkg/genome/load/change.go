@@ -54,7 +54,6 @@ type change struct {
 	work       ownWork
 
 	discards      bool // the change drops all earlier databases
-	dropsVariants bool // see [Config.DropsVariants]
 	onlyAdds      bool // each staged database extends the one of its name, so it outdates no other
 	leavesReaders bool // readers keep the replaced files until the load has ended, so the caller deletes those
 }
@@ -67,7 +66,11 @@ type stagedFile struct {
 }
 
 // linkedVCF tells where a VCF file is. It matters only if the file is read in place.
-type linkedVCF struct{ path, sha256 string }
+type linkedVCF struct {
+	path, sha256 string
+	isOwned      bool // the folder has the file, or takes it over
+	isKept       bool // an earlier load has read it
+}
 
 // beginChange locks a folder. If replace is true, the change drops all its databases. The caller closes the change.
 func beginChange(ctx context.Context, dir string, replace bool, note func(string, ...any)) (*change, error) {
@@ -237,9 +240,7 @@ func (c *change) addFile(ctx context.Context, s stagedFile) (manifest.Database, 
 			continue
 		}
 
-		vcf.Linked.SHA256 = s.vcfs[i].sha256
-		vcf.Linked.Relative, vcf.Linked.Absolute, err = locate(s.vcfs[i].path, c.dir)
-		if err != nil {
+		if err := c.addVCF(s.vcfs[i], vcf.Linked); err != nil {
 			return d, err
 		}
 	}
@@ -254,6 +255,32 @@ func (c *change) addFile(ctx context.Context, s stagedFile) (manifest.Database, 
 
 	d.File, err = c.writer.AddDatabase(ctx, link, s.name)
 	return d, err
+}
+
+// addVCF completes the manifest's entry of a file that is read in place.
+func (c *change) addVCF(vcf linkedVCF, entry *manifest.Linked) (err error) {
+	entry.SHA256 = vcf.sha256
+	if !vcf.isOwned {
+		entry.Relative, entry.Absolute, err = locate(vcf.path, c.dir)
+		return err
+	}
+
+	// The manifest is published, so it tells neither where the file came from nor where the folder is.
+	own, _ := entry.Copy()
+	entry.Relative, entry.Absolute = own.Path, own.Path
+	if vcf.isKept {
+		return nil
+	}
+
+	// A download keeps its name, in case the change fails.
+	link, err := c.scratch(filepath.Base(own.Path))
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(os.RemoveAll(link), os.Link(vcf.path, link)); err != nil {
+		return err
+	}
+	return c.writer.AddLinked(link, own)
 }
 
 // locate returns the path of a file relative to the real place of dir, and its absolute path.

@@ -3,7 +3,6 @@ package load
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/schema/chainschema"
@@ -43,17 +42,10 @@ func (c *change) putDatabases(m *manifest.Manifest, added []manifest.Database, n
 
 		siblings := byOwner[old.Owner]
 		successor := slices.IndexFunc(siblings, entryOf(old).Conflicts)
-		newCore := slices.ContainsFunc(siblings, func(e genomedb.Entry) bool { return e.Kind == "core" })
-
-		switch {
-		case successor >= 0:
+		if successor >= 0 {
 			note(replacesNote, siblings[successor].Name, old.Name)
-		case newCore && old.VCF != "" && c.dropsVariants:
-			note(outdatedVariantsNote, old.Owner, strings.Join(vcfNames(old), ", "))
-		default:
-			return false
 		}
-		return true
+		return successor >= 0
 	})
 
 	for _, d := range added {

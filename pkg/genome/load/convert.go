@@ -235,14 +235,15 @@ func (f *singleFile) carriedOver(d *genomedb.Database, rows string) (_ *converte
 		return c, nil
 	}
 
-	sources, err := variantSources(core, d)
-	paths := make([]string, len(files))
+	sources, err := genomedb.VariantSources(core, d)
+	c.vcfs = make([]linkedVCF, len(files))
 	for i, vcf := range files {
 		if vcf.File != nil {
-			paths[i] = vcf.File.Path()
+			c.vcfs[i].path = vcf.File.Path()
+		}
+		if i < len(sources) {
+			c.vcfs[i].sha256 = sources[i].SHA256
 		}
 	}
-
-	c.vcfs = withChecksums(paths, sources)
 	return c, err
 }

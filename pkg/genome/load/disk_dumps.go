@@ -88,7 +88,7 @@ func (l *loader) estimate(c Config) (disk Disk) {
 		}
 	}
 
-	if !c.Replace && !c.DropsVariants {
+	if !c.Replace {
 		disk.add(0, float64(keptVariantBytes(c.DB, newGenes...)))
 	}
 

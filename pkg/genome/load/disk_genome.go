@@ -2,6 +2,7 @@ package load
 
 import (
 	"bytes"
+	"maps"
 	"os"
 	"slices"
 
@@ -21,13 +22,11 @@ func EstimateGenome(c GenomeConfig, toFetch map[string]int64) (Disk, error) {
 		return Disk{}, err
 	}
 
-	e := genomeEstimate{toFetch: toFetch, compact: folder.Is(c.DB)}
+	e := newGenomeEstimate(c, toFetch)
 	for _, path := range c.fastaFiles() {
 		e.addSequences(path)
 	}
-	for _, path := range c.variantFiles() {
-		e.addVariants(path)
-	}
+	e.addVariants(c.variantFiles())
 	for _, path := range c.annotationFiles() {
 		e.addAnnotation(path)
 	}
@@ -36,11 +35,15 @@ func EstimateGenome(c GenomeConfig, toFetch map[string]int64) (Disk, error) {
 	}
 
 	if id, keeps := c.keeperOfVariants(); keeps {
-		e.disk.add(0, float64(keptVariantBytes(c.DB, id.Name)))
-	}
+		kept := keptVariantBytes(c.DB, id.Name)
 
-	e.disk.addTarget(c.DB, c.Replace, nil)
-	return e.disk, nil
+		// With new files, the rows of the others are sorted again.
+		if len(c.variantFiles()) > 0 {
+			kept += sortedVariants * kept
+		}
+		e.disk.add(0, float64(kept))
+	}
+	return e.finish(), nil
 }
 
 // checkLocalInputs makes the first checks of [Genome], except for the files that are still to fetch.
@@ -66,9 +69,31 @@ func checkLocalInputs(c GenomeConfig, toFetch map[string]int64) error {
 
 // genomeEstimate adds up the space for the input files of a genome.
 type genomeEstimate struct {
+	config  GenomeConfig
 	toFetch map[string]int64
 	compact bool
 	disk    Disk
+
+	keptDownloads int64 // the bytes of those that the folder takes over
+}
+
+// sortedVariants is the number of bytes that wait in the sorters, for each stored byte of a variation database.
+const sortedVariants = 2
+
+func newGenomeEstimate(c GenomeConfig, toFetch map[string]int64) *genomeEstimate {
+	e := &genomeEstimate{config: c, toFetch: c.Downloads.Sizes(), compact: folder.Is(c.DB)}
+	maps.Copy(e.toFetch, toFetch)
+	return e
+}
+
+// finish adds the downloads of URLs, and what depends on the target.
+func (e *genomeEstimate) finish() Disk {
+	e.disk.Download = e.config.Downloads.Missing()
+	e.disk.Needed += e.disk.Download
+	e.disk.Stored += e.keptDownloads
+
+	e.disk.addTarget(e.config.DB, e.config.Replace, nil)
+	return e.disk
 }
 
 // measure returns the size of a file, and its start. A file on a site has no text yet, and gets the usual expansion.
@@ -78,8 +103,11 @@ func (e *genomeEstimate) measure(path string, usualExpansion float64) (size floa
 	}
 
 	remoteSize, remote := e.toFetch[path]
-	if remote && remoteSize >= 0 {
+	switch {
+	case remote && remoteSize >= 0 && isCompressedName(path):
 		return float64(remoteSize), sample{expansion: usualExpansion, bgzip: true}
+	case remote && remoteSize >= 0:
+		return float64(remoteSize), sample{expansion: 1}
 	}
 
 	info, err := os.Stat(path)
@@ -114,11 +142,15 @@ func (e *genomeEstimate) addAnnotation(path string) {
 	const (
 		emptyDatabase  = 400 << 10
 		tables, models = 8, 3 // bytes for each compressed byte
+		usualShare     = 0.1  // of a text that compression leaves
 	)
 
 	compressed, start := e.measure(path, 1)
-	if len(start.text) > 0 {
+	switch {
+	case len(start.text) > 0:
 		compressed *= start.expansion * compressedShare(start.text)
+	case !isCompressedName(path):
+		compressed *= usualShare
 	}
 
 	e.disk.add(emptyDatabase+compressed*tables, 0)
@@ -138,26 +170,43 @@ func compressedShare(text []byte) float64 {
 	return float64(compressed.Len()) / float64(len(text))
 }
 
-func (e *genomeEstimate) addVariants(path string) {
+// addVariants counts the VCF files of one command.
+func (e *genomeEstimate) addVariants(paths []string) {
 	const (
 		usualExpansion, usualLine = 10, 500 // of Ensembl's files, which hold consequences
 		indexed, sortedName       = 15, 30  // bytes for each name
 		copiedExpansion           = 4
 	)
 
-	size, start := e.measure(path, usualExpansion)
-	text := size * start.expansion
-	records := text / averageLine(start, usualLine)
-	names := records * vcfscan.NamesPerRecord(start.wholeLines())
+	var inPlace, downloaded float64
+	for _, path := range paths {
+		size, start := e.measure(path, usualExpansion)
+		text := size * start.expansion
+		records := text / averageLine(start, usualLine)
+		names := records * vcfscan.NamesPerRecord(start.wholeLines())
 
-	if start.bgzip {
-		e.disk.add(names*indexed, names*sortedName)
-		return
+		_, isDownload := e.config.Downloads.Sources()[path]
+		if start.bgzip && (e.compact || !isDownload) {
+			e.disk.add(names*indexed, names*sortedName)
+			inPlace += size
+			if isDownload {
+				downloaded += size
+			}
+			continue
+		}
+
+		// Any other file is sorted and copied, without its genotypes.
+		copied := min(text, records*usualLine)
+		e.disk.add(names*indexed+copied/copiedExpansion, names*sortedName+copied)
 	}
 
-	// Any other file is sorted and copied, without its genotypes.
-	copied := min(text, records*usualLine)
-	e.disk.add(names*indexed+copied/copiedExpansion, names*sortedName+copied)
+	// A folder copies small files. A large download stays where it is, and finish counts its space.
+	if e.compact && inPlace <= float64(vcfscan.MostCopied()) {
+		e.disk.Stored += wholeBytes(inPlace)
+		e.disk.Needed += wholeBytes(inPlace)
+	} else {
+		e.keptDownloads = wholeBytes(downloaded)
+	}
 }
 
 func (e *genomeEstimate) addXrefs(path string) {

@@ -44,7 +44,7 @@ func intactManifest(t *testing.T, dir string) *manifest.Manifest {
 	}
 	defer snapshot.Close()
 
-	for _, f := range snapshot.Manifest.Files() {
+	for _, f := range snapshot.Manifest.OwnFiles() {
 		if err := snapshot.Verify(t.Context(), f); err != nil {
 			t.Fatal(err)
 		}
@@ -57,9 +57,9 @@ func tidyManifest(t *testing.T, dir string) *manifest.Manifest {
 	t.Helper()
 	m := intactManifest(t, dir)
 
-	expected := []string{".", ".lock", ".node-lock", "databases", manifest.Name,
+	expected := []string{".", ".lock", ".node-lock", "databases", "linked", manifest.Name,
 		".reserve", ".reserve/space", ".reserve/inode0"}
-	for _, f := range m.Files() {
+	for _, f := range m.OwnFiles() {
 		expected = append(expected, f.Path)
 	}
 

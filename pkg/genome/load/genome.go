@@ -20,6 +20,8 @@ import (
 	"mirrornet/pkg/genome/load/generate"
 	"mirrornet/pkg/genome/load/geneset"
 	"mirrornet/pkg/genome/load/organism"
+	"mirrornet/pkg/genome/load/urlfile"
+	"mirrornet/pkg/genome/load/vcfscan"
 )
 
 // GenomeConfig configures [Genome]. Each input file may be plain, gzip or bgzip.
@@ -47,12 +49,18 @@ type GenomeConfig struct {
 	// MoreAnnotations, MoreFASTA, MoreProteins and MoreVariants are further files of those kinds. VCF files may cover
 	// the same sequences.
 	MoreAnnotations, MoreFASTA, MoreProteins, MoreVariants []string
+	// Source and Older are as in [AddConfig].
+	Source string
+	Older  vcfscan.Older
 	// Chains are optional chain files, as in [AddConfig].
 	Chains []ChainFile
 	// Homologies are optional files of homologies, as in [AddConfig].
 	Homologies []HomologyFile
-	// URLs maps the paths of downloaded files to their origins, which the API reports.
+	// URLs maps the paths of the files from Ensembl's site to their origins, which the API reports.
 	URLs map[string]string
+	// Downloads, if not nil, has the files that the user gave as URLs. The load fetches them, and deletes them if it
+	// succeeds. The other fields have their paths.
+	Downloads *urlfile.Set
 
 	// Species and Assembly name the genome. They may be empty if the files name them.
 	Species, Assembly string
@@ -82,8 +90,9 @@ type GenomeConfig struct {
 // Genome loads an annotation and its sequences into c.DB as the core database of one species. If it fails or ctx is
 // done, c.DB is unchanged. Processes that have c.DB open keep reading the old data.
 //
-// Of an earlier genome of the species, the chains and the homologies stay. So do its variants, unless c has others; if
-// their sequences have changed, the load fails. The report's notes name what else differs. [Add] keeps everything.
+// Of an earlier genome of the species, the chains and the homologies stay. So do its variants; if their sequences
+// have changed, the load fails. Only the VCF files that came with the earlier genes give way to those of c. The report's
+// notes name what else differs. [Add] keeps everything.
 func Genome(ctx context.Context, c GenomeConfig) (report GenomeReport, err error) {
 	if err := c.check(); err != nil {
 		return report, err
@@ -94,14 +103,17 @@ func Genome(ctx context.Context, c GenomeConfig) (report GenomeReport, err error
 		return report, err
 	}
 
-	if err := g.readChains(ctx); err != nil {
-		return report, err
-	}
-
 	if err := g.lockForGenome(ctx); err != nil {
 		return report, err
 	}
 	defer func() { err = errors.Join(err, g.discard()) }()
+
+	if err := g.download(ctx); err != nil {
+		return report, err
+	}
+	if err := g.readChains(ctx); err != nil {
+		return report, err
+	}
 
 	databases, err := g.writeDatabases(ctx)
 	if err != nil {
@@ -116,6 +128,8 @@ func Genome(ctx context.Context, c GenomeConfig) (report GenomeReport, err error
 	if err := g.finishDatabases(ctx, databases); err != nil {
 		return report, err
 	}
+	g.removeDownloads()
+
 	written.Notes = append(written.Notes, g.notes...)
 	return written, nil
 }

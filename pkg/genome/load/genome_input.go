@@ -33,6 +33,7 @@ func (c GenomeConfig) variantFiles() []string    { return allPaths(c.Variants, c
 func (g *genomeLoader) measureInputs() error {
 	c := g.config
 	target, _ := os.Stat(c.DB) // nil for a new file
+	downloads := c.Downloads.Sizes()
 
 	paths := append([]string{c.Annotation, c.FASTA, c.Proteins, c.Descriptions, c.Variants}, c.xrefFiles()...)
 	for _, chain := range c.Chains {
@@ -43,14 +44,15 @@ func (g *genomeLoader) measureInputs() error {
 	}
 
 	for _, path := range slices.Concat(paths, c.MoreAnnotations, c.MoreFASTA, c.MoreProteins, c.MoreVariants) {
-		if path == "" {
+		if size, isDownload := downloads[path]; isDownload || path == "" {
+			g.progress.BytesTotal += 2 * max(size, 0) // it arrives, and is read
 			continue
 		}
 
 		info, err := os.Stat(path)
 		switch {
 		case err != nil && strings.Contains(path, "://"):
-			return fmt.Errorf("%s is a URL: download the file, and give its path", redact.URL(path))
+			return fmt.Errorf("%s is no http or https URL: download the file, and give its path", redact.URL(path))
 		case errors.Is(err, os.ErrNotExist):
 			return fmt.Errorf("there is no file %s", path)
 		case err != nil:
@@ -63,6 +65,21 @@ func (g *genomeLoader) measureInputs() error {
 		g.progress.BytesTotal += info.Size()
 	}
 	return nil
+}
+
+// download fetches the files that the user gave as URLs. The lock of the target keeps other loads away from them.
+func (g *genomeLoader) download(ctx context.Context) error {
+	return g.config.Downloads.Fetch(ctx, func(doing string, done int64) {
+		g.bytesRead.Store(done)
+		g.step(doing)
+	})
+}
+
+// removeDownloads deletes those files after the load has taken effect, so nothing makes it fail.
+func (g *genomeLoader) removeDownloads() {
+	if err := g.config.Downloads.Remove(); err != nil {
+		g.note("the load is complete, but its downloads are left: %v", err)
+	}
 }
 
 // readAnnotationAndDNA reads the annotation and the sequences at the same time.

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"mirrornet/pkg/genome/load/geneset"
 	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/genome/reader/assembly"
+	"mirrornet/pkg/util/bytesize"
 	"mirrornet/pkg/util/words"
 )
 
@@ -24,7 +26,7 @@ type VariantReport struct {
 	WrongRef       int64 `json:"wrong_ref"`
 	WithoutAlt     int64 `json:"skipped_without_alt"`
 	OtherSequences int64 `json:"skipped_on_other_sequences"`
-	// InPlace is true if the origin reads a VCF file, and false if the genome file has a copy of each.
+	// InPlace is true if the origin reads a user's VCF file, and false if the loaded data has a copy of each.
 	InPlace bool `json:"read_in_place"`
 	// Files is the number of files.
 	Files int `json:"files"`
@@ -38,8 +40,7 @@ func (g *genomeLoader) writeVariants(ctx context.Context) (loaded []Loaded, err 
 	}
 
 	g.step("reading the variants")
-	genome := &variantGenome{set: g.core.Set, dna: g.dna}
-	index, err := vcfscan.Scan(ctx, g.scanConfig(g.core.Identity.Assembly, genome, g.partial.dir))
+	index, err := g.scanBesideLater(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -49,31 +50,70 @@ func (g *genomeLoader) writeVariants(ctx context.Context) (loaded []Loaded, err 
 	if err != nil {
 		return nil, err
 	}
-	g.core.Sources = append(g.core.Sources, sources...)
 
+	// The core database lists only the files of its own load, and none of the folder's copies.
 	database := vcfscan.Database{Release: genomedb.NoRelease}
+	for i, file := range index.Files {
+		if file.Kept == nil {
+			g.core.Sources = append(g.core.Sources, sources[i])
+		}
+		if file.Kept != nil || file.CopySHA256 != "" {
+			database.Sources = sources
+		}
+	}
+
+	// A script may have stopped loading one of them on purpose.
+	if kept := keptNames(index); len(kept) > 0 {
+		g.note(keptVariantsNote, g.core.Identity.Name, strings.Join(kept, ", "))
+	}
+
 	if g.config.Release != 0 {
 		database.Release = strconv.Itoa(g.config.Release)
 	}
 	return g.writeVariantTables(ctx, g.core.Identity.Name, database, index, sources)
 }
 
+func keptNames(index *vcfscan.Index) (names []string) {
+	for _, file := range index.Files {
+		if file.Kept != nil {
+			names = append(names, file.Kept.Name)
+		}
+	}
+	return names
+}
+
+// dataFolder returns the target, or "" if that is a single file.
+func (g *genomeLoader) dataFolder() string {
+	if !g.compact {
+		return ""
+	}
+	return g.config.DB
+}
+
+// label names an input file for messages.
+func (g *genomeLoader) label(path string) string {
+	return cmp.Or(g.config.Downloads.Sources()[path].Label, path)
+}
+
 func (g *genomeLoader) scanConfig(assembly string, genome vcfscan.Genome, tempDir string) vcfscan.Config {
 	return vcfscan.Config{
-		Paths:    g.config.variantFiles(),
-		Assembly: assembly,
-		Genome:   genome,
-		TempDir:  tempDir,
-		URLs:     g.config.URLs,
-		Note:     g.note,
-		Progress: func(records, fileBytes int64) { g.reportProgress(records, g.done+fileBytes) },
+		Paths:     g.config.variantFiles(),
+		Source:    g.config.Source,
+		Folder:    g.dataFolder(),
+		Downloads: g.config.Downloads.Sources(),
+		Assembly:  assembly,
+		Genome:    genome,
+		TempDir:   tempDir,
+		URLs:      g.config.URLs,
+		Note:      g.note,
+		Progress:  func(records, fileBytes int64) { g.reportProgress(records, g.done+fileBytes) },
 	}
 }
 
 // describeVariants adds the scanned files to the report, and returns a description of every file of the index.
 func (g *genomeLoader) describeVariants(ctx context.Context, index *vcfscan.Index) ([]genomedb.SourceFile, error) {
 	for _, path := range index.Repeated {
-		g.note("%s: loaded once, because an earlier file of --variants has the same content", path)
+		g.note("%s: loaded once, because an earlier file of --variants has the same content", g.label(path))
 	}
 
 	var sources []genomedb.SourceFile
@@ -89,10 +129,34 @@ func (g *genomeLoader) describeVariants(ctx context.Context, index *vcfscan.Inde
 		if err != nil {
 			return nil, err
 		}
+		source.CopySHA256 = file.CopySHA256
 		sources = append(sources, source)
 		g.reportVariants(file)
 	}
+
+	g.noteLargeFiles(index.Files)
 	return sources, nil
+}
+
+// noteLargeFiles tells why a folder has no copies of some new files. A cohort may have outgrown the limit since its
+// last load.
+func (g *genomeLoader) noteLargeFiles(files []vcfscan.File) {
+	var large []string
+	for _, f := range files {
+		if f.Kept == nil && f.Read == f.Path {
+			large = append(large, g.label(f.Path))
+		}
+	}
+	if len(large) == 0 || !g.compact {
+		return
+	}
+
+	advice := "origin publish hands out the header too"
+	if g.variants.InPlace {
+		advice = "Keep each such file unchanged. origin publish hands out its path and its header too"
+	}
+	g.note("%s: not copied, because the bgzip files of this load have over %s together. %s", firstOf(large),
+		bytesize.Text(vcfscan.MostCopied()), advice)
 }
 
 // writeVariantTables writes the variation database of a species. sources describes the files of the index.
@@ -110,41 +174,20 @@ func (g *genomeLoader) writeVariantTables(ctx context.Context, species string, d
 		return nil, err
 	}
 
-	var paths []string
-	for _, file := range index.Files {
-		paths = append(paths, file.Path)
+	var vcfs []linkedVCF
+	for i, file := range index.Files {
+		vcfs = append(vcfs, linkedVCF{path: file.Read, sha256: cmp.Or(sources[i].CopySHA256, sources[i].SHA256),
+			isOwned: file.IsOwned, isKept: file.Kept != nil})
 	}
 
 	g.step("")
 	entry := genomedb.Entry{Name: species + "_variation", Owner: species, Kind: "variation",
 		SchemaVersion: coredb.SchemaVersion}
-	return g.writeDatabase(ctx, entry, tables, withChecksums(paths, sources)...)
-}
-
-// variantSources describes the VCF files of a variation database. It lists them itself if variants were added to the
-// genome. Otherwise the core database does.
-func variantSources(core, variation *genomedb.Database) ([]genomedb.SourceFile, error) {
-	sources, err := variation.Sources()
-	if err == nil && len(sources) == 0 {
-		sources, err = core.Sources()
-	}
-	return withRole(sources, "variants"), err
+	return g.writeDatabase(ctx, entry, tables, vcfs...)
 }
 
 func withRole(sources []genomedb.SourceFile, role string) []genomedb.SourceFile {
 	return slices.DeleteFunc(slices.Clone(sources), func(s genomedb.SourceFile) bool { return s.Role != role })
-}
-
-// withChecksums pairs the paths of a genome's VCF files with the checksums of their sources, which have their order.
-func withChecksums(paths []string, sources []genomedb.SourceFile) []linkedVCF {
-	files := make([]linkedVCF, len(paths))
-	for i, path := range paths {
-		files[i].path = path
-		if i < len(sources) {
-			files[i].sha256 = sources[i].SHA256
-		}
-	}
-	return files
 }
 
 func (g *genomeLoader) describeVCF(ctx context.Context, path string) (genomedb.SourceFile, error) {
@@ -164,7 +207,7 @@ func (g *genomeLoader) describeVCF(ctx context.Context, path string) (genomedb.S
 func (g *genomeLoader) reportVariants(file vcfscan.File) {
 	total := g.variants
 	s := file.Summary
-	path := file.Path
+	path := g.label(file.Path)
 	total.Files++
 	total.Short += s.Short
 	total.Structural += s.Structural
@@ -173,7 +216,7 @@ func (g *genomeLoader) reportVariants(file vcfscan.File) {
 	total.WrongRef += s.WrongRef
 	total.WithoutAlt += s.WithoutAlt
 	total.OtherSequences += s.OtherSequences
-	total.InPlace = total.InPlace || s.Copied == ""
+	total.InPlace = total.InPlace || (s.Copied == "" && !file.IsOwned)
 
 	switch {
 	case s.Short+s.Structural == 0:
@@ -181,7 +224,10 @@ func (g *genomeLoader) reportVariants(file vcfscan.File) {
 	case s.Copied != "":
 		g.note("%s: copied into the loaded data, because %s", path, s.Copied)
 	}
-	if s.HasAF {
+	switch {
+	case s.Traits.HasAF && s.Traits.Source != "":
+		g.note("%s: AF is served as the frequency in the source %s", path, s.Traits.Source)
+	case s.HasAF:
 		g.note("%s: AF is served as the frequency in %s", path, s.Project.Describe())
 	}
 	if len(s.Unread) > 0 {

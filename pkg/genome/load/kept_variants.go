@@ -3,7 +3,6 @@ package load
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -17,7 +16,7 @@ import (
 )
 
 // The variants from VCF files outlast a new core database of their species, because the files may be gone. This file
-// fits their database to the new one. kept_variants_check.go decides whether it can.
+// fits their database to the new one, if the load has no VCF files itself. kept_variants_check.go decides whether it can.
 
 const keptVariantsNote = "kept the variants of %s, which came from --variants %s"
 
@@ -34,7 +33,7 @@ type variantFit struct {
 // keepVariants enters in c.next the variants of each species that gets new genes and no new variants. added describes
 // the staged files.
 func (c *change) keepVariants(ctx context.Context, added []manifest.Database, progress func(doing string)) error {
-	if c.onlyAdds || c.dropsVariants {
+	if c.onlyAdds {
 		return nil
 	}
 
@@ -140,14 +139,8 @@ func (p *partial) keepVariants(ctx context.Context, loaded []Loaded, note func(s
 	}
 
 	for _, old := range earlier {
-		if p.dropsVariants {
-			note(outdatedVariantsNote, old.Owner, strings.Join(old.files, ", "))
-			err = p.amend(ctx, func(ctx context.Context, db *sqlite) error { return db.drop(ctx, old.Name) })
-		} else {
-			note(keptVariantsNote, old.Owner, strings.Join(old.files, ", "))
-			err = p.keepVariantsOf(ctx, old.Owner)
-		}
-		if err != nil {
+		note(keptVariantsNote, old.Owner, strings.Join(old.files, ", "))
+		if err := p.keepVariantsOf(ctx, old.Owner); err != nil {
 			return err
 		}
 	}
@@ -225,13 +218,8 @@ func (f variantFit) apply(ctx context.Context, db *sqlite) error {
 		return err
 	}
 	for _, source := range f.sources {
-		encoded, err := json.Marshal(source)
-		if err != nil {
-			return err
-		}
-
 		err = db.exec(ctx, "INSERT INTO "+meta+" (species_id, meta_key, meta_value) VALUES (1, ?, ?)",
-			genomedb.SourceKey, string(encoded))
+			genomedb.SourceKey, source.MetaValue())
 		if err != nil {
 			return err
 		}

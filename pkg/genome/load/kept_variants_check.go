@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/genome/load/organism"
 	"mirrornet/pkg/genome/reader/assembly"
+	"mirrornet/pkg/genome/reader/vcfstore"
 	"mirrornet/pkg/protocol/advice"
 )
 
@@ -32,8 +33,8 @@ type variantMove struct {
 
 // lostVariantsError refuses new genes for the reason that they cannot keep the variants.
 func lostVariantsError(target, species string, reason error) error {
-	return fmt.Errorf("the new genome of %s cannot keep the variants from its VCF files, because %w. Give this load VCF "+
-		"files with --variants, or first %s", species, reason, advice.RemoveVariants(species, target))
+	return fmt.Errorf("the new genome of %s cannot keep the variants from its VCF files, because %w. First %s",
+		species, reason, advice.RemoveVariants(species, target))
 }
 
 // coreAndVariants selects the databases that decide. Damage to any other must not stop the load.
@@ -63,7 +64,7 @@ func fitVariants(ctx context.Context, m variantMove) (variantFit, error) {
 	}
 
 	fit := variantFit{database: variation.Name, file: m.variationFile, release: variantRelease(newCore)}
-	fit.newIDs, err = matchSequences(ctx, variation, oldCore, newCore)
+	fit.newIDs, err = matchAllSequences(ctx, variation, oldCore, newCore)
 	if ctx.Err() != nil {
 		return fit, ctx.Err()
 	}
@@ -77,26 +78,26 @@ func fitVariants(ctx context.Context, m variantMove) (variantFit, error) {
 	}
 	fit.isNeeded = len(fit.newIDs) > 0 || fit.release != variation.ReleaseName() || len(listed) == 0
 
-	fit.sources, err = variantSources(oldCore, variation)
+	fit.sources, err = genomedb.VariantSources(oldCore, variation)
 	return fit, err
 }
 
-// matchSequences returns the new IDs of those sequences with variants whose IDs have changed.
-func matchSequences(ctx context.Context, variation, oldCore, newCore *genomedb.Database) (map[int64]int64, error) {
-	var ids []int64
-	err := variation.Each(ctx, "SELECT DISTINCT seq_region_id FROM {vcf_chunk}", nil, func(scan func(...any) error) error {
-		ids = append(ids, 0)
-		return scan(&ids[len(ids)-1])
-	})
-	if err != nil {
-		return nil, err
-	}
-
-	old, err := assembly.Of(ctx, oldCore)
+func matchAllSequences(ctx context.Context, variation, oldCore, newCore *genomedb.Database) (map[int64]int64, error) {
+	ids, err := vcfstore.SequencesOf(ctx, variation, 1, vcfstore.MaxChunk)
 	if err != nil {
 		return nil, err
 	}
 	now, err := readLoadedGenome(ctx, newCore)
+	if err != nil {
+		return nil, err
+	}
+	return matchSequences(ctx, ids, oldCore, now)
+}
+
+// matchSequences returns the new IDs of those of some sequences whose IDs have changed.
+func matchSequences(ctx context.Context, ids []int64, oldCore *genomedb.Database,
+	now *variantGenome) (map[int64]int64, error) {
+	old, err := assembly.Of(ctx, oldCore)
 	if err != nil {
 		return nil, err
 	}
@@ -161,8 +162,9 @@ func variantRelease(core *genomedb.Database) string {
 
 // CheckKeepsVariants fails if [Genome] would probably fail, because the species has variants of another assembly.
 func CheckKeepsVariants(ctx context.Context, c GenomeConfig) error {
+	// Its own VCF files may replace all loaded ones.
 	id, keeps := c.keeperOfVariants()
-	if !keeps {
+	if !keeps || len(c.variantFiles()) > 0 {
 		return nil
 	}
 	id, err := fitName(ctx, c.DB, id)
@@ -183,10 +185,10 @@ func CheckKeepsVariants(ctx context.Context, c GenomeConfig) error {
 	return lostVariantsError(c.DB, id.Name, fmt.Errorf("its assembly is %s instead of %s", id.Assembly, species.Assembly))
 }
 
-// keeperOfVariants names the genome by the flags and the starts of the files. It reports false if the load replaces
+// keeperOfVariants names the genome by the flags and the starts of the files. It reports false if the load discards
 // the variants, or if only the whole files may tell the names.
 func (c GenomeConfig) keeperOfVariants() (id organism.Identity, keeps bool) {
-	if c.Replace || len(c.variantFiles()) > 0 {
+	if c.Replace {
 		return id, false
 	}
 

@@ -172,10 +172,6 @@ func TestDumpsKeepTheVariants(t *testing.T) {
 		_, err = load.Run(t.Context(), other)
 		wantError(t, err, "sequence 1 has other bases")
 		wantVariants("after the refusals", "115 a.vcf 1 2")
-
-		other.DropsVariants = true
-		mustLoad(t, other)
-		wantVariants("before the caller adds others", "none")
 	}
 }
 

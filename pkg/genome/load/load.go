@@ -29,9 +29,6 @@ type Config struct {
 	DB string
 	// Replace drops all databases that DB already has.
 	Replace bool
-	// DropsVariants lets a core dump drop its species' variants from VCF files, for a caller that adds others.
-	// Otherwise they stay, and the load fails if their sequences have changed.
-	DropsVariants bool
 	// Species selects species by production name or one of a few common names. "multi" selects the shared databases.
 	// The default is all.
 	Species []string
@@ -154,10 +151,8 @@ func run(ctx context.Context, c Config) (report Report, err error) {
 	}
 
 	if l.compact {
-		l.change.dropsVariants = c.DropsVariants
 		report.Databases, err = l.intoFolder(ctx, loadDir, want)
 	} else {
-		l.partial.dropsVariants = c.DropsVariants
 		report.Databases, err = l.intoFile(ctx, c.Replace, want)
 	}
 	if err != nil {

@@ -43,8 +43,6 @@ type partial struct {
 	// onlyAdds is true if each new database extends the one of its name. It then outdates no other, and has no DNA of
 	// its own.
 	onlyAdds bool
-	// dropsVariants is [Config.DropsVariants].
-	dropsVariants bool
 	// generated hashes the rows of generated databases, by name, while they are written.
 	generated map[string]hash.Hash
 	// extendedDumps has the files of each dump that is written again with further cross-references, by name.

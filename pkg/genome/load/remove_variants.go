@@ -17,7 +17,7 @@ type RemoveVariantsConfig struct {
 	DB, Species string
 	Progress    func(Progress)
 
-	// Files are the names of loaded VCF files. Of several files with one name, a path chooses one.
+	// Files are the names of loaded VCF files. Of several files with one name, a path or a URL chooses one.
 	Files []string
 }
 
@@ -86,14 +86,12 @@ func (a *addition) findUnwanted(ctx context.Context) (names []string, _ *genomed
 		return nil, nil, err
 	}
 
-	loaded, err := a.loadedVariants()
+	plan, err := a.planRemoval(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	if loaded == nil {
+	if plan == nil {
 		return nil, nil, fmt.Errorf("%s has no variants from VCF files", a.species.Name)
 	}
-
-	names, err = loaded.Going(ctx, nil)
-	return names, loaded.DB, err
+	return plan.Going(), plan.DB, nil
 }

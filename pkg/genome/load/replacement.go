@@ -160,7 +160,7 @@ var roles = []struct{ name, gives string }{
 
 // compareFiles notes the files of the earlier genome that the new one lacks.
 func (r replacement) compareFiles(old, now *genomedb.Species) error {
-	oldFiles, err := filesOf(old)
+	oldFiles, err := r.replacedFiles(old)
 	if err != nil {
 		return err
 	}
@@ -188,24 +188,34 @@ func (r replacement) compareFiles(old, now *genomedb.Species) error {
 	return nil
 }
 
-// filesOf returns the files of a species' genes, sequences and variants.
-func filesOf(species *genomedb.Species) ([]genomedb.SourceFile, error) {
-	files, err := species.Core().Sources()
-	files = slices.DeleteFunc(files, func(f genomedb.SourceFile) bool { return f.Role == "variants" })
+// replacedFiles returns the files of a species' genes, sequences and variants, except the VCF files that a later load
+// has added. Those stay, or have notes of their own.
+func (r replacement) replacedFiles(species *genomedb.Species) ([]genomedb.SourceFile, error) {
+	ofCore, err := species.Core().Sources()
+	files := slices.DeleteFunc(slices.Clone(ofCore), func(f genomedb.SourceFile) bool { return f.Role == "variants" })
 
 	variation, hasVariants := species.Database("variation")
 	if err != nil || !hasVariants {
 		return files, err
 	}
 
-	variants, err := variantSources(species.Core(), variation)
-	return append(files, variants...), err
+	variants, err := genomedb.VariantSources(species.Core(), variation)
+	for _, f := range variants {
+		if r.discards || hasContent(ofCore, f) {
+			files = append(files, f)
+		}
+	}
+	return files, err
+}
+
+func hasContent(files []genomedb.SourceFile, f genomedb.SourceFile) bool {
+	return slices.ContainsFunc(files, func(other genomedb.SourceFile) bool { return other.SHA256 == f.SHA256 })
 }
 
 // namesOutside returns the names of the files whose content is not among others.
 func namesOutside(files, others []genomedb.SourceFile) (names []string) {
 	for _, f := range files {
-		if !slices.ContainsFunc(others, func(other genomedb.SourceFile) bool { return other.SHA256 == f.SHA256 }) {
+		if !hasContent(others, f) {
 			names = append(names, f.Name)
 		}
 	}

@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genome/genomedb"
+	"mirrornet/pkg/genome/load/urlfile"
 	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/util/redact"
 )
 
 const dumpOrFiles = "a species has its variants either from a dump or from VCF files"
@@ -62,7 +64,7 @@ func (l *loader) checkAddedFiles(ctx context.Context, c Config, isDryRun bool) e
 			continue
 		}
 		files := loadedVCFs(earlier, e.Owner)
-		keepsVariants := len(files) > 0 && !c.DropsVariants
+		keepsVariants := len(files) > 0
 
 		// No dump fits an annotation, and removing the variants would not change that.
 		staysAnnotated := species.Core().FromAnnotation() && !getsCore[e.Owner]
@@ -101,12 +103,19 @@ func loadedVCFs(registry *genomedb.Registry, species string) (names []string) {
 
 // howToRemoveFile tells how to remove one of the loaded files, together with those that are unwanted already.
 func howToRemoveFile(species, db, name string, loaded, unwanted []string) string {
+	unwanted = slices.Clone(unwanted)
+	for i, given := range unwanted {
+		if urlfile.Is(given) {
+			unwanted[i] = redact.URL(given) // it selects the same file
+		}
+	}
+
 	// A shared name selects no file, and only the operator knows the path of a copy.
 	first := slices.Index(loaded, name)
 	if slices.Contains(loaded[first+1:], name) {
 		return advice.RemoveVariantFileByPath(species, db, unwanted...)
 	}
-	return advice.RemoveVariantFiles(species, db, append(slices.Clip(unwanted), name)...)
+	return advice.RemoveVariantFiles(species, db, append(unwanted, name)...)
 }
 
 // warnOfVersions names the files that may be versions of each other although their paths do not tell, because all of
@@ -133,7 +142,7 @@ func (g *genomeLoader) warnOfVersions(species string, files []vcfscan.File) {
 		like := slices.IndexFunc(files, f.MayOutdate)
 		if like >= 0 {
 			g.note("warning: %s is served beside a file of a like name from another folder, or with another compression. %s",
-				f.Path, remedy(files[like].Name()))
+				g.label(f.Path), remedy(files[like].Name()))
 		}
 	}
 

@@ -19,23 +19,63 @@ import (
 type lab struct {
 	*testing.T
 	db, dir   string
+	isBgzip   bool
 	isInPlace bool
 	written   int
 }
 
-// inEachLab runs a test on a folder and on a single file, each with files that are copied and read in place.
+// readInPlace makes every bgzip file count as large, so that no folder copies it.
+func readInPlace(t *testing.T) { t.Setenv("MIRRORNET_MOST_COPIED", "1") }
+
+// inEachLab runs a test on a folder and on a single file, with each way to keep the records of a file.
 func inEachLab(t *testing.T, test func(*lab)) {
 	skipWithDetector(t)
 
-	for _, db := range []string{"/data/", "/genome.sqlite"} {
-		for _, isInPlace := range []bool{false, true} {
-			t.Run(fmt.Sprint(db, " in place ", isInPlace), func(t *testing.T) {
-				l := &lab{T: t, db: t.TempDir() + db, dir: t.TempDir(), isInPlace: isInPlace}
-				mustLoadGenome(t, genomeOf(t, ">2\n"+strings.Repeat("C", 200)+"\n", load.GenomeConfig{DB: l.db}))
-				test(l)
-			})
-		}
+	for _, kind := range []struct {
+		name, db           string
+		isBgzip, isInPlace bool
+	}{
+		{"folder, plain", "/data/", false, false},
+		{"folder, small bgzip", "/data/", true, false},
+		{"folder, large bgzip", "/data/", true, true},
+		{"single file, plain", "/genome.sqlite", false, false},
+		{"single file, bgzip", "/genome.sqlite", true, true},
+	} {
+		t.Run(kind.name, func(t *testing.T) {
+			if kind.isInPlace {
+				readInPlace(t)
+			}
+
+			l := &lab{T: t, db: t.TempDir() + kind.db, dir: t.TempDir(), isBgzip: kind.isBgzip, isInPlace: kind.isInPlace}
+			mustLoadGenome(t, labGenome(t, l.db, "2", "3"))
+			test(l)
+		})
 	}
+}
+
+// labGenome has some sequences of 200 times C. One must have the name 2.
+func labGenome(t *testing.T, db string, sequences ...string) load.GenomeConfig {
+	fasta := ""
+	for _, name := range sequences {
+		fasta += ">" + name + "\n" + strings.Repeat("C", 200) + "\n"
+	}
+	return genomeOf(t, fasta, load.GenomeConfig{DB: db})
+}
+
+// write writes a file with some lines of a header, and one new record on a sequence.
+func (l *lab) write(name, meta, sequence string) (path string) {
+	l.written++
+	text := fmt.Sprintf("%s%s%s|%d|rs%[4]d|C|T|.|.|.\n", meta, vcfHeader, sequence, l.written)
+	text = strings.ReplaceAll(text, "|", "\t")
+
+	path = filepath.Join(l.dir, name)
+	must(l.T, os.MkdirAll(filepath.Dir(path), 0o755))
+	if l.isBgzip {
+		tabixtest.Write(l.T, path, text, 1, 2, 2)
+	} else {
+		must(l.T, os.WriteFile(path, []byte(text), 0o644))
+	}
+	return path
 }
 
 // add writes files with one new record each, and loads them.
@@ -43,17 +83,7 @@ func (l *lab) add(older vcfscan.Older, names ...string) (load.AddReport, error) 
 	config := load.AddConfig{DB: l.db, Older: older}
 
 	for _, name := range names {
-		l.written++
-		text := strings.ReplaceAll(fmt.Sprintf("%s2|%d|rs%[2]d|C|T|.|.|.\n", vcfHeader, l.written), "|", "\t")
-
-		path := filepath.Join(l.dir, name)
-		must(l.T, os.MkdirAll(filepath.Dir(path), 0o755))
-		if l.isInPlace {
-			tabixtest.Write(l.T, path, text, 1, 2, 2)
-		} else {
-			must(l.T, os.WriteFile(path, []byte(text), 0o644))
-		}
-		config.Variants = append(config.Variants, path)
+		config.Variants = append(config.Variants, l.write(name, "", "2"))
 	}
 	return load.Add(l.Context(), config)
 }

@@ -118,7 +118,11 @@ func prepare(ctx context.Context, w *folder.Writer, m *manifest.Manifest, c Publ
 	}
 
 	for _, f := range inPlace {
-		c.Note("%s is published whole, with its path and its header; check both for private names", f.Path)
+		if f.IsOwned {
+			c.Note("%s is published whole, with its header; check that for private names, in %s", f.Name, f.Path)
+		} else {
+			c.Note("%s is published whole, with its path and its header; check both for private names", f.Path)
+		}
 	}
 
 	recordGenes(ctx, w, m)

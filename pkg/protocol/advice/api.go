@@ -175,6 +175,12 @@ func removeVariants(species, db string) command {
 	return remove
 }
 
+// RenewVariantFile tells what to do about a VCF file that is missing or changed.
+func RenewVariantFile(species string) string {
+	return recommend("The operator of this server can restore the file, or load it again"+atSource,
+		loadFile("--variants", placeholder("VCF"), species))
+}
+
 // addFile recommends to add a file to a loaded species.
 func (d Data) addFile(what, flag string, file placeholder) string {
 	return recommend("Its operator can add "+what+atSource, loadFile(flag, file, d.Species))

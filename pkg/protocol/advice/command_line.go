@@ -48,8 +48,9 @@ func Verify(db string) string {
 
 // VariantFile is a VCF file that was loaded for a species.
 type VariantFile struct {
-	Species, Path string
-	Sign          string // a clause that tells how it reveals samples, or ""
+	Species, Name, Path string
+	IsOwned             bool   // it belongs to the data folder, so Path is not the user's
+	Sign                string // a clause that tells how it reveals samples, or ""
 }
 
 // DropSamples tells how to make the data folder db hold copies of some files, which lack their samples.

@@ -27,6 +27,14 @@ type File struct {
 	SHA256 string `json:"sha256"` // in hexadecimal
 }
 
+// SizeOf returns the bytes of some files.
+func SizeOf(files []File) (bytes int64) {
+	for _, f := range files {
+		bytes += f.Size
+	}
+	return bytes
+}
+
 // Database names a database's file, and holds what a reader needs before it opens that file.
 type Database struct {
 	Name          string `json:"name"`
@@ -94,7 +102,7 @@ type Totals struct {
 // NameRange holds the first and the last of some names, in lower case.
 type NameRange [2]string
 
-// Linked is a file outside the folder that is read in place. Its paths tell where to look, and do not identify it.
+// Linked is a VCF file that is read in place. Its paths tell where to look, and do not identify it.
 type Linked struct {
 	Relative string `json:"relative_path"` // to the folder
 	Absolute string `json:"absolute_path"`

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"regexp"
+	"slices"
 )
 
 // SignatureName is the name of the minisign signature of the published manifest. No other published file changes.
@@ -38,6 +39,35 @@ func (l *Linked) Copy() (File, bool) {
 		return File{}, false
 	}
 	return File{Path: linkedPath(l.SHA256), Size: l.Size, SHA256: l.SHA256}, true
+}
+
+// IsOwned reports whether the file is the folder's own, which lies where a replica has its copy. l may be nil.
+func (l *Linked) IsOwned() bool {
+	own, ok := l.Copy()
+	return ok && l.Relative == own.Path
+}
+
+// OwnFiles returns all that the folder holds for the database: its file, and the VCF files that the folder owns.
+func (d *Database) OwnFiles() []File {
+	files := []File{d.File}
+	for _, v := range d.VariantFiles() {
+		if own, _ := v.LinkedCopy(); v.Linked.IsOwned() && !slices.Contains(files, own) {
+			files = append(files, own)
+		}
+	}
+	return files
+}
+
+// OwnFiles is like Files, with the VCF files that the folder owns.
+func (m *Manifest) OwnFiles() (files []File) {
+	for i := range m.Databases {
+		files = append(files, m.Databases[i].OwnFiles()...)
+	}
+
+	if m.Index != nil {
+		files = append(files, *m.Index)
+	}
+	return files
 }
 
 func linkedPath(sha256 string) string { return LinkedDir + "/" + sha256[:hashDigits] + ".vcf.gz" }

@@ -2,6 +2,8 @@ package e2e
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"regexp"
 	"slices"
 	"strings"
@@ -97,14 +99,15 @@ func (f folder) checkRollout(texts map[string]string) {
 
 // updateClinVar publishes two months, and goes back. The second month lacks a record of the first.
 func (p *rolloutPage) updateClinVar() {
-	const header = `##fileformat=VCFv4.2\n##source=ClinVar\n##INFO=<ID=CLNSIG,Number=.,Type=String,Description="">\n` +
-		`#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n`
+	const header = `##fileformat=VCFv4.2\n##source=ClinVar\n##fileDate=%s\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n`
 
-	write := func(date, records string) {
-		p.run(fmt.Sprintf(`printf '%s%s' | gzip >data/clinvar_%s.vcf.gz`, header, records, date))
+	files := p.TempDir()
+	site := httptest.NewServer(http.FileServer(http.Dir(files)))
+	defer site.Close()
+
+	offer := func(date, records string) {
+		p.run(fmt.Sprintf(`printf '`+header+`%s' | gzip >%s/clinvar.vcf.gz`, date, records, files))
 	}
-	write("20261201", `chr1\t4\t1\tG\tT\t.\t.\tCLNSIG=Benign\nchr1\t7\t2\tA\tT\t.\t.\tCLNSIG=Pathogenic\n`)
-	write("20270101", `chr1\t4\t1\tG\tT\t.\t.\tCLNSIG=Likely_benign\n`)
 
 	expectOnly := func(want string) {
 		for _, port := range []int{europeReplicaPort, europePort} {
@@ -114,13 +117,15 @@ func (p *rolloutPage) updateClinVar() {
 		}
 	}
 
-	p.run(`origin load --variants data/clinvar_20261201.vcf.gz --replace-older --db data/
+	offer("2026-12-01", `chr1\t4\t1\tG\tT\t.\t.\tCLNSIG=Benign\nchr1\t7\t2\tA\tT\t.\t.\tCLNSIG=Pathogenic\n`)
+	p.run(`origin load --variants ` + site.URL + `/clinvar.vcf.gz --replace-older --db data/
 		origin publish --db data/ --key-file publish.key`)
 	expectOnly("benign pathogenic")
 
-	p.runBlockAt(p.take("--replace-older"), strings.NewReplacer("human", "my_species").Replace)
-	p.expect("origin publish --db data/ --dry-run", "after:  release 1, 1 gene, variants from clinvar_20270101.vcf.gz")
-	p.follow("origin publish")
+	offer("2027-01-03", `chr1\t4\t1\tG\tT\t.\t.\tCLNSIG=Likely_benign\n`)
+	local := strings.NewReplacer("human", "my_species", "https://ftp.ncbi.nlm.nih.gov/pub/clinvar/vcf_GRCh38", site.URL)
+	p.runBlockAt(p.take("--replace-older"), local.Replace)
+	p.run("origin publish --db data/ --key-file publish.key")
 	expectOnly("likely_benign")
 
 	p.run("origin data rollback --db data/ --key-file publish.key")

@@ -10,5 +10,5 @@ func (c *Client) Fetch(ctx context.Context, at *url.URL, path string, progress f
 	if progress == nil {
 		progress = func(int64) {}
 	}
-	return c.fetch(ctx, at, path, func(_, _ int64) error { return nil }, progress)
+	return c.fetch(ctx, at, path, func(*Body) error { return nil }, progress)
 }

@@ -131,9 +131,9 @@ func (c *Client) Get(ctx context.Context, at *url.URL, limit int64) (content []b
 	return content, final, err
 }
 
-// beginFunc is called before the body of a response is read. It gets the file's size, or -1, and the bytes that are on
-// disk. Its error ends the try.
-type beginFunc func(size, onDisk int64) error
+// beginFunc is called before the body of a response is read. The bytes before its Offset are on disk. Its error ends
+// the try.
+type beginFunc func(*Body) error
 
 // fetch downloads a file to path. After an error, the partial data stays in path.part, and the next try or call
 // resumes if the file is unchanged. progress receives the size of each chunk, including those of failed tries.
@@ -198,7 +198,7 @@ func (c *Client) transfer(ctx context.Context, at *url.URL, path string, begin b
 		}
 	}
 
-	if err := begin(v.Size, have); err != nil {
+	if err := begin(body); err != nil {
 		return v, err
 	}
 	if _, err := f.Seek(have, io.SeekStart); err != nil {

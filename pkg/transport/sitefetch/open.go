@@ -32,6 +32,8 @@ type Body struct {
 	// Offset is that of the request. It is 0 if the site has another version, or serves no ranges.
 	Offset int64
 	URL    *url.URL // after redirects
+
+	hasNoEnd bool // only the closed connection marks its end, so a break looks the same
 }
 
 var (
@@ -114,6 +116,7 @@ func (r Request) accept(res *http.Response) (*Body, error) {
 	version := Validator{res.Header.Get("ETag"), res.Header.Get("Last-Modified"), res.ContentLength}
 	body := &Body{ReadCloser: res.Body, Version: version, URL: res.Request.URL}
 	if res.StatusCode == http.StatusOK {
+		body.hasNoEnd = res.ContentLength < 0 && len(res.TransferEncoding) == 0 && res.ProtoMajor == 1
 		return body, nil
 	}
 

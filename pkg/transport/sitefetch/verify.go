@@ -86,13 +86,17 @@ func (c *Client) FetchVerified(ctx context.Context, at *url.URL, local string, w
 	return err == nil, err
 }
 
-// download is one call of FetchVerified.
+// download is one call of FetchVerified or FetchVersion.
 type download struct {
 	client *Client
 	at     *url.URL
 	local  string
 	want   Checksum
 	report func(doing string, onDisk int64)
+
+	// These describe the response that ended the latest fetch.
+	version  Validator
+	hasNoEnd bool
 }
 
 // received describes a downloaded copy.
@@ -127,12 +131,13 @@ func (d *download) get(ctx context.Context, doing string) (received, error) {
 	return received{checksum: digest.String(), identity: identity.String()}, err
 }
 
-func (d *download) fetch(ctx context.Context, doing string) error {
+func (d *download) fetch(ctx context.Context, doing string) (err error) {
 	name := path.Base(d.at.Path)
 	var size, onDisk int64
 
-	begin := func(whole, kept int64) error {
-		size, onDisk = whole, kept
+	begin := func(body *Body) error {
+		size, onDisk = body.Version.Size, body.Offset
+		d.hasNoEnd = body.hasNoEnd
 		d.report(describeStep(doing, onDisk, size), onDisk)
 
 		// The size can spare the download of a large file that would be refused.
@@ -142,7 +147,7 @@ func (d *download) fetch(ctx context.Context, doing string) error {
 		return d.want.CheckSize(name, size)
 	}
 
-	_, err := d.client.fetch(ctx, d.at, d.local, begin, func(n int64) {
+	d.version, err = d.client.fetch(ctx, d.at, d.local, begin, func(n int64) {
 		onDisk += n
 		d.report(describeStep(doing, onDisk, size), onDisk)
 	})

@@ -4,7 +4,7 @@
 //	databases/<database>.<hash>.sqlite  one file for each database
 //	ids.<hash>.index                    the index of stable IDs
 //	replica.json                        only in a replica: the databases that it holds
-//	linked/<hash>.vcf.gz                only in a replica: the files that are read in place
+//	linked/<hash>.vcf.gz                the VCF files that the folder owns; a replica has a copy of each other one
 //	manifest.json.minisig, published/   the signature, and copies of the published manifest and files
 //	.lock, .node-lock                   locked by the writer
 //	.shared                             the group may change the folder too; see [Share]

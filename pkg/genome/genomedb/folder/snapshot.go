@@ -209,6 +209,9 @@ func (s *Snapshot) Close() error { return s.lock.Close() }
 
 // LinkedPaths lists where a linked file may be, in the order of preference.
 func (r root) LinkedPaths(l *manifest.Linked) []string {
+	if l.IsOwned() {
+		return []string{r.join(l.Relative)}
+	}
 	paths := []string{r.join(l.Relative), l.Absolute, r.join(filepath.Base(l.Absolute))}
 
 	pulled, ok := l.Copy()

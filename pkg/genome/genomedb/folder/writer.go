@@ -178,6 +178,26 @@ func (w *Writer) AddIndex(ctx context.Context, path string) (manifest.File, erro
 	return w.add(ctx, path, manifest.IndexPath)
 }
 
+// AddLinked is like AddDatabase for a VCF file that the folder is to own. The caller has computed its checksum.
+func (w *Writer) AddLinked(path string, f manifest.File) error {
+	if err := errors.Join(w.initialize(), sharing.MkdirAll(w.join(manifest.LinkedDir))); err != nil {
+		return err
+	}
+
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(file.Chmod(0o644), file.Sync(), file.Close()); err != nil {
+		return err
+	}
+
+	if err := os.Rename(path, w.Path(f)); err != nil {
+		return err
+	}
+	return writefile.SyncFolder(w.join(manifest.LinkedDir))
+}
+
 func (w *Writer) add(ctx context.Context, path string, pathOf func(sha256 string) string) (manifest.File, error) {
 	if err := w.initialize(); err != nil {
 		return manifest.File{}, err
@@ -278,11 +298,11 @@ func (w *Writer) prepareCommit() error {
 // repaired one database at a time.
 func (w *Writer) checkAdded(m *manifest.Manifest) error {
 	listed := map[manifest.File]bool{}
-	for _, f := range w.Manifest().Files() {
+	for _, f := range w.Manifest().OwnFiles() {
 		listed[f] = true
 	}
 
-	for _, f := range m.Files() {
+	for _, f := range m.OwnFiles() {
 		if listed[f] {
 			continue
 		}

@@ -89,6 +89,8 @@ type File struct {
 type Source struct {
 	Name string // without its folder
 	File *File  // nil if the database holds a copy
+	// IsOwned means that File belongs to the data folder, so its path tells nothing about the user's file.
+	IsOwned bool
 }
 
 // New returns a File that opens the first of paths with the wanted content when it is used. The caller closes it.

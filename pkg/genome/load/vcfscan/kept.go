@@ -2,6 +2,7 @@ package vcfscan
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -15,14 +16,13 @@ import (
 	"mirrornet/pkg/genome/reader/vcfstore"
 )
 
+// This file adds the loaded files that stay to an index.
+
 // Loaded is a variation database that an earlier load made from VCF files.
 type Loaded struct {
 	DB      *genomedb.Database
 	Sources []genomedb.SourceFile // in the order of its files
-	// Older tells what becomes of a file of which a new path is another version.
-	Older Older
-	// Unwanted are the names or paths of files that go, without a successor.
-	Unwanted []string
+	Folder  string                // as in [Config]
 
 	// Replaced is called for each of its files that gives way to a new one with other content.
 	Replaced func(name, path string)
@@ -42,47 +42,35 @@ type loadedFile struct {
 	outdatedBy string // the path of a new file with other content for which it goes, or ""
 }
 
-// Extend is like [Scan], but the Index also has the files of earlier, which are not read again. A new file takes the
-// place of the one with its content, or else of its earlier version.
-func Extend(ctx context.Context, c Config, earlier Loaded) (*Index, error) {
-	idx := &Index{chunker: newChunker(c.TempDir)}
+// Extend is like [Scan], but the Index also has the loaded files that stay, which are not read again. c has the paths
+// that the plan has got. newIDs holds the IDs of those sequences that have another one in c.Genome.
+func (p *Plan) Extend(ctx context.Context, c Config, newIDs map[int64]int64) (*Index, error) {
+	idx := newIndex(c)
 
-	if err := idx.extend(ctx, c, earlier); err != nil {
+	if err := idx.extend(ctx, c, p, newIDs); err != nil {
 		return nil, errors.Join(err, idx.Close())
 	}
 	return idx, nil
 }
 
-func (idx *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
-	files, further, err := earlier.plan(ctx, c.Paths)
-	if err != nil {
-		return err
-	}
-
-	// A scan counts the bytes of all files before it, and the kept ones are no part of the work.
-	var keptBytes int64
-	if progress := c.Progress; progress != nil {
-		c.Progress = func(records, fileBytes int64) { progress(records, fileBytes-keptBytes) }
-	}
-
-	for _, f := range files {
+func (idx *Index) extend(ctx context.Context, c Config, p *Plan, newIDs map[int64]int64) (err error) {
+	for _, f := range p.files {
 		if f.outdatedBy != "" {
-			earlier.Replaced(f.Name(), f.outdatedBy)
+			p.Replaced(f.Name(), c.Label(f.outdatedBy))
 		}
 
 		switch {
 		case f.successor != "":
-			err = idx.addFile(ctx, c, f.successor)
+			err = idx.addFile(ctx, c, f.successor, cmp.Or(c.Source, p.inheritedSource(f.successor)))
 		case !f.goes:
-			err = idx.keepFile(ctx, earlier, f)
-			keptBytes += f.identity.Bytes
+			err = idx.keepFile(ctx, p.Loaded, f, newIDs)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	for _, path := range further {
-		if err := idx.addFile(ctx, c, path); err != nil {
+	for _, path := range p.further {
+		if err := idx.addFile(ctx, c, path, c.Source); err != nil {
 			return err
 		}
 	}
@@ -92,7 +80,7 @@ func (idx *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
 		firstNew := slices.IndexFunc(idx.Files, func(f File) bool { return f.Kept == nil })
 		return noVariants(idx.Files[max(firstNew, 0)], c.Genome)
 	}
-	return idx.keepNames(ctx, earlier.DB, files)
+	return idx.keepNames(ctx, p.DB, p.files)
 }
 
 func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) {
@@ -127,17 +115,21 @@ func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) 
 		return nil, err
 	}
 
+	// Not every version records which files have AF. If none is known to, any may.
+	isRecorded := slices.ContainsFunc(traits, func(t vcfstore.Traits) bool { return t.HasAF })
+	mayHaveAF := !isRecorded && l.DB.MetaFirst(vcffreq.CohortKey) != ""
+
 	for i, f := range files {
 		f.Traits = traits[i]
 		f.Kept = &l.Sources[i]
-		f.inPlace = loaded[i].File
-		f.HasAF = l.DB.MetaFirst(vcffreq.CohortKey) != ""
+		f.inPlace, f.IsOwned = loaded[i].File, loaded[i].IsOwned
+		f.HasAF = f.Traits.HasAF || mayHaveAF
 	}
 	return files, l.readWhereabouts(ctx, files)
 }
 
 // keepFile adds the chunks of a loaded file.
-func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile) error {
+func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile, newIDs map[int64]int64) error {
 	if f.inPlace == nil {
 		f.Copied = "an earlier load copied it"
 	} else {
@@ -145,7 +137,7 @@ func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile) e
 			return fmt.Errorf("the loaded variants are read from %s, and %w: put that file back, or give it to "+
 				"--variants too. If it is outdated, %s", f.Path, err, earlier.HowToDrop(f.Name()))
 		}
-		f.Path = f.inPlace.Path()
+		f.Read = f.inPlace.Path()
 	}
 
 	f.shift = idx.open.ID + 1 - f.firstChunk
@@ -168,6 +160,7 @@ func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile) e
 			return err
 		}
 		c.ID += f.shift
+		c.Sequence = cmp.Or(newIDs[c.Sequence], c.Sequence)
 
 		var row bytes.Buffer
 		if err := binary.Write(&row, binary.BigEndian, c); err != nil {

@@ -46,7 +46,8 @@ func checkBgzip(path string) error {
 }
 
 // bgzipLines calls each with every line of a bgzip file, including its line ending, and with its virtual offset.
-func bgzipLines(path string, each func(line []byte, offset int64) error) error {
+// If to is not nil, it gets the file, and the offsets are those in that copy.
+func bgzipLines(path string, to *bareCopy, each func(line []byte, offset int64) error) error {
 	if err := checkBgzip(path); err != nil {
 		return err
 	}
@@ -59,13 +60,24 @@ func bgzipLines(path string, each func(line []byte, offset int64) error) error {
 	var line []byte
 	var start int64
 	err = f.Read(bgzip.Offset{}, nil, func(at bgzip.Offset, data []byte) (bool, error) {
-		offset := at.File<<16 | int64(at.Block)
-		for piece := range bytes.Lines(data) {
-			if len(line) == 0 {
-				start = offset
+		if to != nil {
+			if err := to.addBlock(f, at.File, data); err != nil {
+				return false, err
 			}
+		}
+
+		number := 0
+		for piece := range bytes.Lines(data) {
+			if to != nil {
+				at = to.placeOf(number)
+			}
+			if len(line) == 0 {
+				start = at.File<<16 | int64(at.Block)
+			}
+
 			line = append(line, piece...)
-			offset += int64(len(piece))
+			at.Block += uint16(len(piece))
+			number++
 
 			if len(line) > maxLine {
 				return false, longLine(path)

@@ -37,6 +37,7 @@ type scanner struct {
 	Summary
 	Path   string
 	chunks *chunker
+	copy   *bareCopy // nil unless the folder gets a copy to read in place
 
 	earlierRecords, earlierBytes int64 // of the files before this one
 
@@ -56,7 +57,7 @@ func (s *scanner) indexInPlace(ctx context.Context) error {
 	begun := map[int64]bool{}
 	sequence, position := int64(-1), 0
 
-	return bgzipLines(s.Path, func(line []byte, offset int64) error {
+	return bgzipLines(s.Path, s.copy, func(line []byte, offset int64) error {
 		// A file that is read in place is published whole.
 		if sign := signOfSamples(line); sign != "" {
 			return samplesError{sign}
@@ -248,25 +249,25 @@ func (s *scanner) parse(line []byte) (err error) {
 
 // findSequence returns the genome's sequence for a value of CHROM, or nil. It refuses the accession of a chromosome of
 // another assembly. Skipping its records would leave those of the mitochondrion, which assemblies share.
-func (s *scanner) findSequence(name string) (*assembly.Sequence, error) {
-	on, versions := s.Genome.Find(name), refseq.Versions(name)
+func (c Config) findSequence(name string) (*assembly.Sequence, error) {
+	on, versions := c.Genome.Find(name), refseq.Versions(name)
 	if on != nil || len(versions) == 0 {
 		return on, nil
 	}
 
-	ours, known := refseq.In(s.Assembly, name)
+	ours, known := refseq.In(c.Assembly, name)
 	switch {
 	case known && ours.Is(name):
-		return cmp.Or(s.Genome.Find(ours.Accession), s.Genome.Find(ours.Name)), nil
+		return cmp.Or(c.Genome.Find(ours.Accession), c.Genome.Find(ours.Name)), nil
 	case known:
 		return nil, fmt.Errorf("%s is of another assembly, because chromosome %s of %s is %s: %s", name, ours.Name,
-			s.Assembly, ours.Accession, otherAssembly)
+			c.Assembly, ours.Accession, otherAssembly)
 	}
 
 	for _, theirs := range versions {
-		if theirs.Is(name) && theirs.Name != "MT" && s.Genome.Find(theirs.Name) != nil {
+		if theirs.Is(name) && theirs.Name != "MT" && c.Genome.Find(theirs.Name) != nil {
 			return nil, fmt.Errorf("%s is chromosome %s of %s, and the genome's assembly is %s: %s, or write "+
-				"--assembly %[3]s if the genome is that", name, theirs.Name, theirs.Assembly, s.Assembly, otherAssembly)
+				"--assembly %[3]s if the genome is that", name, theirs.Name, theirs.Assembly, c.Assembly, otherAssembly)
 		}
 	}
 	return nil, nil

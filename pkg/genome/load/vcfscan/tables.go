@@ -27,8 +27,11 @@ type Database struct {
 // Tables returns all tables of a variation database. Those of Ensembl's schema are empty, except meta and source.
 func (idx *Index) Tables(d Database) (tables []generate.Table, err error) {
 	definitions := variationschema.SQL + vcfstore.Schema
-	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.Copied != "" }) {
+	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.Copied != "" || f.IsOwned }) {
 		definitions += placeSchema
+	}
+	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.IsOwned }) {
+		definitions += nearbySchema
 	}
 
 	schema, err := mysqldump.ParseSchema("variation.sql", strings.NewReader(definitions))
@@ -37,15 +40,17 @@ func (idx *Index) Tables(d Database) (tables []generate.Table, err error) {
 	}
 
 	filled := map[string]generate.Table{
-		"meta":         idx.metaTable(d),
-		"source":       idx.sourceTable(),
-		"vcf_file":     idx.fileTable(),
-		"vcf_path":     idx.pathTable(d.GenomeFile),
-		"vcf_chunk":    idx.chunkTable(),
-		"vcf_name":     idx.nameTable(),
-		"vcf_place_1":  idx.digestTable(func(f File) string { return f.place }),
-		"vcf_series_1": idx.digestTable(func(f File) string { return f.series }),
+		"meta":      idx.metaTable(d),
+		"source":    idx.sourceTable(),
+		"vcf_file":  idx.fileTable(),
+		"vcf_path":  idx.pathTable(d.GenomeFile),
+		"vcf_chunk": idx.chunkTable(),
+		"vcf_name":  idx.nameTable(),
 	}
+	for name, field := range digestTables {
+		filled[name] = idx.digestTable(field)
+	}
+
 	for i, definition := range schema.Tables {
 		t := filled[definition.Name]
 		t.Definition = &schema.Tables[i]
@@ -69,11 +74,7 @@ func (idx *Index) metaTable(d Database) generate.Table {
 		}
 
 		for _, source := range d.Sources {
-			encoded, err := json.Marshal(source)
-			if err != nil {
-				return err
-			}
-			rows.Add(generate.Text(genomedb.SourceKey), generate.Text(string(encoded)))
+			rows.Add(generate.Text(genomedb.SourceKey), generate.Text(source.MetaValue()))
 		}
 		return idx.addTraits(rows)
 	})
@@ -150,7 +151,7 @@ func (idx *Index) pathTable(genomeFile string) generate.Table {
 				continue
 			}
 
-			absolute, err := filepath.Abs(f.Path)
+			absolute, err := filepath.Abs(f.Read)
 			if err != nil {
 				return err
 			}

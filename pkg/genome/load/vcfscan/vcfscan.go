@@ -1,10 +1,19 @@
 // Package vcfscan checks VCF files against a genome and builds the chunks and name keys of package vcfstore.
 //
-// A sorted bgzip file without samples is indexed in place. Of any other file, the first eight columns of the records are
-// sorted and copied. Memory does not grow with the file, because all rows wait in sorters that spill to disk.
+// The records of a file end up in one of three places:
+//
+//	the file is                           data folder                   single genome file
+//	sorted bgzip without samples, small   a copy without header         read in place
+//	likewise, large                       read in place                 read in place
+//	any other                             in the database               in the database
+//
+// The download of a URL goes after the load. So a folder takes over one that it reads in place, and a single file
+// copies each into the database. The database gets the first eight columns of the records, sorted. Memory does not grow
+// with the file, because all rows wait in sorters that spill to disk.
 package vcfscan
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +24,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/linkedfile"
+	"mirrornet/pkg/genome/load/urlfile"
 	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/genome/reader/vcfstore"
 	"mirrornet/pkg/util/words"
@@ -33,15 +43,23 @@ type Genome interface {
 // Config configures [Scan].
 type Config struct {
 	Paths    []string
+	Source   string // the name that the user has given their data, or ""
 	Assembly string // the name of the genome's
 	Genome   Genome
-	TempDir  string
+	Folder   string                         // the data folder; empty for a single genome file
+	TempDir  string                         // on the folder's file system
 	Progress func(records, fileBytes int64) // may be nil
 
-	// URLs has the paths of downloaded files as keys. The user cannot correct those, so their odd records are skipped.
+	// Downloads has those of the paths that the user gave as URLs.
+	Downloads map[string]urlfile.Source
+
+	// URLs has the paths of Ensembl's files as keys. The user cannot correct those, so their odd records are skipped.
 	URLs map[string]string
 	Note func(format string, args ...any) // gets the count of such records; it is needed only with URLs
 }
+
+// Label returns the name of a file for messages: its path, or its URL without secrets.
+func (c Config) Label(path string) string { return cmp.Or(c.Downloads[path].Label, path) }
 
 // Summary tells what a file holds.
 type Summary struct {
@@ -55,7 +73,7 @@ type Summary struct {
 	FirstWrongRef     string
 	Odd               int64  // skipped records: those at a telomere, and malformed ones of a download
 	FirstOdd          string // the line and the fault of the first
-	Copied            string // why the file is not read in place, or ""
+	Copied            string // why the database holds the records, or ""
 	HasAF             bool   // a record has the INFO field AF
 	Project           vcfstore.Project
 	Traits            vcfstore.Traits
@@ -65,9 +83,16 @@ type Summary struct {
 // File is a file that was scanned.
 type File struct {
 	Summary
-	Path      string
-	Kept      *genomedb.SourceFile // set if an earlier load read the file; its Summary then counts nothing
-	identity  linkedfile.Identity
+	Path string
+	Kept *genomedb.SourceFile // set if an earlier load read the file; its Summary then counts nothing
+
+	// Read is the path of the file that is read in place, or "". That is Path, unless the folder has a copy.
+	Read       string
+	CopySHA256 string // of a new copy
+	IsOwned    bool   // Read is the folder's, or the folder must take it over
+
+	given     linkedfile.Identity // of a new file at Path
+	identity  linkedfile.Identity // of the file that the database names: the copy, if there is one
 	lastChunk int64
 	whereabouts
 	dataTypes string // of a kept file, as in the table source
@@ -86,19 +111,26 @@ type Index struct {
 	*chunker
 	Files    []File
 	Repeated []string // paths that were skipped, because an earlier file has their content
+
+	copiesBgzip bool
+}
+
+func newIndex(c Config) *Index {
+	return &Index{chunker: newChunker(c.TempDir), copiesBgzip: c.copiesBgzip()}
 }
 
 var (
 	errUnsorted = errors.New("it is not sorted by position")
 	errReturns  = errors.New("it has lines that end in a carriage return alone")
+	errDownload = errors.New("its download is not kept")
 )
 
 // Scan reads the files. One of them must have a variant on the genome. The caller closes the Index.
 func Scan(ctx context.Context, c Config) (*Index, error) {
-	idx := &Index{chunker: newChunker(c.TempDir)}
+	idx := newIndex(c)
 
 	for _, path := range c.Paths {
-		if err := idx.addFile(ctx, c, path); err != nil {
+		if err := idx.addFile(ctx, c, path, c.Source); err != nil {
 			idx.Close()
 			return nil, err
 		}
@@ -111,31 +143,31 @@ func Scan(ctx context.Context, c Config) (*Index, error) {
 	return idx, nil
 }
 
-func (idx *Index) addFile(ctx context.Context, c Config, path string) error {
-	before, err := os.Stat(path)
+// addFile scans a file, whose data has a name or "".
+func (idx *Index) addFile(ctx context.Context, c Config, path, source string) error {
+	before, err := statFile(path)
 	if err != nil {
 		return err
-	}
-	if !before.Mode().IsRegular() {
-		return fmt.Errorf("%s is a folder or a pipe: give a VCF file", path)
 	}
 
 	identity, err := linkedfile.Identify(ctx, path)
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.identity == identity }) {
+	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.given == identity }) {
 		idx.Repeated = append(idx.Repeated, path)
 		return nil
 	}
 
-	summary, err := idx.scan(ctx, c, path, true)
-	_, hasSamples := errors.AsType[samplesError](err)
-	if hasSamples || errors.Is(err, errNotBgzip) || errors.Is(err, errUnsorted) || errors.Is(err, errReturns) {
+	file := File{Path: path, given: identity, identity: identity}
+	err = idx.scanInPlace(ctx, c, &file)
+	if needsDatabase(err) {
 		reason := err.Error()
 		idx.dropFile()
-		summary, err = idx.scan(ctx, c, path, false)
-		summary.Copied = reason
+
+		s := idx.newScanner(c, path, false)
+		file.Summary, err = s.run(ctx, s.copySorted)
+		file.Copied = reason
 	}
 	if err != nil {
 		return err
@@ -146,37 +178,97 @@ func (idx *Index) addFile(ctx context.Context, c Config, path string) error {
 		return fmt.Errorf("%s changed while it was read: load it again when it is complete", path)
 	}
 
-	if summary.Odd > 0 {
-		c.Note("%s: skipped %s; the first is %s", path, words.Count(summary.Odd, "odd record"), summary.FirstOdd)
+	if file.Odd > 0 {
+		c.Note("%s: skipped %s; the first is %s", c.Label(path), words.Count(file.Odd, "odd record"), file.FirstOdd)
 	}
 
-	file := File{Summary: summary, Path: path, identity: identity, lastChunk: idx.open.ID}
-	file.whereabouts, err = whereaboutsOf(path)
+	file.Traits.Source, file.lastChunk = source, idx.open.ID
+	file.whereabouts, err = c.whereaboutsOf(path)
 	idx.Files = append(idx.Files, file)
 	return err
 }
 
-func (idx *Index) scan(ctx context.Context, c Config, path string, inPlace bool) (Summary, error) {
+// statFile fails unless a path names a file that can be read more than once.
+func statFile(path string) (os.FileInfo, error) {
+	info, err := os.Stat(path)
+	if err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is a folder or a pipe: give a VCF file", path)
+	}
+	return info, err
+}
+
+// needsDatabase reports whether an error only tells why a file cannot be read in place.
+func needsDatabase(err error) bool {
+	_, hasSamples := errors.AsType[samplesError](err)
+	reasons := []error{errNotBgzip, errUnsorted, errReturns, errDownload}
+
+	return hasSamples || slices.ContainsFunc(reasons, func(reason error) bool { return errors.Is(err, reason) })
+}
+
+// scanInPlace indexes a file where it is, or in its copy.
+func (idx *Index) scanInPlace(ctx context.Context, c Config, f *File) (err error) {
+	s := idx.newScanner(c, f.Path, true)
+	_, isDownload := c.Downloads[f.Path]
+
+	if isDownload && c.Folder == "" {
+		return cmp.Or(checkBgzip(f.Path), errDownload)
+	}
+	if idx.copiesBgzip {
+		return s.scanIntoCopy(ctx, f)
+	}
+
+	f.Summary, err = s.run(ctx, s.indexInPlace)
+	if err == nil {
+		f.Read, f.IsOwned = f.Path, isDownload
+	}
+	return err
+}
+
+func (s *scanner) scanIntoCopy(ctx context.Context, f *File) (err error) {
+	s.copy, err = newBareCopy(s.TempDir)
+	if err != nil {
+		return err
+	}
+
+	f.Summary, err = s.run(ctx, s.indexInPlace)
+	if err != nil {
+		s.copy.discard()
+		return err
+	}
+
+	f.Read, f.IsOwned = s.copy.file.Name(), true
+	f.CopySHA256, err = s.copy.finish()
+	if err != nil {
+		return err
+	}
+
+	f.identity, err = linkedfile.Identify(ctx, f.Read)
+	return err
+}
+
+// newScanner begins the chunks of a file.
+func (idx *Index) newScanner(c Config, path string, inPlace bool) *scanner {
 	s := &scanner{Config: c, Path: path, chunks: idx.chunker, lengths: map[string]int64{}}
 	for _, f := range idx.Files {
 		s.earlierRecords += f.Short + f.Structural
-		s.earlierBytes += f.identity.Bytes
-	}
-
-	read := s.copySorted
-	if inPlace {
-		read = s.indexInPlace
+		s.earlierBytes += f.given.Bytes
 	}
 
 	idx.startFile(inPlace)
+	return s
+}
+
+// run reads the file in one of the scanner's two ways.
+func (s *scanner) run(ctx context.Context, read func(context.Context) error) (Summary, error) {
 	if err := read(ctx); err != nil {
 		return Summary{}, err
 	}
-	if err := idx.flush(); err != nil {
+	if err := s.chunks.flush(); err != nil {
 		return Summary{}, err
 	}
 
-	s.Project = s.clues.Project(filepath.Base(path))
+	s.Project = s.clues.Project(filepath.Base(s.Path))
+	s.Traits.HasAF = s.HasAF && s.Project == vcfstore.Cohort
 	return s.Summary, s.checkWhole()
 }
 

@@ -95,12 +95,14 @@ func versionAt(path string, at int) int {
 var beginsWithYear = regexp.MustCompile(`^` + year)
 
 // MayOutdate reports whether a new file has the name of a kept one, apart from dates, versions and compression. A kept
-// file of its own series does not count, because the operator has decided on that.
+// file of its own series does not count, because the operator has decided on that. Nor does one of a named source, if
+// both have names.
 func (f File) MayOutdate(other File) bool {
 	stem := func(name string) string {
 		return withoutVersions(strings.TrimSuffix(strings.TrimSuffix(name, ".gz"), ".bgz"))
 	}
 
 	isNewBesideKept := f.Kept == nil && other.Kept != nil
-	return isNewBesideKept && !other.isVersionOf(f.whereabouts, f.Path) && stem(f.Name()) == stem(other.Name())
+	isDecided := other.series.is(f.series) || (f.Traits.Source != "" && other.Traits.Source != "")
+	return isNewBesideKept && !isDecided && stem(f.Name()) == stem(other.Name())
 }

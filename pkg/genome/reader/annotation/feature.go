@@ -49,4 +49,7 @@ type Frequency struct {
 	Population string // such as AFR or gnomADe_AFR
 	Allele     string
 	Frequency  float64
+
+	// IsCohort means that it is of a user's own samples, whose files may disagree. IsGroup means a part of those.
+	IsCohort, IsGroup bool
 }

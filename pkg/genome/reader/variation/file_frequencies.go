@@ -38,25 +38,36 @@ func (t *frequencyTable) add(v *vcfstore.Variant, stated []vcfstore.Frequency) {
 			continue
 		}
 
+		if f.Allele < 0 {
+			row.sum += f.Value
+			continue
+		}
+
+		allele := v.Alleles[f.Allele]
+		earlier := row.index(allele)
+
 		switch {
-		case f.Allele < 0:
+		case earlier < 0:
 			row.sum += f.Value
-		case !row.has(v.Alleles[f.Allele]):
-			row.sum += f.Value
-			row.alleles = append(row.alleles, Frequency{Population: name, Of: v.Alleles[f.Allele], Frequency: f.Value})
+			row.alleles = append(row.alleles, Frequency{Population: name, Of: allele, Frequency: f.Value})
+
+		// The files of a cohort disagree. /vep gives the highest too.
+		case f.Population.IsCohort && f.Value > row.alleles[earlier].Frequency:
+			row.sum += f.Value - row.alleles[earlier].Frequency
+			row.alleles[earlier].Frequency = f.Value
 		}
 	}
 }
 
-func (row *populationRow) has(allele string) bool {
-	return slices.ContainsFunc(row.alleles, func(f Frequency) bool { return f.Of == allele })
+func (row *populationRow) index(allele string) int {
+	return slices.IndexFunc(row.alleles, func(f Frequency) bool { return f.Of == allele })
 }
 
 // list returns the frequencies above zero. A reference allele without a stated frequency gets the remainder.
 func (t frequencyTable) list() (all []Frequency) {
 	for _, row := range t {
 		ref := row.first.Alleles[0]
-		if len(row.alleles) > 0 && !row.has(ref) {
+		if len(row.alleles) > 0 && row.index(ref) < 0 {
 			all = append(all, Frequency{Population: row.name, Of: ref, Frequency: vcfstore.Remainder(row.sum)})
 		}
 		all = append(all, row.alleles...)

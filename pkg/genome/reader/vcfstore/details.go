@@ -30,7 +30,7 @@ func (v *Variant) Details() (d Details) {
 	var populations map[string]*Population // by key
 	hasFrequencies := v.File != nil && v.File.project != "" && !v.Structural()
 	if hasFrequencies {
-		populations = fields[v.File.project]
+		populations = v.File.populations
 	}
 
 	record := vcf.Record{Info: v.info}

@@ -57,14 +57,13 @@ func (d *Details) addFrequencies(v *Variant, populations map[string]*Population,
 
 // namesPopulation reports whether a record has a field from which [Variant.Details] may read a frequency in a wanted
 // population. MAF counts as a field of the population that decides on minor alleles.
-func namesPopulation(record []byte, project Project, isWanted func(*Population) bool) bool {
+func namesPopulation(record []byte, byKey map[string]*Population, isWanted func(*Population) bool) bool {
 	const infoColumn = 7
 	for range infoColumn {
 		record = record[min(columnEnd(record, 0)+1, len(record)):]
 	}
 	info, _, _ := bytes.Cut(record, []byte("\t"))
 
-	byKey := fields[project]
 	for field := range bytes.SplitSeq(info, []byte(";")) {
 		key, value, _ := bytes.Cut(field, []byte("="))
 

@@ -11,7 +11,8 @@
 // A record is one variant, whatever its number of ALT alleles. The alleles ".", "*", <*> and <NON_REF> are omitted.
 // Other symbols and breakends make a structural variant, which ends as END or SVLEN says. Further IDs are synonyms.
 // Records with one ID are one variant with up to 1,000 mappings. If two have a frequency in one population, the first
-// counts. Beside frequencies, the INFO fields AA, MA, MAF, MAC, E_…, CLIN_… and CLNSIG are read.
+// counts, or in a cohort the highest. Beside frequencies, the INFO fields AA, MA, MAF, MAC, E_…, CLIN_… and CLNSIG are
+// read.
 //
 // # Decisions
 //

@@ -1,6 +1,8 @@
 package vcfstore
 
 import (
+	"cmp"
+	"regexp"
 	"strings"
 
 	"mirrornet/pkg/genome/reader/vcffreq"
@@ -42,7 +44,10 @@ type Clues struct {
 	realigned       bool
 	clinVar         bool
 	date            string
+	dbSNP           string
 }
+
+var dbSNPBuild = regexp.MustCompile(`^##dbsnp_build_id=(\d+)$`)
 
 // Add reads a line of the header.
 func (c *Clues) Add(line string) {
@@ -57,6 +62,8 @@ func (c *Clues) Add(line string) {
 		c.realigned = c.realigned || strings.Contains(line, " -f") || strings.Contains(line, " --fasta")
 	case strings.HasPrefix(line, "##source=clinvar"):
 		c.clinVar = true
+	case dbSNPBuild.MatchString(line):
+		c.dbSNP = dbSNPBuild.FindStringSubmatch(line)[1]
 	case strings.HasPrefix(line, "##filedate="):
 		c.date = strings.TrimPrefix(line, "##filedate=")
 	case strings.HasPrefix(line, "##contig=") && strings.Contains(line, "assembly=gnomad"):
@@ -87,9 +94,10 @@ func (c *Clues) Project(name string) Project {
 
 // Population is a group of samples.
 type Population struct {
-	Name        string // in /variation; that of a cohort starts with a colon, and follows the file's name
+	Name        string // in /variation; that of an unnamed cohort starts with a colon, and follows the file's name
 	InVEP       string // empty if /vep does not report it
 	TellsCommon bool   // see [vcffreq.Overall]
+	IsCohort    bool   // it has a user's own samples
 }
 
 var (
@@ -105,12 +113,18 @@ var (
 
 	// fields maps the INFO fields that have a value for each ALT.
 	fields = map[Project]map[string]*Population{
-		Cohort:          fieldsOf(&Population{Name: ":ALL", InVEP: vcffreq.Cohort, TellsCommon: true}),
+		Cohort:          fieldsOfCohort(""),
 		ThousandGenomes: fieldsOf(allOfThousandGenomes),
 		GnomADExomes:    fieldsOf(allOfGnomADExomes),
 		GnomADGenomes:   fieldsOf(allOfGnomADGenomes),
 	}
 )
+
+// fieldsOfCohort returns the fields of a cohort's file, whose source has a name or "".
+func fieldsOfCohort(source string) map[string]*Population {
+	return fieldsOf(&Population{Name: source + ":ALL", InVEP: cmp.Or(source, vcffreq.Cohort), TellsCommon: true,
+		IsCohort: true})
+}
 
 // fieldsOf returns the fields of a project's file. all is the whole project.
 func fieldsOf(all *Population) map[string]*Population {
@@ -122,7 +136,7 @@ func fieldsOf(all *Population) map[string]*Population {
 	prefix := strings.TrimSuffix(all.Name, "ALL")
 	for group := range strings.FieldsSeq("AFR AMI AMR ASJ ASN EAS EUR FIN MID NFE OTH REMAINING SAS") {
 		lower := strings.ToLower(group)
-		p := &Population{Name: prefix + group, InVEP: all.InVEP + "_" + group}
+		p := &Population{Name: prefix + group, InVEP: all.InVEP + "_" + group, IsCohort: all.IsCohort}
 
 		switch all {
 		case allOfThousandGenomes:

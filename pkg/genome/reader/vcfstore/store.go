@@ -23,11 +23,13 @@ type Store struct {
 // File is one of a store's VCF files.
 type File struct {
 	linkedfile.Source
-	lastChunk int64
-	traits    Traits
-	project   Project // empty in the data of 0.3.0 and older, whose index lacks the names in RS
+	firstChunk int64
+	lastChunk  int64
+	traits     Traits
+	project    Project // empty in the data of 0.3.0 and older, whose index lacks the names in RS
 
-	successors []*File // the later files of ClinVar, if this is one
+	populations map[string]*Population // by INFO field
+	successors  []*File                // the later files of ClinVar, if this is one
 }
 
 // Holds reports whether db was loaded from a VCF file. db may be nil.
@@ -48,7 +50,7 @@ func Of(db *genomedb.Database, a *assembly.Assembly) *Store {
 func readFiles(ctx context.Context, db *genomedb.Database) (files []File, err error) {
 	sources := db.VariantFiles()
 	if !db.HasColumn("vcf_file", "last_chunk") {
-		return []File{{Source: sources[0], lastChunk: MaxChunk}}, nil
+		return []File{{Source: sources[0], firstChunk: 1, lastChunk: MaxChunk}}, nil
 	}
 
 	traits, err := ReadTraits(db)
@@ -57,7 +59,11 @@ func readFiles(ctx context.Context, db *genomedb.Database) (files []File, err er
 	}
 
 	err = db.Each(ctx, `SELECT last_chunk, project FROM {vcf_file}`, nil, func(scan func(...any) error) error {
-		var f File
+		f := File{firstChunk: 1}
+		if len(files) > 0 {
+			f.firstChunk = files[len(files)-1].lastChunk + 1
+		}
+
 		err := scan(&f.lastChunk, &f.project)
 		files = append(files, f)
 		return err
@@ -72,6 +78,7 @@ func readFiles(ctx context.Context, db *genomedb.Database) (files []File, err er
 	for i := range files {
 		files[i].Source, files[i].traits = sources[i], traits[i]
 	}
+	findPopulations(files)
 	findSuccessors(files)
 	return files, nil
 }

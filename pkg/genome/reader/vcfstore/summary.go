@@ -85,7 +85,7 @@ func (s *Store) Sample(ctx context.Context, count int64, isWanted func(*Populati
 	var c chunk
 	visit := everything
 	visit.mayKeep = func(record []byte, _ *entry) bool {
-		return isWanted == nil || namesPopulation(record, c.file.project, isWanted)
+		return isWanted == nil || namesPopulation(record, c.file.populations, isWanted)
 	}
 	visit.keep = func(v *Variant) bool {
 		each(v) // at once, because it may change what is wanted

@@ -12,12 +12,16 @@ import (
 // TraitsKey is the meta key whose value lists the [Traits] of all files in JSON. It is absent if no file has any.
 const TraitsKey = "mirrornet.vcf_traits.v1"
 
-// Traits is what a load keeps of a file's header.
+// Traits is what a load keeps of a file's header, and what else it knows of the whole file.
 type Traits struct {
 	EarlyInsertions bool   `json:"early_insertions,omitempty"` // see [MoveInsertions]
 	Realigned       bool   `json:"-"`                          // bcftools norm has moved such insertions further
 	ClinVar         bool   `json:"clinvar,omitempty"`
-	Date            string `json:"date,omitempty"` // only of ClinVar
+	Date            string `json:"date,omitempty"`  // only of ClinVar
+	DbSNP           string `json:"dbsnp,omitempty"` // the build, if the file is dbSNP's
+
+	Source string `json:"source,omitempty"` // the name that the user has given its data
+	HasAF  bool   `json:"af,omitempty"`     // it is a cohort's, and has that field; not every version records this
 }
 
 // ReadTraits returns the traits of each file of a database.
@@ -37,7 +41,8 @@ func ReadTraits(db *genomedb.Database) ([]Traits, error) {
 
 // Traits returns those of the lines so far.
 func (c *Clues) Traits() Traits {
-	traits := Traits{EarlyInsertions: c.earlyInsertions, Realigned: c.earlyInsertions && c.realigned, ClinVar: c.clinVar}
+	traits := Traits{EarlyInsertions: c.earlyInsertions, Realigned: c.earlyInsertions && c.realigned, ClinVar: c.clinVar,
+		DbSNP: c.dbSNP}
 	if c.clinVar {
 		traits.Date = c.date
 	}

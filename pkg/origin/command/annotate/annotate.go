@@ -50,6 +50,8 @@ type config struct {
 	version string        // of the program
 	unmet   []string      // the warnings about flags
 
+	knownVariants string // as the summary names them
+
 	stdin          io.Reader
 	stdout, stderr io.Writer
 }
@@ -208,6 +210,9 @@ func (cfg *config) run(ctx context.Context) error {
 	if err := cfg.annotate(ctx, data.Config, data.Scores, format, in, out); err != nil {
 		return err
 	}
+	if out.workbook != nil {
+		out.workbook.description = "Known variants: " + cfg.knownVariants
+	}
 	if err := out.commit(); err != nil {
 		return err
 	}
@@ -309,6 +314,10 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 		return err
 	}
 
+	cfg.knownVariants, err = report.remarkOnKnown(ctx, cfg.fileOptions.Gaps)
+	if err != nil {
+		return err
+	}
 	if err := report.remarkOnGaps(ctx, cfg.fileOptions.Gaps); err != nil {
 		return err
 	}

@@ -8,6 +8,19 @@ import (
 	"mirrornet/pkg/util/words"
 )
 
+// remarkOnKnown has the summary name the known variants, which a paper's methods need.
+func (s *summary) remarkOnKnown(ctx context.Context, gaps *vep.GapReport) (editions string, err error) {
+	editions, areLookedUp, err := gaps.KnownVariants(ctx)
+
+	sentence := "Known variants: " + editions + "."
+	if !areLookedUp {
+		sentence += " None were looked up, so the variants need not be novel."
+	}
+
+	s.remark(sentence)
+	return editions, err
+}
+
 // remarkOnGaps has the summary name the sequences whose variants look novel or rare only because data is missing. That
 // is no warning, or --strict would refuse a whole genome for one scaffold.
 func (s *summary) remarkOnGaps(ctx context.Context, gaps *vep.GapReport) error {

@@ -28,6 +28,8 @@ type workbook struct {
 	*io.PipeWriter
 	result func() error // waits for the conversion
 	cut    cutCells     // may be read after that
+
+	description string // for its properties; may be set until finish
 }
 
 func newWorkbook(out io.Writer) *workbook {
@@ -37,7 +39,7 @@ func newWorkbook(out io.Writer) *workbook {
 
 	go func() {
 		var err error
-		book.cut, err = writeWorkbook(out, tsv)
+		book.cut, err = writeWorkbook(out, tsv, &book.description)
 		tsv.CloseWithError(err)
 		done <- err
 	}()
@@ -50,7 +52,7 @@ func (w *workbook) finish(cause error) error {
 	return w.result()
 }
 
-func writeWorkbook(out io.Writer, tsv io.Reader) (cutCells, error) {
+func writeWorkbook(out io.Writer, tsv io.Reader, description *string) (cutCells, error) {
 	file := excelize.NewFile()
 	defer file.Close()
 
@@ -61,6 +63,9 @@ func writeWorkbook(out io.Writer, tsv io.Reader) (cutCells, error) {
 	defer s.xml.close()
 
 	if err := s.addAll(tsv); err != nil {
+		return cutCells{}, err
+	}
+	if err := file.SetDocProps(&excelize.DocProperties{Creator: "mirrornet", Description: *description}); err != nil {
 		return cutCells{}, err
 	}
 

@@ -107,14 +107,14 @@ func listReleases(s *folder.Snapshot, history folder.History) (rows []listedRele
 				continue
 			}
 
-			row.files = append(row.files, d.File)
+			row.files = append(row.files, d.OwnFiles()...)
 			if d.Kind == "core" {
 				row.Species[d.Owner] = genomedb.ReleaseOf(d)
 			}
 
 			for _, vcf := range d.VariantFiles() {
 				name := vcf.Name
-				if vcf.Linked != nil && !s.IsReplica() { // a replica has its own copy
+				if vcf.Linked != nil && !vcf.Linked.IsOwned() && !s.IsReplica() { // a replica has its own copy
 					name = vcf.Linked.Absolute
 				}
 				row.VariantFiles[d.Owner] = append(row.VariantFiles[d.Owner], name)

@@ -2,6 +2,7 @@ package data
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/genome/reader/vcfstore"
 	"mirrornet/pkg/origin/display"
 	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/cli"
@@ -23,7 +25,7 @@ import (
 // listing is the result of origin data list.
 type listing struct {
 	Serial     int64             `json:"serial"`
-	Bytes      int64             `json:"bytes"` // of the databases and the index
+	Bytes      int64             `json:"bytes"` // of the databases, their own VCF files and the index
 	Databases  []listedDatabase  `json:"databases"`
 	Unfinished []string          `json:"unfinished_loads"`
 	Incomplete []load.Incomplete `json:"incomplete,omitempty"`
@@ -41,6 +43,9 @@ type listedDatabase struct {
 	Linked   *manifest.Linked `json:"linked,omitempty"`
 	VCFs     []manifest.VCF   `json:"vcfs,omitempty"` // in place of Linked, if there are several
 	Skipped  []string         `json:"skipped_tables,omitempty"`
+	Bytes    int64            `json:"bytes"` // with the VCF files that the folder owns
+
+	KnownVariants string `json:"known_variants,omitempty"` // as results name them, if they are from VCF files
 }
 
 func listCommand() *cobra.Command {
@@ -49,9 +54,9 @@ func listCommand() *cobra.Command {
 		Use:   "list [--db DIR]",
 		Short: "List the databases of a data folder, or the folders of the cache",
 		Args:  cli.NoArgs,
-		Long: `List the databases of a data folder, the files that it reads in place, and its
-unfinished loads. --output json adds each file's path and SHA-256, and the
-databases that a replica lacks.
+		Long: `List the databases of a data folder, its known variants, the files that it reads
+in place, and its unfinished loads. --output json adds each file's path and
+SHA-256, and the databases that a replica lacks.
 
 Without --db, list the folders that "origin run --download" has made, with their
 sizes. They are in $MIRRORNET_CACHE, or else in your cache folder.`,
@@ -80,6 +85,7 @@ sizes. They are in $MIRRORNET_CACHE, or else in your cache folder.`,
 		case err == nil:
 			defer snapshot.Close()
 			list.addDatabases(snapshot)
+			list.addKnownVariants(c.Context(), flags.dir)
 			list.Incomplete = load.IncompleteIn(c.Context(), flags.dir)
 		case !firstLoad:
 			return err
@@ -106,14 +112,37 @@ func (l *listing) addDatabases(s *folder.Snapshot) {
 			continue
 		}
 
-		l.Bytes += d.File.Size
+		size := manifest.SizeOf(d.OwnFiles())
+		l.Bytes += size
 		l.Databases = append(l.Databases, listedDatabase{Name: d.Name, Kind: d.Kind, Owner: d.Owner,
 			Release: genomedb.ReleaseOf(d), Assembly: d.Assembly, File: d.File, Linked: d.Linked, VCFs: d.VCFs,
-			Skipped: d.Skipped})
+			Skipped: d.Skipped, Bytes: size})
 	}
 
 	slices.Sort(l.Lacking)
 	slices.SortFunc(l.Databases, func(a, b listedDatabase) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// addKnownVariants passes over a database that cannot be read, because an operator lists a damaged folder too.
+func (l *listing) addKnownVariants(ctx context.Context, dir string) {
+	if !slices.ContainsFunc(l.Databases, func(d listedDatabase) bool { return d.Kind == "variation" }) {
+		return
+	}
+
+	registry, err := genomedb.OpenPart(ctx, dir, func(_, kind string) bool { return kind == "core" || kind == "variation" })
+	if err != nil {
+		return
+	}
+	defer registry.Close()
+
+	for i, d := range l.Databases {
+		core, hasCore := registry.Owned(d.Owner, "core")
+		db, _ := registry.Owned(d.Owner, d.Kind)
+
+		if hasCore && vcfstore.Holds(db) {
+			l.Databases[i].KnownVariants, _ = vcfstore.Editions(ctx, core, db)
+		}
+	}
 }
 
 func (l *listing) print(w io.Writer) error {
@@ -121,7 +150,7 @@ func (l *listing) print(w io.Writer) error {
 	fmt.Fprintln(t, "DATABASE\tKIND\tOWNER\tRELEASE\tASSEMBLY\tSIZE")
 	for _, d := range l.Databases {
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", d.Name, d.Kind, d.Owner, d.Release, cmp.Or(d.Assembly, "-"),
-			display.Bytes(d.File.Size))
+			display.Bytes(d.Bytes))
 	}
 	fmt.Fprintf(t, "%s in all\n", display.Bytes(l.Bytes))
 
@@ -135,8 +164,12 @@ func (l *listing) print(w io.Writer) error {
 			fmt.Fprintf(t, "%s was loaded with --skip-tracks\n", d.Name)
 		}
 
+		if d.KnownVariants != "" {
+			fmt.Fprintf(t, "%s has the known variants %s\n", d.Owner, d.KnownVariants)
+		}
+
 		for _, vcf := range append([]manifest.VCF{{Linked: d.Linked}}, d.VCFs...) {
-			if vcf.Linked != nil {
+			if vcf.Linked != nil && !vcf.Linked.IsOwned() {
 				fmt.Fprintf(t, "%s reads %s in place (%s)\n", d.Name, vcf.Linked.Absolute,
 					display.Bytes(vcf.Linked.Size))
 			}

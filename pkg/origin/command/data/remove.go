@@ -35,7 +35,7 @@ func removeCommand() *cobra.Command {
 
 NAME is a species or a database, as "origin data list" shows them. The work of
 its unfinished load is deleted too. If a name matches nothing, nothing changes.
-VCF files and downloads are never deleted.
+Your own VCF files and the downloads of --genome are never deleted.
 
 In a published folder, the databases also leave the publication and all kept
 releases, so no rollback brings them back. On a terminal, the command asks first.
@@ -57,7 +57,7 @@ SERIAL is a previous, withdrawn or kept release, as "origin data history" shows.
 	flags.add(c)
 	c.Flags().StringSliceVar(&flags.kinds, "kinds", nil, "remove only these kinds of database: variation, funcgen …")
 	c.Flags().StringArrayVar(&flags.variants, "variants", nil,
-		"remove only the variants of this loaded VCF `file`, by its name or its path; can be repeated")
+		"remove only the variants of this loaded VCF `file`, by its name, its path or its URL; can be repeated")
 	c.Flags().StringVar(&flags.species, "species", "", "the species of --variants, if --db has several")
 	c.Flags().BoolVarP(&flags.yes, "yes", "y", false, "do not ask before databases leave the published releases")
 

@@ -82,16 +82,16 @@ In a published folder, the databases of the kept releases count too.`,
 	return c
 }
 
-func checksOf(s *folder.Snapshot) (checks []fileCheck) {
-	own := func(database string, f manifest.File, remedy string) fileCheck {
-		return fileCheck{database, f.Size, remedy, func(ctx context.Context) error { return s.Verify(ctx, f) }}
-	}
+func checkOf(s *folder.Snapshot, database string, f manifest.File, remedy string) fileCheck {
+	return fileCheck{database, f.Size, remedy, func(ctx context.Context) error { return s.Verify(ctx, f) }}
+}
 
+func checksOf(s *folder.Snapshot) (checks []fileCheck) {
 	for _, d := range s.Manifest.Databases {
 		if !s.Holds(d.Name) {
 			continue
 		}
-		checks = append(checks, own(d.Name, d.File, "restore the file from a backup, or load "+d.Name+" again"))
+		checks = append(checks, checkOf(s, d.Name, d.File, "restore the file from a backup, or load "+d.Name+" again"))
 
 		for _, vcf := range d.VariantFiles() {
 			if vcf.Linked == nil {
@@ -99,13 +99,14 @@ func checksOf(s *folder.Snapshot) (checks []fileCheck) {
 			}
 
 			verify := func(ctx context.Context) error { return s.VerifyLinked(ctx, vcf.Linked) }
-			remedy := "put the loaded file back, or load " + d.Owner + " again"
+			remedy := "put the loaded file back, or load " + vcf.Name + " again"
 			checks = append(checks, fileCheck{d.Name, vcf.Linked.Size, remedy, verify})
 		}
 	}
 
 	if s.Manifest.Index != nil {
-		checks = append(checks, own("", *s.Manifest.Index, "restore the file from a backup, or load any database again"))
+		const remedy = "restore the file from a backup, or load any database again"
+		checks = append(checks, checkOf(s, "", *s.Manifest.Index, remedy))
 	}
 
 	if s.IsReplica() {
@@ -119,7 +120,7 @@ func checksOf(s *folder.Snapshot) (checks []fileCheck) {
 // checksOfHistory checks the files that only kept releases have. An origin may be serving those.
 func checksOfHistory(s *folder.Snapshot, history folder.History) (checks []fileCheck) {
 	checked := map[manifest.File]bool{}
-	for _, f := range s.Manifest.Files() {
+	for _, f := range s.Manifest.OwnFiles() {
 		checked[f] = true
 	}
 
@@ -129,17 +130,20 @@ func checksOfHistory(s *folder.Snapshot, history folder.History) (checks []fileC
 			remedy = "restore the file from a backup, or publish the folder's loads"
 		}
 
-		for i, f := range r.Files() {
-			if checked[f] {
-				continue
+		add := func(database string, f manifest.File) {
+			if !checked[f] {
+				checked[f] = true
+				checks = append(checks, checkOf(s, database, f, remedy))
 			}
-			checked[f] = true
+		}
 
-			check := fileCheck{size: f.Size, remedy: remedy, run: func(ctx context.Context) error { return s.Verify(ctx, f) }}
-			if i < len(r.Databases) { // the last file is the index
-				check.database = r.Databases[i].Name
+		for _, d := range r.Databases {
+			for _, f := range d.OwnFiles() {
+				add(d.Name, f)
 			}
-			checks = append(checks, check)
+		}
+		if r.Index != nil {
+			add("", *r.Index)
 		}
 	}
 	return checks

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/genome/load/urlfile"
 	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/origin/display"
 	"mirrornet/pkg/origin/memlimit"
@@ -22,9 +23,9 @@ import (
 func parseChains(values []string) (files []load.ChainFile, err error) {
 	for _, value := range values {
 		name, path, _ := strings.Cut(value, "=")
-		if name == "" || path == "" {
+		if name == "" || path == "" || urlfile.Is(value) {
 			return nil, cli.Usagef("--chain %q: write the other assembly and the file, such as "+
-				"hg19=hg19ToHg38.over.chain.gz", redact.Text(value))
+				"hg19=hg19ToHg38.over.chain.gz", redact.URL(value))
 		}
 		files = append(files, load.ChainFile{Assembly: name, Path: path})
 	}
@@ -43,25 +44,28 @@ func (g *genomeFlags) hasLargeAdditions() bool {
 
 // additionFlags are the flags of origin load that apply when it adds to a loaded species.
 var additionFlags = strings.Fields("variants xrefs descriptions chain homologies species db output dry-run " +
-	"skip-disk-check replace-older keep-older")
+	"skip-disk-check replace-older keep-older source connections")
 
 // addedFiles returns the configuration for the files that the command adds to db, without their species.
 func (g *genomeFlags) addedFiles(db string) (config load.AddConfig, err error) {
 	config = load.AddConfig{DB: db, Xrefs: g.config.MoreXrefs, Descriptions: g.config.Descriptions,
-		Homologies: homologyFiles(g.homologies)}
+		Homologies: homologyFiles(g.homologies), Source: g.config.Source, Older: g.older(), Downloads: g.config.Downloads}
 	if g.config.Variants != "" {
 		config.Variants = append([]string{g.config.Variants}, g.config.MoreVariants...)
 	}
 
-	switch {
-	case g.replacesOlder:
-		config.Older = vcfscan.ReplaceOlder
-	case g.keepsOlder:
-		config.Older = vcfscan.KeepOlder
-	}
-
 	config.Chains, err = parseChains(g.chains)
 	return config, err
+}
+
+func (g *genomeFlags) older() vcfscan.Older {
+	switch {
+	case g.replacesOlder:
+		return vcfscan.ReplaceOlder
+	case g.keepsOlder:
+		return vcfscan.KeepOlder
+	}
+	return vcfscan.RefuseOlder
 }
 
 // addition returns the configuration for files that a loaded species gets.

@@ -11,10 +11,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/genome/reader/vcfstore"
 	"mirrornet/pkg/origin/display"
 	"mirrornet/pkg/origin/flagvalue"
 	"mirrornet/pkg/origin/memlimit"
 	"mirrornet/pkg/util/cli"
+	"mirrornet/pkg/util/redact"
 )
 
 // genomeFlags are the flags of origin load that describe an annotated genome.
@@ -43,8 +45,10 @@ func (g *genomeFlags) add(all *pflag.FlagSet) {
 	flags.StringArrayVar(&c.MoreXrefs, "xrefs", nil,
 		"table of cross-references, like Ensembl's xref.tsv.gz or MANE's summary.txt.gz; can be repeated")
 	flagvalue.SplitFiles(flags, &c.Variants, &c.MoreVariants, "variants", "VCF file of known variants")
+	flags.StringVar(&c.Source, "source", "",
+		"`name` for the data of --variants, such as cases; results show it, and give its frequencies as NAME_AF")
 	flags.BoolVar(&g.replacesOlder, "replace-older", false,
-		"remove each loaded VCF file whose path differs from that of --variants only by a date or a version")
+		"remove each loaded VCF file that is an older version of one of --variants")
 	flags.BoolVar(&g.keepsOlder, "keep-older", false, "serve such a file beside the new one")
 	flags.StringSliceVar(&g.geneticCodes, "genetic-code", nil,
 		"NCBI's genetic code where the files imply none, such as 6; SEQUENCE=N sets that of one sequence")
@@ -92,19 +96,26 @@ func (g *genomeFlags) checkNotMixed(all *pflag.FlagSet) error {
 	if err := g.checkOlder(all); err != nil {
 		return err
 	}
-	return g.site.check(all)
+	return g.site.check(all, g.hasURLs())
 }
 
-// checkOlder refuses --replace-older and --keep-older where they would not do what they say.
+// checkOlder refuses --source, --replace-older and --keep-older where they would not do what they say.
 func (g *genomeFlags) checkOlder(all *pflag.FlagSet) error {
+	hasVariants := g.config.Variants != "" || g.site.withVariants
+
 	switch {
 	case g.replacesOlder && g.keepsOlder:
 		return cli.Usagef("--replace-older and --keep-older exclude each other: give one")
-	case (g.replacesOlder || g.keepsOlder) && g.config.Variants == "":
+	case (g.replacesOlder || g.keepsOlder) && !hasVariants:
 		return cli.Usagef("--replace-older and --keep-older need --variants FILE")
-	case g.keepsOlder && (g.given() || all.Changed("from")):
-		return cli.Usagef("--keep-older does not apply, because a load of genes with --variants replaces all earlier VCF " +
-			"files: load the genes first, and then the variants")
+	case !all.Changed("source"):
+		return nil
+	case !hasVariants:
+		return cli.Usagef("--source names the files of --variants, so it needs --variants FILE")
+	}
+
+	if err := vcfstore.CheckSource(g.config.Source); err != nil {
+		return cli.Usagef("--source %q: %w", redact.URL(g.config.Source), err)
 	}
 	return nil
 }
@@ -115,6 +126,7 @@ func (g *genomeFlags) complete(shared load.Config) (load.GenomeConfig, error) {
 	c.DB = shared.DB
 	c.Replace = shared.Replace
 	c.Release = shared.Release
+	c.Older = g.older()
 
 	c.Species = strings.Join(shared.Species, ",")
 	if len(shared.Species) > 1 {

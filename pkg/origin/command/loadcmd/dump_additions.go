@@ -26,8 +26,6 @@ func (g *genomeFlags) loadDumpsAndAdd(c *cobra.Command, cfg load.Config, disk di
 		return err
 	}
 
-	cfg.DropsVariants = len(files.Variants) > 0
-
 	var shown int
 	cfg.Planned = func(notes []string) {
 		served := cfg

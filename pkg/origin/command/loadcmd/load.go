@@ -24,8 +24,8 @@ var flagGroups = []flaggroup.Group{
 			"allow-faulty-transcripts"},
 	downloadGroup,
 	dumpsGroup,
-	{Title: "Add to a genome, in its load or later", Flags: "variants replace-older keep-older xrefs descriptions " +
-		"chain homologies"},
+	{Title: "Add to a genome, in its load or later", Flags: "variants source replace-older keep-older xrefs " +
+		"descriptions chain homologies"},
 }
 
 func Command() *cobra.Command {
@@ -40,7 +40,8 @@ func Command() *cobra.Command {
 		Args:  cli.NoArgs,
 		Long: `--annotation loads one species from a GFF3 or GTF file and its FASTA file, each
 plain, gzip or bgzip. --species and --assembly are needed unless the files name
-them. The report lists what was inferred or skipped.
+them. The report lists what was inferred or skipped. Any FILE may be an http or
+https URL.
 
 ` + downloadHelp + `
 
@@ -52,11 +53,14 @@ On their own, they add to a loaded species and change nothing else. So does
 chain file, for liftover. --homologies takes Ensembl's TSV files, for BioMart; a
 pair of species needs the files of both.
 
-If an added VCF file's path differs from a loaded one's only by a date or a
-version, the load needs --replace-older or --keep-older.
+A VCF file replaces the one from the same path or URL. If the load finds another
+older version, it needs --replace-older or --keep-older. That is an earlier
+ClinVar, a file of the same --source on the same sequence, or one whose path
+differs only by a date or a version.
 
-Loading a genome again replaces it. Its chains, homologies and VCF files stay,
-and the report names all that is dropped or changed.
+Loading a genome again replaces it, and its --variants replace those of the
+earlier genome's load. Its chains, homologies and other VCF files stay, and the
+report names all that is dropped or changed.
 
 A new --db becomes a data folder, which "origin data" manages. If its last part
 contains .sqlite or .db and no / follows, it becomes a single genome file, which
@@ -67,8 +71,8 @@ The load stops at the start if its estimated disk space is not free. After an
 interruption or an error, run the same command: downloads and dumps resume.`,
 		Example: `  origin load --annotation genes.gff3.gz --fasta genome.fa.gz --species my_species --assembly v1 --db data/
   origin load --genome GCA_000146045.2 --db data/
-  origin load --variants clinvar.vcf.gz --species human --db data/
-  origin load --variants clinvar_20270101.vcf.gz --replace-older --species human --db data/
+  origin load --variants cases.vcf.gz --source cases --species human --db data/
+  origin load --variants https://ftp.ncbi.nlm.nih.gov/pub/clinvar/vcf_GRCh38/clinvar.vcf.gz --replace-older --species human --db data/
   origin load --chain hg19=hg19ToHg38.over.chain.gz --species human --db data/
 `,
 	}
@@ -107,6 +111,9 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 			return err
 		}
 		if err := genome.checkNotMixed(c.Flags()); err != nil {
+			return err
+		}
+		if err := genome.planDownloads(c, cfg.DB); err != nil {
 			return err
 		}
 

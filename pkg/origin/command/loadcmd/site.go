@@ -44,7 +44,7 @@ func (s *siteFlags) add(flags *pflag.FlagSet) {
 }
 
 // check refuses flags that would be ignored.
-func (s *siteFlags) check(flags *pflag.FlagSet) error {
+func (s *siteFlags) check(flags *pflag.FlagSet, hasURLs bool) error {
 	for _, name := range []string{"site", "gene-set", "with-alt", "with-variants"} {
 		if s.genome == "" && flags.Changed(name) {
 			return cli.Usagef("--%s needs --genome ACCESSION|NAME", name)
@@ -67,8 +67,8 @@ func (s *siteFlags) check(flags *pflag.FlagSet) error {
 		return cli.Usagef("--%s compares two downloads, so it needs --genome or --from URL; in a local copy, remove the "+
 			"file's line from the stale list", staleFlag)
 	}
-	if flags.Changed("connections") && !downloads {
-		return cli.Usagef("--connections is for downloads, so it needs --genome or --from URL")
+	if flags.Changed("connections") && !downloads && !hasURLs {
+		return cli.Usagef("--connections is for downloads, so it needs --genome or a URL")
 	}
 	return nil
 }
@@ -123,7 +123,7 @@ func (s *siteFlags) find(c *cobra.Command, target string) (*siteGenome, error) {
 	return &siteGenome{source, request, p}, nil
 }
 
-// downloadFolder returns the place for the files of --genome: in a data folder, or beside a single file.
+// downloadFolder returns the place for the files of --genome and of URLs: in a data folder, or beside a single file.
 func downloadFolder(target string) string {
 	if folder.Is(target) {
 		return filepath.Join(target, "downloads")
@@ -140,7 +140,7 @@ func (g *siteGenome) estimate(ctx context.Context, config load.GenomeConfig) (lo
 	g.configure(&config, preview.Files)
 
 	disk, err := load.EstimateGenome(config, preview.Pending)
-	disk.Download = preview.Bytes
+	disk.Download += preview.Bytes
 	disk.Needed += preview.Bytes
 	return disk, err
 }

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/reader/annotation"
 	"mirrornet/pkg/genome/reader/annotation/database"
+	"mirrornet/pkg/genome/reader/vcffreq"
 	"mirrornet/pkg/genome/reader/vepcache"
 	"mirrornet/pkg/origin/ensembl/vep"
 )
@@ -61,8 +62,9 @@ const subpopulations = continents + "|gnomAD[eg]_[A-Z]+"
 
 // populationsOf has a pattern for the populations that a flag or a field reads.
 var populationsOf = map[string]string{
-	"af": "AF", "AF": "AF", "af_1kg": continents, "filter_common": "AF|overall|minor_allele_freq",
-	"af_gnomad": "gnomADe.*", "af_gnomade": "gnomADe.*", "af_gnomadg": "gnomADg.*",
+	"af": "AF", "AF": "AF", "af_1kg": continents,
+	"filter_common": "AF|minor_allele_freq|" + vcffreq.Overall,
+	"af_gnomad":     "gnomADe.*", "af_gnomade": "gnomADe.*", "af_gnomadg": "gnomADg.*",
 	"max_af": subpopulations, "MAX_AF": subpopulations, "MAX_AF_POPS": subpopulations,
 }
 

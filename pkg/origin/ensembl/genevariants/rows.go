@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/genome/bio"
 	"mirrornet/pkg/genome/bio/effect"
 	"mirrornet/pkg/genome/reader/annotation"
-	"mirrornet/pkg/genome/reader/vcffreq"
+	"mirrornet/pkg/genome/reader/vcfstore"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/util/lists"
 )
@@ -176,10 +176,10 @@ func newRowSet(geneID string) *rowSet {
 }
 
 // projects are the groups of samples whose frequency a row may have, in the order and with the names of /vep. The first
-// is the 1000 Genomes Project.
-var projects = []string{"af", "gnomade", "gnomadg", vcffreq.Cohort}
+// is the 1000 Genomes Project. The user's own cohorts follow them.
+var projects = []string{"af", "gnomade", "gnomadg"}
 
-// addFrequency takes the frequency of an allele of k, unless the row has that of an earlier project.
+// addFrequency takes the frequency of an allele of k, unless the row has that of an earlier project or cohort.
 func (r *row) addFrequency(k *annotation.Known, alt string) {
 	for _, project := range projects {
 		if project == r.FrequencyIn {
@@ -190,6 +190,18 @@ func (r *row) addFrequency(k *annotation.Known, alt string) {
 		if known {
 			r.Frequency, r.FrequencyIn = new(frequency), project
 			return
+		}
+	}
+
+	for _, f := range k.Frequencies {
+		if !f.IsCohort || f.IsGroup || f.Allele != alt {
+			continue
+		}
+
+		// Where the files of a cohort disagree, the highest counts, as in /vep.
+		order := vcfstore.CompareCohorts(f.Population, r.FrequencyIn)
+		if r.Frequency == nil || order < 0 || (order == 0 && f.Frequency > *r.Frequency) {
+			r.Frequency, r.FrequencyIn = new(f.Frequency), strings.ToLower(f.Population)
 		}
 	}
 }

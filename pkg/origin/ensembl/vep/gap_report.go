@@ -24,6 +24,12 @@ func (r *GapReport) start(req *request) {
 	}
 }
 
+// KnownVariants names the known variants of the results, and reports whether any were looked up.
+func (r *GapReport) KnownVariants(ctx context.Context) (editions string, areLookedUp bool, err error) {
+	editions, err = r.data.ReadEditions(ctx)
+	return editions, r.data.LooksUpKnown(), err
+}
+
 // WithoutKnown returns the chromosomes that the loaded VCF files leave out.
 func (r *GapReport) WithoutKnown(ctx context.Context) (names []string, err error) {
 	for _, id := range r.data.LeftOut() {

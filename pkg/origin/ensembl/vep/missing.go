@@ -28,19 +28,28 @@ func (req *request) describeKnown(ctx context.Context, c ensembl.Call) (err erro
 	}
 
 	hasColumns := c.Format == apispec.VCF || c.Format == apispec.TSV
-	if databases, isDatabases := data.Source.(*database.Source); isDatabases && hasColumns {
-		data.Populations, err = databases.Populations(ctx)
+	if !hasColumns {
+		return nil
 	}
+
+	data.Editions, err = data.ReadEditions(ctx)
+	databases, isDatabases := data.Source.(*database.Source)
+	if err != nil || !isDatabases {
+		return err
+	}
+
+	data.Populations, err = databases.Populations(ctx)
+	if err != nil {
+		return err
+	}
+	data.Cohorts, err = databases.Cohorts(ctx)
 	return err
 }
 
 // knownState decides where colocated_variants is null.
 func (req *request) knownState(c ensembl.Call) source.KnownState {
-	variation, hasKnown := req.data.Species.Database("variation")
-	isFromFiles := vcfstore.Holds(variation)
-	if req.data.Cache != nil {
-		hasKnown, isFromFiles = req.data.Cache.Info().Variants, false
-	}
+	variation, _ := req.data.Species.Database("variation")
+	isFromFiles := req.data.Cache == nil && vcfstore.Holds(variation)
 
 	switch {
 	case req.omitsKnown:
@@ -54,7 +63,7 @@ func (req *request) knownState(c ensembl.Call) source.KnownState {
 	case !datakind.EnsemblHasVariants(req.data.Species):
 		return source.KnownComplete
 
-	case !hasKnown:
+	case !req.data.HasKnown():
 		return source.KnownLacking
 
 	// Projects publish a file for each chromosome, and a user may load only some.

@@ -9,7 +9,7 @@ import {listVariants} from './result-variants.js';
 import {hasVariants, intervalLink, notLoaded, notice} from './result.js';
 import {parseInSlices, pause} from './slices.js';
 
-// The groups of samples that the field frequency_in names, in the API's order of preference.
+// The groups of samples that the field frequency_in names, in the API's order of preference. Named sources follow.
 const projects = {
   af: 'the 1000 Genomes Project',
   gnomade: 'gnomAD’s exomes',
@@ -104,7 +104,9 @@ function columnNotes({gene, variants, loaded, inAnyGene}) {
   const absent = inAnyGene ? ['protein changes'] : [];
 
   const used = new Set(variants.map((v) => v.frequencyIn));
+  const named = [...used].filter((id) => id && !Object.hasOwn(projects, id)).sort();
   const sources = Object.entries(projects).flatMap(([id, name]) => (used.has(id) ? [name] : []));
+  sources.push(...named.map((name) => `the source ${name}`));
   if (sources.length > 0) notes.push(`Frequencies are those of ${sources.join(', or else of ')}.`);
 
   for (const [field, plural, singular, textOf] of [

@@ -173,11 +173,12 @@ func frequenciesForVEP(v *vcfstore.Variant, alleles string, stated []vcfstore.Fr
 			list = make([]annotation.Frequency, 0, len(stated)+1) // one more for the overall frequency
 		}
 
-		reported := annotation.Frequency{Population: name, Allele: texts[f.Allele], Frequency: f.Value}
+		reported := annotation.Frequency{Population: name, Allele: texts[f.Allele], Frequency: f.Value,
+			IsCohort: f.Population.IsCohort, IsGroup: f.Population.IsCohort && !f.Population.TellsCommon}
 		list = append(list, reported)
 
 		if f.Population.TellsCommon && v.HasManySamples() {
-			reported.Population = vcffreq.Overall
+			reported.Population, reported.IsCohort = vcffreq.Overall, false
 			list = append(list, reported)
 		}
 	}

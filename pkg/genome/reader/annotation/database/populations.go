@@ -27,6 +27,14 @@ func (s *Source) Populations(ctx context.Context) ([]string, error) {
 	return nil, nil
 }
 
+// Cohorts lists the user's own sources that have frequencies. The caller must not change the list.
+func (s *Source) Cohorts(ctx context.Context) ([]vcfstore.CohortColumn, error) {
+	if !vcfstore.Holds(s.known) {
+		return nil, nil
+	}
+	return vcfstore.Of(s.known, s.assembly).Cohorts(ctx)
+}
+
 type populations []string
 
 func (s *shared) filePopulations(ctx context.Context, db *genomedb.Database) (list populations, err error) {

@@ -8,7 +8,6 @@ import (
 
 	"mirrornet/pkg/genome/bio/effect"
 	"mirrornet/pkg/genome/reader/annotation"
-	"mirrornet/pkg/genome/reader/vcffreq"
 	"mirrornet/pkg/origin/ensembl/vep/result"
 	"mirrornet/pkg/origin/ensembl/vep/source"
 	"mirrornet/pkg/origin/ensembl/vep/variant"
@@ -19,6 +18,7 @@ import (
 const (
 	alleleColumn = "Allele"
 	refColumn    = "REF_ALLELE"
+	knownColumn  = "Existing_variation"
 )
 
 // columns returns the columns that the options and the data call for.
@@ -30,13 +30,12 @@ func (o *Options) columns(data *source.Data) []column {
 		return columns
 	}
 
-	variants, known := data.Species.Database("variation")
-	hasCohort := known && data.Cache == nil && variants.MetaFirst(vcffreq.CohortKey) != ""
 	_, regulation := data.Species.Database("funcgen")
 	if data.Cache != nil {
-		known, regulation = data.Cache.Info().Variants, data.Cache.Info().Regulation
+		regulation = data.Cache.Info().Regulation
 	}
-	showsKnown := known && data.Known != source.KnownOmitted // empty columns would make every variant look rare
+	known := data.HasKnown()
+	showsKnown := data.LooksUpKnown() // empty columns would make every variant look rare
 	refSeq := data.Collection != annotation.Ensembl
 
 	own := slices.Concat(o.basicColumns(),
@@ -64,7 +63,7 @@ func (o *Options) columns(data *source.Data) []column {
 		when(o.HGVS, column{"HGVS_OFFSET", ofOffset, func(b []byte, r *row) []byte { return appendNonZero(b, r.offset) }}),
 		when(o.HGVSg, column{"HGVSg", ofAllele, func(b []byte, r *row) []byte { return append(b, r.hgvsg...) }}),
 		when(showsKnown, knownColumns(data.Populations)...),
-		when(showsKnown && hasCohort, frequencyColumn(vcffreq.Cohort)),
+		when(showsKnown, cohortColumns(data.Cohorts)...),
 		when(regulation, motifColumns...),
 		liftColumns(data),
 	)
@@ -121,7 +120,7 @@ func (o *Options) basicColumns() []column {
 		{"Protein_position", ofExon, positions.protein},
 		{"Amino_acids", ofExon, func(b []byte, r *row) []byte { return append(b, r.on().AminoAcids...) }},
 		{"Codons", ofExon, func(b []byte, r *row) []byte { return append(b, r.on().Codons...) }},
-		{"Existing_variation", ofAllele, appendKnownIDs},
+		{knownColumn, ofAllele, appendKnownIDs},
 		{"ALLELE_NUM", ofAllele, appendAlleleNumber},
 	}
 	if o.RefAllele {

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/genome/reader/vcffreq"
+	"mirrornet/pkg/genome/reader/vcfstore"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/vep/result"
 	"mirrornet/pkg/origin/ensembl/vep/variant"
@@ -150,6 +152,46 @@ func frequencyColumn(population string) column {
 
 	index := slices.Index(result.Populations, population)
 	return column{name, ofFrequencies, func(b []byte, r *row) []byte { return r.known.appendFrequencies(b, index) }}
+}
+
+// cohortColumns returns the columns of a user's own cohorts. Each has one number, because a workbook stores a list as
+// text, and R's as.numeric drops it.
+func cohortColumns(cohorts []vcfstore.CohortColumn) (columns []column) {
+	for _, cohort := range cohorts {
+		key := strings.ToLower(cohort.Name)
+
+		add := func(title string, value func(result.Frequency) ensembl.Number) {
+			columns = append(columns, column{title, ofFrequencies, func(b []byte, r *row) []byte {
+				f, isStated := r.known.inCohort(key)
+				if !isStated {
+					return b
+				}
+				return ensembl.AppendNumber(b, float64(value(f)))
+			}})
+		}
+
+		add(cohort.Name+"_AF", func(f result.Frequency) ensembl.Number { return f.Value })
+		if cohort.MayDisagree {
+			add(cohort.Name+"_AF"+vcffreq.Lowest, func(f result.Frequency) ensembl.Number { return f.Lowest })
+		}
+	}
+	return columns
+}
+
+// inCohort joins the allele's frequencies in a cohort, whose files may know it under different IDs.
+func (k *knownVariants) inCohort(name string) (all result.Frequency, isStated bool) {
+	for _, known := range k.list {
+		match, _ := known.Of(k.allele)
+		f, found := match.InCohort(name)
+
+		switch {
+		case found && isStated:
+			all.Value, all.Lowest = max(all.Value, f.Value), min(all.Lowest, f.Lowest)
+		case found:
+			all, isStated = f, true
+		}
+	}
+	return all, isStated
 }
 
 // flagColumn returns a column with 0 or 1 for each known variant. It is empty if all are 0.

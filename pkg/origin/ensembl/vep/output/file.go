@@ -46,7 +46,14 @@ func NewFile(c ensembl.Call, data *source.Data, o Options) *File {
 	if f.TSV {
 		f.separator = '\t'
 	}
-	f.addColumns(o.chosenColumns(data)...)
+
+	// In a table that people read, empty cells would make every variant look novel. Programs expect the field elsewhere.
+	columns := o.chosenColumns(data)
+	isCommandsTable := o.Command != "" && f.TSV && o.Table == OwnTable && o.Fields == nil
+	if isCommandsTable && !data.LooksUpKnown() {
+		columns = slices.DeleteFunc(columns, func(c column) bool { return c.name == knownColumn })
+	}
+	f.addColumns(columns...)
 
 	f.escape = varfile.CSQEscaping(o.NoEscape)
 	if f.TSV {

@@ -43,6 +43,7 @@ func describeSource(c ensembl.Call, data *source.Data) string {
 		add("genebuild", core.MetaFirst("genebuild.last_geneset_update"))
 	}
 
+	add("known_variants", data.Editions)
 	add("version", c.ProgramVersion)
 	add("rules", releaseOfRules[data.Rules])
 	return text

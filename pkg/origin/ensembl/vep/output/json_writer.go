@@ -121,7 +121,7 @@ type Options struct {
 	RefAllele, MostSevere, Summary bool
 
 	// These shape only VCF and TSV.
-	Command                                     string
+	Command                                     string // empty unless origin annotate makes the request
 	Table                                       Table
 	Fields                                      []string
 	TotalLength, NoEscape, GenePhenotype, HGVSg bool

@@ -22,9 +22,10 @@ type knownAllele struct {
 
 // Frequency is the frequency of an allele in a population.
 type Frequency struct {
-	Population int    // an index in [Populations], or NotListed
-	name       string // in lower case
-	Value      ensembl.Number
+	Population int            // an index in [Populations], or NotListed
+	name       string         // in lower case
+	Value      ensembl.Number // of a cohort whose files disagree, the highest
+	Lowest     ensembl.Number
 }
 
 // NotListed is the Population of a user's own cohort.
@@ -38,6 +39,16 @@ func (k *knownAllele) In(population int) (value ensembl.Number, isStated bool) {
 		}
 	}
 	return 0, false
+}
+
+// InCohort returns the frequency in a user's own cohort, whose name is in lower case.
+func (k *knownAllele) InCohort(name string) (f Frequency, isStated bool) {
+	for _, f := range k.Frequencies {
+		if f.name == name {
+			return f, true
+		}
+	}
+	return f, false
 }
 
 // Of returns what c says about an allele. ok is false if c lacks that allele.
@@ -75,7 +86,12 @@ func (c *Colocated) AddAllele(a *variant.Allele, key, theirs string, k *annotati
 			continue
 		}
 
-		// Of two frequencies in one population, the last counts.
+		// Of two frequencies in one population, the last counts. But no order makes one file of a cohort the right one.
+		if stated.IsCohort {
+			if earlier, isStated := match.InCohort(f.name); isStated {
+				f.Value, f.Lowest = max(f.Value, earlier.Value), min(f.Lowest, earlier.Lowest)
+			}
+		}
 		others := slices.DeleteFunc(match.Frequencies, func(earlier Frequency) bool { return earlier.name == f.name })
 		match.Frequencies = append(others, f)
 	}
@@ -84,12 +100,12 @@ func (c *Colocated) AddAllele(a *variant.Allele, key, theirs string, k *annotati
 // reported converts a frequency, if results show its population.
 func reported(stated annotation.Frequency) (f Frequency, ok bool) {
 	value := ensembl.Number(stated.Frequency)
-	if strings.HasPrefix(stated.Population, vcffreq.Cohort) {
-		return Frequency{NotListed, strings.ToLower(stated.Population), value}, true
+	if stated.IsCohort {
+		return Frequency{NotListed, strings.ToLower(stated.Population), value, value}, true
 	}
 
 	f, ok = listed[stated.Population]
-	f.Value = value
+	f.Value, f.Lowest = value, value
 	return f, ok
 }
 
@@ -112,6 +128,9 @@ func (c *Colocated) SetFrequencies() {
 		byPopulation := make(map[string]any, len(match.Frequencies))
 		for _, f := range match.Frequencies {
 			byPopulation[f.name] = f.Value
+			if f.Lowest < f.Value {
+				byPopulation[f.name+vcffreq.Lowest] = f.Lowest
+			}
 		}
 
 		if c.Frequencies == nil {

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/genome/reader/holdings"
 	"mirrornet/pkg/genome/reader/variation"
+	"mirrornet/pkg/genome/reader/vcfstore"
 	"mirrornet/pkg/genome/reader/vepcache"
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/shared/datakind"
@@ -43,8 +44,12 @@ type Data struct {
 	Recent      *RecentReads
 	Lift        *assembly.Lift // nil unless the input is on another assembly
 
-	Known       KnownState
-	Populations []string // those in which the source has frequencies; set only for VCF and TSV
+	Known KnownState
+
+	// These are set only for VCF and TSV.
+	Editions    string   // see [Data.ReadEditions]
+	Populations []string // those in which the source has frequencies
+	Cohorts     []vcfstore.CohortColumn
 }
 
 // CompleteCacheHolds reports whether a complete cache has files of a part for a sequence. Ensembl omits a scaffold on
