@@ -207,7 +207,7 @@ func replicaSize(m *manifest.Manifest, species []string) (size int64) {
 			continue
 		}
 
-		size += d.File.Size
+		size += manifest.SizeOf(d.Files())
 		for _, vcf := range d.VariantFiles() {
 			if vcf.Linked != nil {
 				size += vcf.Linked.Size

@@ -38,6 +38,7 @@ type Database struct {
 	deferred   []string            // the tables of the groups that are not loaded yet
 	missing    []string            // the tables that are empty because the dump had no file for them
 	vcfs       []linkedfile.Source
+	segments   []*Database // see [Database.Segment]
 
 	ensemblLacks []string // the kinds that Ensembl lacks for a core database's species, unless their dumps are loaded
 
@@ -200,6 +201,9 @@ func (d *Database) close() (err error) {
 
 	if d.inFolder != nil {
 		err = d.inFolder.Close()
+	}
+	for _, segment := range d.segments {
+		err = errors.Join(err, segment.close())
 	}
 	for _, vcf := range d.vcfs {
 		if vcf.File != nil {

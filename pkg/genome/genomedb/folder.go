@@ -20,9 +20,10 @@ import (
 
 // dataFolder is the source for a folder with a file for each database. It opens none of them.
 type dataFolder struct {
-	snapshot *folder.Snapshot
-	pool     *sqlitepool.Pool
-	part     part
+	snapshot  *folder.Snapshot
+	pool      *sqlitepool.Pool
+	part      part
+	isForLoad bool // see [Config.ForLoad]
 }
 
 // folderFile is the file of one database in a folder.
@@ -31,7 +32,7 @@ type folderFile struct {
 	summary manifest.Database
 	dir     string // the data folder
 	path    string
-	info    os.FileInfo // nil if a replica lacks the file
+	info    os.FileInfo // nil if a replica lacks the file, or a load is to repair it
 
 	// The mutex of the database's schema guards these fields.
 	failure  error // of the last attempt to read the details
@@ -72,10 +73,7 @@ func (f *dataFolder) database(s manifest.Database, logger *slog.Logger) (*Databa
 		d.vcfs = append(d.vcfs, linkedfile.Source{Name: vcf.Name, IsOwned: vcf.Linked.IsOwned()})
 	}
 
-	path := f.snapshot.Path(s.File)
-	d.inFolder = &folderFile{file: file{f.pool.Add(path, s.File.Size, d.forget)}, summary: s, path: path,
-		dir: filepath.Dir(f.snapshot.Path(manifest.File{Path: manifest.Name}))}
-	d.engine = d.inFolder.file
+	f.attach(d, s)
 
 	if !f.snapshot.Holds(s.Name) {
 		d.absent, d.schema.read = &AbsentError{Database: s.Name}, d.readAbsent
@@ -83,13 +81,21 @@ func (f *dataFolder) database(s manifest.Database, logger *slog.Logger) (*Databa
 	}
 
 	info, err := f.snapshot.Stat(s.File)
-	switch {
-	case err != nil && f.snapshot.IsReplica():
-		return nil, fmt.Errorf("%w: run origin pull again", err)
-	case err != nil:
-		return nil, fmt.Errorf("%w: restore the file, or load %s again", err, s.Name)
+	if err != nil {
+		return nil, f.explainMissing(err, s.Name)
 	}
-	d.inFolder.info, d.schema.read = info, d.readFolderFile
+	d.inFolder.info = info
+
+	for _, file := range s.Segments {
+		segment := &Database{Name: s.Name, Kind: s.Kind, Owner: s.Owner}
+		f.attach(segment, manifest.Database{File: file})
+		d.segments = append(d.segments, segment)
+
+		segment.inFolder.info, err = f.snapshot.Stat(file)
+		if err != nil && !f.isForLoad {
+			return nil, f.explainMissing(err, "the large VCF files of "+s.Owner)
+		}
+	}
 
 	for i, vcf := range s.VariantFiles() {
 		if vcf.Linked == nil {
@@ -105,6 +111,22 @@ func (f *dataFolder) database(s manifest.Database, logger *slog.Logger) (*Databa
 		}
 	}
 	return d, d.readRelease()
+}
+
+// attach gives a database its file, which the first query opens.
+func (f *dataFolder) attach(d *Database, s manifest.Database) {
+	path := f.snapshot.Path(s.File)
+
+	d.inFolder = &folderFile{file: file{f.pool.Add(path, s.File.Size, d.forget)}, summary: s, path: path,
+		dir: filepath.Dir(f.snapshot.Path(manifest.File{Path: manifest.Name}))}
+	d.engine, d.schema.read = d.inFolder.file, d.readFolderFile
+}
+
+func (f *dataFolder) explainMissing(err error, what string) error {
+	if f.snapshot.IsReplica() {
+		return fmt.Errorf("%w: run origin pull again", err)
+	}
+	return fmt.Errorf("%w: restore the file, or load %s again", err, what)
 }
 
 // ping queries one database, so that its cost does not grow with their number.
@@ -253,5 +275,6 @@ func sameFolderFile(a, b *Database) bool {
 
 	bothAbsent := !a.Held() && !b.Held()
 	sameFile := bothAbsent || linkedfile.Same(x.info, y.info)
-	return x.path == y.path && sameFile && reflect.DeepEqual(&x.summary, &y.summary)
+	sameSegments := slices.EqualFunc(a.segments, b.segments, sameFolderFile)
+	return x.path == y.path && sameFile && sameSegments && reflect.DeepEqual(&x.summary, &y.summary)
 }

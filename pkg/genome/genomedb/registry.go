@@ -22,6 +22,8 @@ type Config struct {
 	SQLite string
 	// Publication leaves out the loads into a folder since its publication; see [folder.OpenPublication].
 	Publication bool
+	// ForLoad accepts a missing segment or VCF file, because a load may replace it. Queries that need it fail.
+	ForLoad bool
 	// DSN is a MySQL or MariaDB server, user@tcp(host:3306)/ or
 	// mysql://user@host:3306/. Its databases are found by their names.
 	DSN string
@@ -93,10 +95,10 @@ type part func(owner, kind string) bool
 func (p part) has(owner, kind string) bool { return p == nil || p(owner, kind) }
 
 // OpenPart is like [Open] for some databases of a folder or single file. It succeeds even if the files of the others,
-// the index of stable IDs or a VCF file are missing.
+// or the index of stable IDs, are missing. It implies [Config.ForLoad].
 func OpenPart(ctx context.Context, path string, isWanted func(owner, kind string) bool) (*Registry, error) {
 	r := &Registry{pool: newPool(), part: isWanted}
-	if err := r.openStorage(Config{SQLite: path}, r.pool); err != nil {
+	if err := r.openStorage(Config{SQLite: path, ForLoad: true}, r.pool); err != nil {
 		return nil, errors.Join(err, r.pool.Close())
 	}
 
@@ -152,7 +154,7 @@ func (r *Registry) openStorage(c Config, pool *sqlitepool.Pool) (err error) {
 			return fmt.Errorf("genomedb: %w", err)
 		}
 		r.keyID = r.snapshot.KeyID()
-		r.storage = &dataFolder{snapshot: r.snapshot, pool: pool, part: r.part}
+		r.storage = &dataFolder{snapshot: r.snapshot, pool: pool, part: r.part, isForLoad: c.ForLoad}
 		return nil
 	}
 
@@ -161,7 +163,8 @@ func (r *Registry) openStorage(c Config, pool *sqlitepool.Pool) (err error) {
 		return err
 	}
 
-	single.part, r.storage = r.part, single
+	single.part, single.isForLoad = r.part, c.ForLoad
+	r.storage = single
 	return nil
 }
 

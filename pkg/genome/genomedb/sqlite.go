@@ -95,6 +95,8 @@ type singleFile struct {
 	path string
 	info os.FileInfo
 	part part
+
+	isForLoad bool // see [Config.ForLoad]
 }
 
 // reservedConnections returns how many connections a single file keeps. A replaced file cannot be opened again, and a
@@ -125,7 +127,7 @@ func (f *singleFile) list(ctx context.Context, logger *slog.Logger) ([]*Database
 	}
 
 	for _, d := range list {
-		if err := d.openVariantFiles(ctx, f.path, f.part == nil); err != nil {
+		if err := d.openVariantFiles(ctx, f.path, !f.isForLoad); err != nil {
 			for _, opened := range list {
 				opened.close()
 			}

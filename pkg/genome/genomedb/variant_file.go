@@ -11,7 +11,7 @@ import (
 )
 
 // variantFileFormat is the latest version of the tables that package vcfstore describes.
-const variantFileFormat = 3
+const variantFileFormat = 4
 
 // VariantFile returns the base name of the first VCF file from which a variation database was loaded, or "". If that
 // file is read in place, inPlace is not nil.
@@ -24,6 +24,23 @@ func (d *Database) VariantFile() (name string, inPlace *linkedfile.File) {
 
 // VariantFiles is like VariantFile for all files, in the order of the load. The caller must not modify the slice.
 func (d *Database) VariantFiles() []linkedfile.Source { return d.vcfs }
+
+// SegmentFiles returns the further files of a variation database in a folder. They hold the tables vcf_chunk and
+// vcf_name for its large VCF files. The caller must not modify the slice.
+func (d *Database) SegmentFiles() []manifest.File {
+	if d.inFolder == nil {
+		return nil
+	}
+	return d.inFolder.summary.Segments
+}
+
+// Segment returns one of those files as a database. They count from 1, and 0 stands for the main file.
+func (d *Database) Segment(number int) *Database {
+	if number == 0 || !d.Held() {
+		return d
+	}
+	return d.segments[number-1]
+}
 
 // AdviceForLostVariantFile ends a message of the API about a VCF file that is missing or changed.
 func (d *Database) AdviceForLostVariantFile() string {

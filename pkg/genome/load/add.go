@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genome/load/organism"
 	"mirrornet/pkg/genome/load/urlfile"
 	"mirrornet/pkg/genome/load/vcfscan"
+	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/lists"
 )
 
@@ -119,7 +120,7 @@ type addition struct {
 
 // writeAll writes a new version of each database that gets a file.
 func (a *addition) writeAll(ctx context.Context, checkDisk func(Disk) error) (all []Loaded, err error) {
-	a.earlier, err = genomedb.Open(ctx, genomedb.Config{SQLite: a.config.DB})
+	a.earlier, err = genomedb.Open(ctx, genomedb.Config{SQLite: a.config.DB, ForLoad: true})
 	if err != nil {
 		return nil, err
 	}
@@ -282,9 +283,28 @@ func (a *addition) checkSpace(ctx context.Context, check func(Disk) error) error
 			return err
 		}
 
+		segments, err := a.rewrittenSegments(ctx, e.variantChunks)
+		if err != nil {
+			return err
+		}
+
+		size += manifest.SizeOf(segments)
 		e.disk.Needed += size + sortedVariants*size
 	}
 	return check(e.finish())
+}
+
+// rewrittenSegments returns those that VCF files with some chunks would make the load write again.
+func (a *addition) rewrittenSegments(ctx context.Context, chunks int64) (_ []manifest.File, err error) {
+	// Before the downloads, nothing tells which loaded files go.
+	plan := a.plan
+	if plan == nil {
+		plan, err = a.planRemoval(ctx)
+	}
+	if plan == nil {
+		return nil, err
+	}
+	return plan.RewrittenSegments(vcfscan.Config{Folder: a.dataFolder()}, chunks), err
 }
 
 // rewrittenBytes returns the size of what a new version of a database repeats. In a single file, the DNA stays.

@@ -63,6 +63,8 @@ type stagedFile struct {
 	name string
 	path string
 	vcfs []linkedVCF // one for each VCF file of the database
+
+	segments []stagedSegment
 }
 
 // linkedVCF tells where a VCF file is. It matters only if the file is read in place.
@@ -245,6 +247,11 @@ func (c *change) addFile(ctx context.Context, s stagedFile) (manifest.Database, 
 		}
 	}
 
+	d.Segments, err = c.addSegments(ctx, s)
+	if err != nil {
+		return d, err
+	}
+
 	link, err := c.scratch(s.name + ".link")
 	if err != nil {
 		return d, err
@@ -390,7 +397,11 @@ func droppedFile(before, after *manifest.Manifest) bool {
 	for _, f := range after.Files() {
 		stays[f] = true
 	}
-	return slices.ContainsFunc(before.Databases, func(d manifest.Database) bool { return !stays[d.File] })
+
+	goes := func(f manifest.File) bool { return !stays[f] }
+	return slices.ContainsFunc(before.Databases, func(d manifest.Database) bool {
+		return slices.ContainsFunc(d.Files(), goes)
+	})
 }
 
 // Unfinished returns the names of the databases for which a folder keeps the work of an unfinished load.

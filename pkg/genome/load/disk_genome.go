@@ -74,6 +74,7 @@ type genomeEstimate struct {
 	compact bool
 	disk    Disk
 
+	variantChunks int64
 	keptDownloads int64 // the bytes of those that the folder takes over
 }
 
@@ -188,6 +189,8 @@ func (e *genomeEstimate) addVariants(paths []string) {
 		_, isDownload := e.config.Downloads.Sources()[path]
 		if start.bgzip && (e.compact || !isDownload) {
 			e.disk.add(names*indexed, names*sortedName)
+			e.variantChunks += vcfscan.EstimateChunks(records, text)
+
 			inPlace += size
 			if isDownload {
 				downloaded += size
@@ -198,6 +201,7 @@ func (e *genomeEstimate) addVariants(paths []string) {
 		// Any other file is sorted and copied, without its genotypes.
 		copied := min(text, records*usualLine)
 		e.disk.add(names*indexed+copied/copiedExpansion, names*sortedName+copied)
+		e.variantChunks += vcfscan.EstimateChunks(records, copied)
 	}
 
 	// A folder copies small files. A large download stays where it is, and finish counts its space.

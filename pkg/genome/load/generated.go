@@ -101,27 +101,31 @@ func (g *genomeLoader) writeDatabase(ctx context.Context, e genomedb.Entry, tabl
 
 // buildDatabase is like writeDatabase for tables that write adds to g.partial.
 func (g *genomeLoader) buildDatabase(ctx context.Context, e genomedb.Entry, vcfs []linkedVCF,
-	write func() error) (_ []Loaded, err error) {
-	if g.compact {
-		core := g.partial
-		defer func() {
-			err = errors.Join(err, g.partial.closeFile())
-			g.partial = core
-		}()
+	write func() error) ([]Loaded, error) {
+	if !g.compact {
+		return []Loaded{{Entry: e}}, write()
+	}
 
-		if err := g.startDatabase(ctx, e.Kind); err != nil {
-			return nil, err
+	return []Loaded{{Entry: e}}, g.inOwnFile(ctx, e.Kind, e.Kind, func() error {
+		if err := write(); err != nil {
+			return err
 		}
-	}
+		return g.seal(ctx, g.partial, e, vcfs)
+	})
+}
 
-	if err := write(); err != nil {
-		return nil, err
-	}
+// inOwnFile calls write while g.partial is a new file of a folder. dir names its place among the load's work.
+func (g *genomeLoader) inOwnFile(ctx context.Context, dir, kind string, write func() error) (err error) {
+	core := g.partial
+	defer func() {
+		err = errors.Join(err, g.partial.closeFile())
+		g.partial = core
+	}()
 
-	if g.compact {
-		err = g.seal(ctx, g.partial, e, vcfs)
+	if err := g.startDatabase(ctx, dir, kind); err != nil {
+		return err
 	}
-	return []Loaded{{Entry: e}}, err
+	return write()
 }
 
 func (l *loader) generateAll(ctx context.Context, database string, tables []generate.Table) error {

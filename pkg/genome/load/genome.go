@@ -258,7 +258,7 @@ func (g *genomeLoader) finishDatabases(ctx context.Context, databases []Loaded) 
 // startCore starts the file of the core database. A single file also gets the variants.
 func (g *genomeLoader) startCore(ctx context.Context) error {
 	if g.compact {
-		return g.startDatabase(ctx, "core")
+		return g.startDatabase(ctx, "core", "core")
 	}
 
 	base := g.config.DB
@@ -269,8 +269,8 @@ func (g *genomeLoader) startCore(ctx context.Context) error {
 }
 
 // startDatabase makes g.partial a new file for one database of a folder.
-func (g *genomeLoader) startDatabase(ctx context.Context, kind string) (err error) {
-	g.partial, err = g.change.newPartial(ctx, g.change.path(g.change.ownScratch, kind), kind)
+func (g *genomeLoader) startDatabase(ctx context.Context, dir, kind string) (err error) {
+	g.partial, err = g.change.newPartial(ctx, g.change.path(g.change.ownScratch, dir), kind)
 	if err != nil {
 		return err
 	}

@@ -183,7 +183,17 @@ func (g *genomeLoader) writeVariantTables(ctx context.Context, species string, d
 	g.step("")
 	entry := genomedb.Entry{Name: species + "_variation", Owner: species, Kind: "variation",
 		SchemaVersion: coredb.SchemaVersion}
-	return g.writeDatabase(ctx, entry, tables, vcfs...)
+
+	segments, err := g.writeSegments(ctx, entry, index)
+	if err != nil {
+		return nil, err
+	}
+
+	loaded, err := g.writeDatabase(ctx, entry, tables, vcfs...)
+	if err == nil && g.compact {
+		g.change.staged[len(g.change.staged)-1].segments = segments
+	}
+	return loaded, err
 }
 
 func withRole(sources []genomedb.SourceFile, role string) []genomedb.SourceFile {

@@ -22,12 +22,13 @@ const keptVariantsNote = "kept the variants of %s, which came from --variants %s
 
 // variantFit is what a variation database needs in order to belong to a new core database.
 type variantFit struct {
-	database string
-	file     string          // has the database as it was
-	newIDs   map[int64]int64 // of the sequences that have another ID now
-	release  string
-	sources  []genomedb.SourceFile // the earlier core database may have listed them
-	isNeeded bool                  // false if the database has all that already
+	database   string
+	file       string          // has the database as it was
+	newIDs     map[int64]int64 // of the sequences that have another ID now
+	renumbered map[int]bool    // the numbers of the segments that have such a sequence
+	release    string
+	sources    []genomedb.SourceFile // the earlier core database may have listed them
+	isNeeded   bool                  // false if the database has all that already
 }
 
 // keepVariants enters in c.next the variants of each species that gets new genes and no new variants. added describes
@@ -83,22 +84,22 @@ func (c *change) keepVariantsOf(ctx context.Context, old, core manifest.Database
 		return err
 	}
 
-	// Readers may have the folder's file open, so a copy is changed.
-	p := &partial{dir: c.path(c.ownScratch, old.Name)}
-	if err := copyToNew(p.path(fileName), fit.file); err != nil {
-		return err
-	}
-	if err := p.amend(ctx, fit.apply); err != nil {
+	path, err := c.amendCopy(ctx, fit.file, fit.apply)
+	if err != nil {
 		return err
 	}
 
-	kept, err := genomedb.Describe(ctx, p.path(fileName))
+	kept, err := genomedb.Describe(ctx, path)
 	if err != nil {
 		return err
 	}
 	kept.SetVariantFiles(old.VariantFiles()) // only the manifest knows their places
 
-	kept.File, err = c.writer.AddDatabase(ctx, p.path(fileName), old.Name)
+	kept.Segments, err = c.fitSegments(ctx, old, fit)
+	if err != nil {
+		return err
+	}
+	kept.File, err = c.writer.AddDatabase(ctx, path, old.Name)
 	if err != nil {
 		return err
 	}
@@ -106,10 +107,20 @@ func (c *change) keepVariantsOf(ctx context.Context, old, core manifest.Database
 	return nil
 }
 
+// amendCopy changes a copy of one of the folder's files, because readers may have that open. It returns the copy's path.
+func (c *change) amendCopy(ctx context.Context, file string, write func(context.Context, *sqlite) error) (string, error) {
+	p := &partial{dir: c.path(c.ownScratch, filepath.Base(file))}
+
+	if err := copyToNew(p.path(fileName), file); err != nil {
+		return "", err
+	}
+	return p.path(fileName), p.amend(ctx, write)
+}
+
 // checkFileOf fails if a file that the variants need is missing or cut short. The reader's error would recommend the
 // very load that is running.
 func (c *change) checkFileOf(d manifest.Database) error {
-	if _, err := c.writer.Stat(d.File); err != nil {
+	if err := c.writer.CheckFiles(d); err != nil {
 		return lostVariantsError(c.dir, d.Owner, fmt.Errorf("%s is damaged (%w)", d.Name, err))
 	}
 	return nil

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/genome/reader/vcfstore"
 	"mirrornet/pkg/protocol/advice"
+	"mirrornet/pkg/util/lists"
 )
 
 // This file decides whether new genes can keep the variants from VCF files. A load compares the sequences that have
@@ -64,7 +65,7 @@ func fitVariants(ctx context.Context, m variantMove) (variantFit, error) {
 	}
 
 	fit := variantFit{database: variation.Name, file: m.variationFile, release: variantRelease(newCore)}
-	fit.newIDs, err = matchAllSequences(ctx, variation, oldCore, newCore)
+	err = fit.matchAllSequences(ctx, variation, oldCore, newCore)
 	if ctx.Err() != nil {
 		return fit, ctx.Err()
 	}
@@ -82,16 +83,28 @@ func fitVariants(ctx context.Context, m variantMove) (variantFit, error) {
 	return fit, err
 }
 
-func matchAllSequences(ctx context.Context, variation, oldCore, newCore *genomedb.Database) (map[int64]int64, error) {
-	ids, err := vcfstore.SequencesOf(ctx, variation, 1, vcfstore.MaxChunk)
-	if err != nil {
-		return nil, err
+// matchAllSequences sets the new IDs, and the segments that they concern.
+func (f *variantFit) matchAllSequences(ctx context.Context, variation, oldCore, newCore *genomedb.Database) error {
+	bySegment := make([][]int64, 1+len(variation.SegmentFiles()))
+	for number := range bySegment {
+		ids, err := vcfstore.Home{Segment: number}.Sequences(ctx, variation, 1, vcfstore.MaxChunk)
+		if err != nil {
+			return err
+		}
+		bySegment[number] = ids
 	}
+
 	now, err := readLoadedGenome(ctx, newCore)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return matchSequences(ctx, ids, oldCore, now)
+	f.newIDs, err = matchSequences(ctx, lists.SortedSet(slices.Concat(bySegment...)), oldCore, now)
+
+	f.renumbered = map[int]bool{}
+	for number, ids := range bySegment {
+		f.renumbered[number] = slices.ContainsFunc(ids, func(id int64) bool { return f.newIDs[id] != 0 })
+	}
+	return err
 }
 
 // matchSequences returns the new IDs of those of some sequences whose IDs have changed.
@@ -219,6 +232,7 @@ func assemblyVersion(core string) string {
 }
 
 // keptVariantBytes returns the size of the copies that a folder needs to keep the variants of some species.
+// Segments stay, unless the sequences come in another order.
 func keptVariantBytes(target string, species ...string) (size int64) {
 	snapshot, err := folder.Open(target)
 	if err != nil {

@@ -75,7 +75,7 @@ func (a *addition) removeVariants(ctx context.Context) ([]string, error) {
 
 // findUnwanted returns the names of the files that go, and their database, which is closed.
 func (a *addition) findUnwanted(ctx context.Context) (names []string, _ *genomedb.Database, err error) {
-	registry, err := genomedb.Open(ctx, genomedb.Config{SQLite: a.config.DB})
+	registry, err := genomedb.Open(ctx, genomedb.Config{SQLite: a.config.DB, ForLoad: true})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -119,7 +119,8 @@ func byOwner(m *manifest.Manifest) map[string][]manifest.Database {
 // kindsOnlyIn returns the kinds of those databases whose files the others lack.
 func kindsOnlyIn(databases, others []manifest.Database) (kinds []string) {
 	for _, d := range databases {
-		if !slices.ContainsFunc(others, func(other manifest.Database) bool { return other.File == d.File }) {
+		isSame := func(other manifest.Database) bool { return slices.Equal(other.Files(), d.Files()) }
+		if !slices.ContainsFunc(others, isSame) {
 			kinds = append(kinds, d.Kind)
 		}
 	}

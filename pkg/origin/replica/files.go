@@ -2,6 +2,7 @@ package replica
 
 import (
 	"fmt"
+	"slices"
 
 	"mirrornet/pkg/protocol/manifest"
 )
@@ -23,7 +24,9 @@ func filesOf(m *manifest.Manifest, lacks map[string]bool) ([]file, error) {
 		if lacks[d.Name] {
 			continue
 		}
-		files = append(files, file{File: d.File, name: d.Name})
+		for _, f := range d.Files() {
+			files = append(files, file{File: f, name: d.Name})
+		}
 
 		for _, vcf := range d.VariantFiles() {
 			copied, ok := vcf.LinkedCopy()
@@ -56,5 +59,5 @@ func namesOf(files []file) []string {
 	for _, f := range files {
 		names = append(names, f.name)
 	}
-	return names
+	return slices.Compact(names) // a database may have several files
 }

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/genome/genomedb/folder"
-	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/wake"
 )
 
@@ -118,17 +117,16 @@ func isServable(dir string) bool {
 	}
 	defer snapshot.Close()
 
-	present := func(f manifest.File) bool {
-		_, err := snapshot.Stat(f)
-		return err == nil
-	}
-
 	for _, d := range snapshot.Manifest.Databases {
-		if snapshot.Holds(d.Name) && !present(d.File) {
+		if snapshot.Holds(d.Name) && snapshot.CheckFiles(d) != nil {
 			return false
 		}
 	}
-	return snapshot.Manifest.Index == nil || present(*snapshot.Manifest.Index)
+
+	if index := snapshot.Manifest.Index; index != nil {
+		_, err = snapshot.Stat(*index)
+	}
+	return err == nil
 }
 
 // Run pulls each new publication until ctx is done. It logs failures, and tries again.

@@ -22,8 +22,10 @@ import (
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/test/kit/race"
+	"mirrornet/pkg/test/kit/tabixtest"
 )
 
 var (
@@ -37,9 +39,24 @@ type dataSet map[string]int
 func dataSetOf(m *manifest.Manifest) dataSet {
 	set := dataSet{}
 	for _, d := range m.Databases {
-		set[d.Owner] = d.SchemaVersion
+		set.add(d.Owner, d.SchemaVersion)
+		for _, vcf := range d.VariantFiles() {
+			set.addVCF(vcf.Name)
+		}
 	}
 	return set
+}
+
+func (s dataSet) add(species string, release int) {
+	if species != withVariants {
+		s[species] = release
+	}
+}
+
+// addVCF counts a file of the species whose release is the number of its latest VCF file.
+func (s dataSet) addVCF(name string) {
+	release, _ := strconv.Atoi(name)
+	s[withVariants] = max(s[withVariants], release)
 }
 
 func (s dataSet) is(other dataSet) bool { return maps.Equal(s, other) }
@@ -68,6 +85,10 @@ type command struct {
 	Release int
 	Serial  int64
 
+	// These describe a load of withVariants.
+	HasGenes bool
+	Source   string
+
 	// The process is killed at its first event of a kind in a directory of the folder.
 	KillIn string
 	KillAt int
@@ -85,7 +106,7 @@ func (c command) run(ctx context.Context, at place) error {
 	var err error
 	switch c.Verb {
 	case loads:
-		_, err = load.Run(ctx, load.Config{From: c.dump(at), DB: at.Dir})
+		err = c.load(ctx, at)
 	case publishes:
 		_, err = Publish(ctx, config)
 	case rollsBack:
@@ -98,6 +119,34 @@ func (c command) run(ctx context.Context, at place) error {
 		err = Keep(at.Dir, c.Serial)
 	}
 	return err
+}
+
+func (c command) load(ctx context.Context, at place) (err error) {
+	switch {
+	case c.Species != withVariants:
+		_, err = load.Run(ctx, load.Config{From: c.dump(at), DB: at.Dir})
+	case c.HasGenes:
+		_, err = load.Genome(ctx, load.GenomeConfig{DB: at.Dir, Species: c.Species, Assembly: "v1",
+			Annotation: at.Scratch + "/genes.gff3", Variants: c.vcf(at), Source: c.Source, Older: vcfscan.ReplaceOlder})
+	default:
+		_, err = load.Add(ctx, load.AddConfig{DB: at.Dir, Species: c.Species, Variants: []string{c.vcf(at)},
+			Source: c.Source, Older: vcfscan.ReplaceOlder})
+	}
+	return err
+}
+
+func (c command) vcf(at place) string { return fmt.Sprintf("%s/%d", at.Scratch, c.Release) }
+
+// writeVariants writes the genome of withVariants, and a VCF file with a chunk on each of its first sequences.
+func (c command) writeVariants(t *testing.T, at place, sequences int) {
+	genes := "1\tx\tgene\t1\t4\t.\t+\t.\tID=g1\n1\tx\texon\t1\t4\t.\t+\t.\tParent=g1\n##FASTA\n>1\nACGT\n>2\nACGT\n"
+	must(t, os.WriteFile(at.Scratch+"/genes.gff3", []byte(genes), 0o644))
+
+	records := "#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n"
+	for sequence := range sequences {
+		records += fmt.Sprintf("%d\t1\trs%d\tA\tT\t.\t.\t.\n", sequence+1, c.Release)
+	}
+	tabixtest.Write(t, c.vcf(at), records, 1, 2, 2)
 }
 
 // dump returns the folder of a load's files. As in Ensembl, each release of a database has another name.
@@ -179,7 +228,7 @@ type trial struct {
 }
 
 const (
-	diskOptions = "size=16m,nr_inodes=2000"
+	diskOptions = "size=64m,nr_inodes=2000"
 
 	insideVariable  = "REPLICA_TEST_HISTORY"
 	commandVariable = "REPLICA_TEST_COMMAND"
@@ -191,8 +240,8 @@ type childPlan struct {
 	Place   place
 }
 
-// TestRandomHistory draws loads, publications, rollbacks, removals and releases to keep. Some commands are killed, and
-// some meet a full disk.
+// TestRandomHistory draws loads, publications, rollbacks, removals and releases to keep. One species has VCF files, of
+// which the longer ones get segments. Some commands are killed, and some meet a full disk.
 func TestRandomHistory(t *testing.T) {
 	race.SkipCostly(t)
 
@@ -209,7 +258,7 @@ func TestRandomHistory(t *testing.T) {
 	default:
 		child := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$", fmt.Sprint("-test.short=", testing.Short()),
 			fmt.Sprint("-history-seed=", *historySeed), fmt.Sprint("-history-steps=", *historySteps))
-		child.Env = append(os.Environ(), insideVariable+"=1")
+		child.Env = append(os.Environ(), insideVariable+"=1", "MIRRORNET_SEGMENT_CHUNKS=2")
 		child.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
 
 		out, err := child.CombinedOutput()
@@ -277,7 +326,10 @@ func (tr *trial) startOrigin() (stop func()) {
 		Switch: func(ctx context.Context, r *genomedb.Registry) (<-chan struct{}, error) {
 			set := dataSet{}
 			for _, d := range r.Databases() {
-				set[d.Owner] = d.SchemaVersion
+				set.add(d.Owner, d.SchemaVersion)
+				for _, vcf := range d.VariantFiles() {
+					set.addVCF(vcf.Name)
+				}
 			}
 			tr.switched <- set
 			return unused, nil
@@ -298,12 +350,22 @@ func (tr *trial) startOrigin() (stop func()) {
 
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
-var trialSpecies = []string{"avis_ficta", "bos_fictus", "canis_fictus"}
+const withVariants = "bos_fictus"
+
+var trialSpecies = []string{"avis_ficta", withVariants, "canis_fictus"}
 
 func (tr *trial) loadOf(species string) command {
 	tr.release++
 	c := command{Verb: loads, Species: species, Release: tr.release}
-	c.writeDump(tr.T, tr.place)
+	if species != withVariants {
+		c.writeDump(tr.T, tr.place)
+		return c
+	}
+
+	isLoaded := tr.seen.current != nil && dataSetOf(tr.seen.current)[species] != 0
+	c.HasGenes = !isLoaded || tr.random.IntN(4) == 0
+	c.Source = pick(tr.random, "a", "b", "c")
+	c.writeVariants(tr.T, tr.place, pick(tr.random, 1, 2))
 	return c
 }
 
@@ -412,9 +474,13 @@ func (tr *trial) look() sight {
 	defer served.Close()
 
 	s := sight{current.Manifest, served.Manifest, historyOf(tr.T, tr.Dir), !served.UnpublishedSince().IsZero()}
-	files := current.Manifest.Files()
+	files := current.Manifest.OwnFiles()
 	for _, r := range s.history.Releases() {
-		files = append(files, r.Files()...)
+		files = append(files, r.OwnFiles()...)
+	}
+
+	if slices.ContainsFunc(s.served.Databases, func(d manifest.Database) bool { return len(d.Segments) > 0 }) {
+		tr.counts["served with segments"]++
 	}
 
 	for _, f := range files {
@@ -565,7 +631,7 @@ func (tr *trial) checkOffer() {
 	}
 
 	for f := range tr.files {
-		isServed := slices.Contains(s.Manifest.Files(), f)
+		isServed := slices.Contains(s.Manifest.OwnFiles(), f)
 		if isOffered(f.Path) != isServed || (isOffered(f.CompressedPath()) && !isServed) {
 			tr.Errorf("%s is served: %v, and its offer differs", f.Path, isServed)
 		}

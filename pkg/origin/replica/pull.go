@@ -249,12 +249,16 @@ func (c *change) checkOwnData() error {
 
 	stays := map[manifest.File]bool{}
 	for _, d := range c.next.manifest.Databases {
-		stays[d.File] = !c.lacks[d.Name]
+		for _, f := range d.Files() {
+			stays[f] = !c.lacks[d.Name]
+		}
 	}
 
 	isLost := func(d manifest.Database) bool {
-		_, err := c.writer.Stat(d.File)
-		return !stays[d.File] && !errors.Is(err, folder.ErrIncomplete)
+		return slices.ContainsFunc(d.Files(), func(f manifest.File) bool {
+			_, err := c.writer.Stat(f)
+			return !stays[f] && !errors.Is(err, folder.ErrIncomplete)
+		})
 	}
 	refuse := func(what string) error {
 		return fmt.Errorf("%s is no replica, and the pull would delete %s; choose another folder, "+

@@ -11,11 +11,13 @@ import (
 )
 
 // version is the manifest's latest format. Readers refuse unknown fields, so a new field needs a new version.
-const version = 4
+const version = 5
 
 // version returns the earliest format that can hold m, so that older programs read all that they can serve.
 func (m *Manifest) version() int {
 	switch {
+	case slices.ContainsFunc(m.Databases, func(d Database) bool { return len(d.Segments) > 0 }):
+		return 5
 	case slices.ContainsFunc(m.Databases, func(d Database) bool { return len(d.Deferred) > 0 }):
 		return 4
 	case slices.ContainsFunc(m.Databases, func(d Database) bool { return len(d.Skipped) > 0 }):

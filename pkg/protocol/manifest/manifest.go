@@ -61,7 +61,12 @@ type Database struct {
 	Linked *Linked `json:"linked,omitempty"` // set if that file is read in place
 	// VCFs lists all files of a database that was loaded from several. VCF then names the first, and Linked is nil.
 	VCFs []VCF `json:"vcfs,omitempty"`
+	// Segments are further files of the database, with the index of its large VCF files.
+	Segments []File `json:"segments,omitempty"`
 }
+
+// Files returns the database's main file, and then its segments.
+func (d *Database) Files() []File { return append([]File{d.File}, d.Segments...) }
 
 // VCF is a file from which variants were loaded.
 type VCF struct {
@@ -131,7 +136,7 @@ func (m *Manifest) Put(d Database) {
 func (m *Manifest) Files() []File {
 	files := make([]File, 0, len(m.Databases)+1)
 	for i := range m.Databases {
-		files = append(files, m.Databases[i].File)
+		files = append(files, m.Databases[i].Files()...)
 	}
 
 	if m.Index != nil {
@@ -208,7 +213,13 @@ func (d *Database) Check() error {
 			return fmt.Errorf("linked: %w", err)
 		}
 	}
-	return d.File.check(func(sha256 string) string { return DatabasePath(d.Name, sha256) })
+
+	for _, f := range d.Files() {
+		if err := f.check(func(sha256 string) string { return DatabasePath(d.Name, sha256) }); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // CheckName fails if a database's name cannot be part of a file's name.

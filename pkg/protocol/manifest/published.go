@@ -47,9 +47,9 @@ func (l *Linked) IsOwned() bool {
 	return ok && l.Relative == own.Path
 }
 
-// OwnFiles returns all that the folder holds for the database: its file, and the VCF files that the folder owns.
+// OwnFiles returns all that the folder holds for the database: its files, and the VCF files that the folder owns.
 func (d *Database) OwnFiles() []File {
-	files := []File{d.File}
+	files := d.Files()
 	for _, v := range d.VariantFiles() {
 		if own, _ := v.LinkedCopy(); v.Linked.IsOwned() && !slices.Contains(files, own) {
 			files = append(files, own)

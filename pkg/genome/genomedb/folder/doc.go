@@ -1,7 +1,7 @@
 // Package folder reads and writes a data folder:
 //
 //	manifest.json                       lists the other files; it is replaced by a rename
-//	databases/<database>.<hash>.sqlite  one file for each database
+//	databases/<database>.<hash>.sqlite  one file for each database, and its segments
 //	ids.<hash>.index                    the index of stable IDs
 //	replica.json                        only in a replica: the databases that it holds
 //	linked/<hash>.vcf.gz                the VCF files that the folder owns; a replica has a copy of each other one

@@ -97,7 +97,7 @@ func (h History) Find(serial int64) *Release {
 // Has reports whether the release has the databases of m. The index follows from those, so it is not compared.
 func (r *Release) Has(m *manifest.Manifest) bool {
 	return slices.EqualFunc(r.Databases, m.Databases, func(a, b manifest.Database) bool {
-		return a.File == b.File && reflect.DeepEqual(a.VariantFiles(), b.VariantFiles())
+		return slices.Equal(a.Files(), b.Files()) && reflect.DeepEqual(a.VariantFiles(), b.VariantFiles())
 	})
 }
 

@@ -74,7 +74,7 @@ func (w *Writer) restoreHoldings() error {
 
 	var lacks []string
 	for _, d := range m.Databases {
-		if _, err := w.Stat(d.File); err != nil {
+		if w.CheckFiles(d) != nil {
 			lacks = append(lacks, d.Name)
 		}
 	}

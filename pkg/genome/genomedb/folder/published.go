@@ -222,7 +222,7 @@ func (w *Writer) Compressed() (databases []manifest.Database, err error) {
 			return nil, err
 		}
 		for _, d := range m.Databases {
-			if w.hasCompressed(d.File) {
+			if slices.ContainsFunc(d.Files(), w.hasCompressed) {
 				databases = append(databases, d)
 			}
 		}

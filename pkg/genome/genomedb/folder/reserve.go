@@ -78,7 +78,9 @@ func (w *Writer) addsDatabase(m *manifest.Manifest) bool {
 	for _, f := range w.Manifest().Files() {
 		listed[f] = true
 	}
-	return slices.ContainsFunc(m.Databases, func(d manifest.Database) bool { return !listed[d.File] })
+
+	isNew := func(f manifest.File) bool { return !listed[f] }
+	return slices.ContainsFunc(m.Databases, func(d manifest.Database) bool { return slices.ContainsFunc(d.Files(), isNew) })
 }
 
 // withReserve runs a step. If the disk is full, it frees the reserve and repeats the step.

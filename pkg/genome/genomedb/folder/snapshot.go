@@ -91,6 +91,16 @@ func (r root) Stat(f manifest.File) (os.FileInfo, error) {
 	return info, nil
 }
 
+// CheckFiles fails if one of a database's files is missing or has the wrong size.
+func (r root) CheckFiles(d manifest.Database) error {
+	for _, f := range d.Files() {
+		if _, err := r.Stat(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Snapshot is one state of a folder. No Writer deletes its files before Close.
 type Snapshot struct {
 	root

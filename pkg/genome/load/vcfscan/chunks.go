@@ -20,6 +20,11 @@ const (
 	sortMemory = 32 << 20
 )
 
+// EstimateChunks returns about how many chunks some records fill.
+func EstimateChunks(records, textBytes float64) int64 {
+	return int64(min(max(records/vcfstore.ChunkLines, textBytes/chunkBytes), vcfstore.MaxChunk))
+}
+
 // chunkRow is a row of vcf_chunk without its text.
 type chunkRow struct {
 	ID, Sequence       int64

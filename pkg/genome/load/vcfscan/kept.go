@@ -33,9 +33,12 @@ type Loaded struct {
 // loadedFile is a file of a [Loaded] database.
 type loadedFile struct {
 	File
-	inPlace    *linkedfile.File // nil if the database holds a copy
-	firstChunk int64
-	shift      int64 // from the IDs of its chunks to their new ones
+	inPlace *linkedfile.File // nil if the database holds a copy
+	home    vcfstore.Home
+
+	// These are set if it stays.
+	position int   // among the files of the Index
+	shift    int64 // from the stored IDs of its chunks to the new database's
 
 	goes       bool   // the new database lacks its records
 	successor  string // the path of the new file that takes its position, or ""
@@ -63,7 +66,7 @@ func (idx *Index) extend(ctx context.Context, c Config, p *Plan, newIDs map[int6
 		case f.successor != "":
 			err = idx.addFile(ctx, c, f.successor, cmp.Or(c.Source, p.inheritedSource(f.successor)))
 		case !f.goes:
-			err = idx.keepFile(ctx, p.Loaded, f, newIDs)
+			err = idx.keepFile(ctx, p.Loaded, f)
 		}
 		if err != nil {
 			return err
@@ -80,7 +83,7 @@ func (idx *Index) extend(ctx context.Context, c Config, p *Plan, newIDs map[int6
 		firstNew := slices.IndexFunc(idx.Files, func(f File) bool { return f.Kept == nil })
 		return noVariants(idx.Files[max(firstNew, 0)], c.Genome)
 	}
-	return idx.keepNames(ctx, p.DB, p.files)
+	return idx.placeAll(ctx, c, p, newIDs)
 }
 
 func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) {
@@ -93,7 +96,7 @@ func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) 
 		COALESCE((SELECT s.data_types FROM {source} s WHERE s.name = f.name), '') FROM {vcf_file} f ORDER BY f.rowid`
 
 	err = l.DB.Each(ctx, query, nil, func(scan func(...any) error) error {
-		f := &loadedFile{firstChunk: 1}
+		f := &loadedFile{File: File{firstChunk: 1}}
 		if len(files) > 0 {
 			f.firstChunk = files[len(files)-1].lastChunk + 1
 		}
@@ -115,12 +118,17 @@ func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) 
 		return nil, err
 	}
 
+	homes, err := vcfstore.ReadHomes(ctx, l.DB)
+	if err != nil {
+		return nil, err
+	}
+
 	// Not every version records which files have AF. If none is known to, any may.
 	isRecorded := slices.ContainsFunc(traits, func(t vcfstore.Traits) bool { return t.HasAF })
 	mayHaveAF := !isRecorded && l.DB.MetaFirst(vcffreq.CohortKey) != ""
 
 	for i, f := range files {
-		f.Traits = traits[i]
+		f.Traits, f.home = traits[i], homes[i]
 		f.Kept = &l.Sources[i]
 		f.inPlace, f.IsOwned = loaded[i].File, loaded[i].IsOwned
 		f.HasAF = f.Traits.HasAF || mayHaveAF
@@ -128,8 +136,8 @@ func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) 
 	return files, l.readWhereabouts(ctx, files)
 }
 
-// keepFile adds the chunks of a loaded file.
-func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile, newIDs map[int64]int64) error {
+// keepFile gives a loaded file its position, and the IDs of its chunks.
+func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile) error {
 	if f.inPlace == nil {
 		f.Copied = "an earlier load copied it"
 	} else {
@@ -140,46 +148,51 @@ func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile, n
 		f.Read = f.inPlace.Path()
 	}
 
-	f.shift = idx.open.ID + 1 - f.firstChunk
-	idx.open.ID = f.lastChunk + f.shift
-	if idx.open.ID >= vcfstore.MaxChunk {
+	kept := f.File
+	kept.firstChunk = idx.open.ID + 1
+	kept.lastChunk = kept.firstChunk + f.lastChunk - f.firstChunk
+	if kept.lastChunk >= vcfstore.MaxChunk {
 		return errors.New("the VCF files are too large together: remove INFO fields with bcftools annotate -x")
 	}
 
-	kept := f.File
-	kept.lastChunk = idx.open.ID
-	idx.Files = append(idx.Files, kept)
+	f.position, f.shift = len(idx.Files), f.home.Shift+kept.firstChunk-f.firstChunk
+	idx.Files, idx.open.ID = append(idx.Files, kept), kept.lastChunk
+	return nil
+}
 
+// keepChunks adds the chunks of a loaded file, which lie in db.
+func (c *chunker) keepChunks(ctx context.Context, db *genomedb.Database, f *loadedFile, newIDs map[int64]int64) error {
 	const query = `SELECT chunk_id, seq_region_id, first_base, last_base, file_offset, bytes, crc, deflated
 		FROM {vcf_chunk} WHERE chunk_id BETWEEN ? AND ?`
 
-	return earlier.DB.Each(ctx, query, []any{f.firstChunk, f.lastChunk}, func(scan func(...any) error) error {
-		var c chunkRow
+	stored := []any{f.firstChunk - f.home.Shift, f.lastChunk - f.home.Shift}
+	return db.Each(ctx, query, stored, func(scan func(...any) error) error {
+		var r chunkRow
 		var deflated []byte
-		if err := scan(&c.ID, &c.Sequence, &c.First, &c.Last, &c.Offset, &c.Bytes, &c.CRC, &deflated); err != nil {
+		if err := scan(&r.ID, &r.Sequence, &r.First, &r.Last, &r.Offset, &r.Bytes, &r.CRC, &deflated); err != nil {
 			return err
 		}
-		c.ID += f.shift
-		c.Sequence = cmp.Or(newIDs[c.Sequence], c.Sequence)
+		r.ID += f.shift
+		r.Sequence = cmp.Or(newIDs[r.Sequence], r.Sequence)
 
 		var row bytes.Buffer
-		if err := binary.Write(&row, binary.BigEndian, c); err != nil {
+		if err := binary.Write(&row, binary.BigEndian, r); err != nil {
 			return err
 		}
 		row.Write(deflated)
-		return idx.chunks.Add(sqlitefile.AppendRowid(nil, c.ID), row.Bytes())
+		return c.chunks.Add(sqlitefile.AppendRowid(nil, r.ID), row.Bytes())
 	})
 }
 
-// keepNames adds the name keys of the loaded files that stay.
-func (idx *Index) keepNames(ctx context.Context, db *genomedb.Database, files []*loadedFile) error {
+// keepNames adds the name keys of those files that stay. db has the rows of all the files, and no others.
+func (c *chunker) keepNames(ctx context.Context, db *genomedb.Database, files []*loadedFile) error {
 	if !slices.ContainsFunc(files, func(f *loadedFile) bool { return !f.goes }) {
 		return nil
 	}
 
 	lastChunks := make([]int64, len(files))
 	for i, f := range files {
-		lastChunks[i] = f.lastChunk
+		lastChunks[i] = f.lastChunk - f.home.Shift
 	}
 
 	return db.Each(ctx, `SELECT name_key FROM {vcf_name}`, nil, func(scan func(...any) error) error {
@@ -193,7 +206,7 @@ func (idx *Index) keepNames(ctx context.Context, db *genomedb.Database, files []
 			return nil
 		}
 
-		idx.key = sqlitefile.AppendRowid(idx.key[:0], key+files[owner].shift)
-		return idx.names.Add(idx.key, nil)
+		c.key = sqlitefile.AppendRowid(c.key[:0], key+files[owner].shift)
+		return c.names.Add(c.key, nil)
 	})
 }

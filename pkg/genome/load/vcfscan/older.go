@@ -184,7 +184,7 @@ func (p *Plan) sharingSequence(ctx context.Context, c Config, files []*loadedFil
 
 	filesOn := map[int64][]*loadedFile{}
 	for _, f := range files {
-		ids, err := vcfstore.SequencesOf(ctx, p.DB, f.firstChunk, f.lastChunk)
+		ids, err := p.sequencesOf(ctx, f)
 		if err != nil {
 			return nil, err
 		}

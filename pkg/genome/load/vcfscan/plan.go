@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genome/load/urlfile"
-	"mirrornet/pkg/genome/reader/vcfstore"
 	"mirrornet/pkg/util/lists"
 )
 
@@ -50,9 +49,13 @@ func (p *Plan) Going() (names []string) {
 }
 
 // StayingSequences returns the IDs of the sequences on which the files that stay have variants.
-func (p *Plan) StayingSequences(ctx context.Context) (all []int64, err error) {
-	for _, f := range p.staying() {
-		ids, err := vcfstore.SequencesOf(ctx, p.DB, f.firstChunk, f.lastChunk)
+func (p *Plan) StayingSequences(ctx context.Context) ([]int64, error) {
+	return p.sequencesOf(ctx, p.staying()...)
+}
+
+func (p *Plan) sequencesOf(ctx context.Context, files ...*loadedFile) (all []int64, err error) {
+	for _, f := range files {
+		ids, err := f.home.Sequences(ctx, p.DB, f.firstChunk, f.lastChunk)
 		if err != nil {
 			return nil, err
 		}

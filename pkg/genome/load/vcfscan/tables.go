@@ -24,8 +24,9 @@ type Database struct {
 	Sources []genomedb.SourceFile
 }
 
-// Tables returns all tables of a variation database. Those of Ensembl's schema are empty, except meta and source.
-func (idx *Index) Tables(d Database) (tables []generate.Table, err error) {
+// Tables returns all tables of a variation database's main file. Those of Ensembl's schema are empty, except meta and
+// source. Write the segments first.
+func (idx *Index) Tables(d Database) ([]generate.Table, error) {
 	definitions := variationschema.SQL + vcfstore.Schema
 	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.Copied != "" || f.IsOwned }) {
 		definitions += placeSchema
@@ -33,22 +34,40 @@ func (idx *Index) Tables(d Database) (tables []generate.Table, err error) {
 	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.IsOwned }) {
 		definitions += nearbySchema
 	}
-
-	schema, err := mysqldump.ParseSchema("variation.sql", strings.NewReader(definitions))
-	if err != nil {
-		return nil, err
+	if len(idx.Segments) > 0 {
+		definitions += vcfstore.SegmentSchema
 	}
 
 	filled := map[string]generate.Table{
-		"meta":      idx.metaTable(d),
-		"source":    idx.sourceTable(),
-		"vcf_file":  idx.fileTable(),
-		"vcf_path":  idx.pathTable(d.GenomeFile),
-		"vcf_chunk": idx.chunkTable(),
-		"vcf_name":  idx.nameTable(),
+		"meta":        idx.metaTable(d),
+		"source":      idx.sourceTable(),
+		"vcf_file":    idx.fileTable(),
+		"vcf_path":    idx.pathTable(d.GenomeFile),
+		"vcf_chunk":   idx.chunkTable(idx.chunker),
+		"vcf_name":    idx.nameTable(idx.chunker),
+		"vcf_segment": idx.segmentTable(),
 	}
 	for name, field := range digestTables {
 		filled[name] = idx.digestTable(field)
+	}
+
+	return define(definitions, filled)
+}
+
+// SegmentTables returns the two tables of a new segment.
+func (idx *Index) SegmentTables(s *Segment) ([]generate.Table, error) {
+	tables, err := define(vcfstore.Schema, map[string]generate.Table{
+		"vcf_chunk": idx.chunkTable(s.rows),
+		"vcf_name":  idx.nameTable(s.rows),
+	})
+	return slices.DeleteFunc(tables, func(t generate.Table) bool { return t.Fill == nil }), err
+}
+
+// define returns the tables of a schema. Those that are not among the filled ones are empty.
+func define(definitions string, filled map[string]generate.Table) (tables []generate.Table, err error) {
+	schema, err := mysqldump.ParseSchema("variation.sql", strings.NewReader(definitions))
+	if err != nil {
+		return nil, err
 	}
 
 	for i, definition := range schema.Tables {
@@ -128,6 +147,9 @@ func (idx *Index) fileTable() generate.Table {
 	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.Traits.EarlyInsertions }) {
 		format = vcfstore.FormatWithMovedInsertions
 	}
+	if len(idx.Segments) > 0 {
+		format = vcfstore.FormatWithSegments
+	}
 
 	return table("format name in_place bytes digest last_chunk project", func(rows *generate.Rows) error {
 		for _, f := range idx.Files {
@@ -168,11 +190,43 @@ func (idx *Index) pathTable(genomeFile string) generate.Table {
 	return t
 }
 
-func (idx *Index) chunkTable() generate.Table {
+func (idx *Index) segmentTable() generate.Table {
+	return table("segment shift fingerprint", func(rows *generate.Rows) error {
+		for i, shift := range idx.shifts() {
+			s, fingerprint := idx.Files[i].segment, ""
+			if s != nil {
+				fingerprint = s.Fingerprint
+			}
+			rows.Add(generate.Int(slices.Index(idx.Segments, s)+1), generate.Int(shift), generate.Text(fingerprint))
+		}
+		return nil
+	})
+}
+
+// shiftOfChunk returns a function that gives the shift of a chunk's file; see [Index.shifts].
+func (idx *Index) shiftOfChunk() func(chunk int64) int64 {
+	shifts := idx.shifts()
+
+	lastChunks := make([]int64, len(idx.Files))
+	for i, f := range idx.Files {
+		lastChunks[i] = f.lastChunk
+	}
+
+	return func(chunk int64) int64 {
+		file, _ := slices.BinarySearch(lastChunks, chunk)
+		return shifts[file]
+	}
+}
+
+func (idx *Index) chunkTable(from *chunker) generate.Table {
+	shiftOf := idx.shiftOfChunk()
+
 	const columns = "chunk_id seq_region_id width first_base last_base file_offset bytes crc deflated"
 
 	t := table(columns, func(rows *generate.Rows) error {
-		return idx.eachChunk(func(c chunkRow, deflated []byte) error {
+		return from.eachChunk(func(c chunkRow, deflated []byte) error {
+			c.ID -= shiftOf(c.ID)
+
 			var text mysqldump.Value
 			if len(deflated) > 0 {
 				text = mysqldump.Value{Kind: mysqldump.IsBlob, Data: deflated}
@@ -189,10 +243,12 @@ func (idx *Index) chunkTable() generate.Table {
 	return t
 }
 
-func (idx *Index) nameTable() generate.Table {
+func (idx *Index) nameTable(from *chunker) generate.Table {
+	shiftOf := idx.shiftOfChunk()
+
 	return table("name_key", func(rows *generate.Rows) error {
-		return idx.eachNameKey(func(key int64) error {
-			rows.Add(generate.Int(key))
+		return from.eachNameKey(func(key int64) error {
+			rows.Add(generate.Int(key - shiftOf(key&vcfstore.MaxChunk)))
 			return rows.Err()
 		})
 	})

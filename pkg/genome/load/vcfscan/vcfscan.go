@@ -91,9 +91,11 @@ type File struct {
 	CopySHA256 string // of a new copy
 	IsOwned    bool   // Read is the folder's, or the folder must take it over
 
-	given     linkedfile.Identity // of a new file at Path
-	identity  linkedfile.Identity // of the file that the database names: the copy, if there is one
-	lastChunk int64
+	given      linkedfile.Identity // of a new file at Path
+	identity   linkedfile.Identity // of the file that the database names: the copy, if there is one
+	firstChunk int64
+	lastChunk  int64
+	segment    *Segment // nil if the main file has its rows
 	whereabouts
 	dataTypes string // of a kept file, as in the table source
 }
@@ -108,11 +110,23 @@ func (f File) Name() string {
 
 // Index is the result of a scan.
 type Index struct {
-	*chunker
+	*chunker // has the rows of the main file
 	Files    []File
+	Segments []*Segment
 	Repeated []string // paths that were skipped, because an earlier file has their content
 
 	copiesBgzip bool
+}
+
+// Close removes the temporary files.
+func (idx *Index) Close() error {
+	err := idx.chunker.Close()
+	for _, s := range idx.Segments {
+		if s.rows != nil {
+			err = errors.Join(err, s.rows.Close())
+		}
+	}
+	return err
 }
 
 func newIndex(c Config) *Index {
@@ -140,6 +154,8 @@ func Scan(ctx context.Context, c Config) (*Index, error) {
 		idx.Close()
 		return nil, noVariants(idx.Files[0], c.Genome)
 	}
+
+	idx.placeNew(c)
 	return idx, nil
 }
 
@@ -159,7 +175,7 @@ func (idx *Index) addFile(ctx context.Context, c Config, path, source string) er
 		return nil
 	}
 
-	file := File{Path: path, given: identity, identity: identity}
+	file := File{Path: path, given: identity, identity: identity, firstChunk: idx.open.ID + 1}
 	err = idx.scanInPlace(ctx, c, &file)
 	if needsDatabase(err) {
 		reason := err.Error()

@@ -5,6 +5,7 @@
 // The sorted records are divided into chunks: runs of lines on one sequence. The table vcf_chunk has each chunk's
 // interval and checksum, and either its place in a bgzip file or its text. The table vcf_name leads from the hash of
 // an ID to the chunks that may hold it. Each file has a run of chunk IDs. The chunks of two files may overlap.
+// In a data folder, both tables of large files lie in further files, which segments.go describes.
 //
 // # Records
 //

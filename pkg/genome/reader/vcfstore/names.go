@@ -66,39 +66,55 @@ func (s *Store) chunksOfNames(ctx context.Context, names []string) ([][]int64, e
 		keys[i] = NameKey(name, 0)
 	}
 
+	segments, err := s.segments(ctx)
+	if err != nil {
+		return nil, err
+	}
+
 	chunks := make([][]int64, len(names))
-	for done := 0; done < len(keys); {
-		n, err := s.readChunksOfKeys(ctx, keys[done:], chunks[done:])
-		if err != nil {
-			return nil, err
+	for _, segment := range segments {
+		for done := 0; done < len(keys); {
+			n, err := segment.readChunksOfKeys(ctx, keys[done:], chunks[done:])
+			if err != nil {
+				return nil, err
+			}
+			done += n
 		}
-		done += n
+	}
+
+	for i, ids := range chunks {
+		slices.Sort(ids)
+		chunks[i] = ids[:min(len(ids), enoughChunks)]
 	}
 	return chunks, nil
 }
 
+// enoughChunks is the number of chunks in which a name surely has too many places.
+const enoughChunks = 2 * maxPlaces
+
 var errEnoughChunks = errors.New("a name has enough chunks")
 
-// readChunksOfKeys sets the chunks of the first n keys with one query. These are all, unless a name is in so many chunks
+// readChunksOfKeys adds the chunks of the first n keys with one query. These are all, unless a name is in so many chunks
 // that it will be refused. The query ends there, because that name may be in millions.
-func (s *Store) readChunksOfKeys(ctx context.Context, keys []int64, chunks [][]int64) (n int, err error) {
-	if err := s.Check(ctx); err != nil {
-		return 0, err
-	}
-
+func (s segment) readChunksOfKeys(ctx context.Context, keys []int64, chunks [][]int64) (n int, err error) {
 	// The rows come in the order of the keys, and then in that of the chunks.
 	const query = `SELECT k.key, n.name_key FROM json_each(?) k CROSS JOIN {vcf_name} n
 		WHERE n.name_key BETWEEN k.value AND k.value + ?`
 	list, _ := json.Marshal(keys) // numbers cannot fail
 
-	var i, key int64
-	err = s.db.Each(ctx, query, []any{string(list), MaxChunk}, func(scan func(...any) error) error {
+	var i, key, previous, count int64
+	err = s.Each(ctx, query, []any{string(list), MaxChunk}, func(scan func(...any) error) error {
 		if err := scan(&i, &key); err != nil {
 			return err
 		}
 
-		chunks[i] = append(chunks[i], key&MaxChunk)
-		if len(chunks[i]) == 2*maxPlaces {
+		if i != previous {
+			previous, count = i, 0
+		}
+		count++
+
+		chunks[i] = append(chunks[i], s.chunkID(key&MaxChunk))
+		if count == enoughChunks {
 			return errEnoughChunks
 		}
 		return nil

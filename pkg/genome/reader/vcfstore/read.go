@@ -48,16 +48,16 @@ func (s *Store) read(ctx context.Context, id int64) ([]*Variant, error) {
 // lines returns the text of a chunk, with its file and the ID of its sequence. It may overwrite buffer.
 func (s *Store) lines(ctx context.Context, id int64, buffer []byte) (text []byte, file *File, sequence int64,
 	err error) {
-	var part linkedfile.Part
-	var deflated []byte
-	err = s.db.QueryRow(ctx, `SELECT seq_region_id, file_offset, bytes, crc, deflated FROM {vcf_chunk}
-		WHERE chunk_id = ?`, id).Scan(&sequence, &part.Offset, &part.Length, &part.CRC, &deflated)
+	file, err = s.fileOf(ctx, id)
 	if err != nil {
 		return nil, nil, 0, err
 	}
 
-	file, err = s.fileOf(ctx, id)
-	if err != nil {
+	var part linkedfile.Part
+	var deflated []byte
+	row := s.db.Segment(file.home.Segment).QueryRow(ctx, `SELECT seq_region_id, file_offset, bytes, crc, deflated
+		FROM {vcf_chunk} WHERE chunk_id = ?`, id-file.home.Shift)
+	if err := row.Scan(&sequence, &part.Offset, &part.Length, &part.CRC, &deflated); err != nil {
 		return nil, nil, 0, err
 	}
 

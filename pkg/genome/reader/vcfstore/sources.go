@@ -140,7 +140,7 @@ func (s *Store) shareSequence(ctx context.Context, files []*File) (bool, error) 
 
 	isTaken := map[int64]bool{}
 	for _, f := range files {
-		ids, err := SequencesOf(ctx, s.db, f.firstChunk, f.lastChunk)
+		ids, err := f.home.Sequences(ctx, s.db, f.firstChunk, f.lastChunk)
 		if err != nil {
 			return false, err
 		}
@@ -153,17 +153,6 @@ func (s *Store) shareSequence(ctx context.Context, files []*File) (bool, error) 
 		}
 	}
 	return false, nil
-}
-
-// SequencesOf returns the IDs of the sequences on which the chunks of one file lie.
-func SequencesOf(ctx context.Context, db *genomedb.Database, firstChunk, lastChunk int64) (ids []int64, err error) {
-	const query = `SELECT DISTINCT seq_region_id FROM {vcf_chunk} WHERE chunk_id BETWEEN ? AND ?`
-
-	err = db.Each(ctx, query, []any{firstChunk, lastChunk}, func(scan func(...any) error) error {
-		ids = append(ids, 0)
-		return scan(&ids[len(ids)-1])
-	})
-	return ids, err
 }
 
 // Edition returns the date of ClinVar or the build of dbSNP, and "" for any other file.

@@ -25,6 +25,7 @@ type File struct {
 	linkedfile.Source
 	firstChunk int64
 	lastChunk  int64
+	home       Home
 	traits     Traits
 	project    Project // empty in the data of 0.3.0 and older, whose index lacks the names in RS
 
@@ -75,8 +76,14 @@ func readFiles(ctx context.Context, db *genomedb.Database) (files []File, err er
 		return nil, fmt.Errorf("%s has %s instead of %d", db.Name, words.Count(len(files), "VCF file"), len(sources))
 	}
 
+	homes, err := ReadHomes(ctx, db)
+	if err != nil {
+		return nil, err
+	}
+
 	for i := range files {
 		files[i].Source, files[i].traits = sources[i], traits[i]
+		files[i].home = homes[i]
 	}
 	findPopulations(files)
 	findSuccessors(files)
@@ -144,31 +151,57 @@ type Place struct{ ID, First, Last int64 }
 
 // ChunksOn returns the chunks that touch an interval, ordered by start.
 func (s *Store) ChunksOn(ctx context.Context, on *assembly.Sequence, start, end int64) (chunks []Place, err error) {
-	if err := s.Check(ctx); err != nil {
+	segments, err := s.segments(ctx)
+	if err != nil {
 		return nil, err
 	}
 
+	for _, segment := range segments {
+		// Projects publish a file for each chromosome, so most segments lack the sequence.
+		isCovered := true
+		if len(segments) > 1 {
+			isCovered, err = segment.covers(ctx, on.ID)
+		}
+		if isCovered {
+			chunks, err = segment.appendChunks(ctx, chunks, on.ID, start, end)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	slices.SortFunc(chunks, func(a, b Place) int {
+		return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Last, b.Last), cmp.Compare(a.ID, b.ID))
+	})
+	return chunks, nil
+}
+
+func (s segment) appendChunks(ctx context.Context, chunks []Place, sequence, start, end int64) ([]Place, error) {
 	// SQLite would plan the statement anew for each value of a bare parameter.
-	err = s.db.Each(ctx, `SELECT c.chunk_id, c.first_base, c.last_base FROM `+widths+` w CROSS JOIN {vcf_chunk} c
+	err := s.Each(ctx, `SELECT c.chunk_id, c.first_base, c.last_base FROM `+widths+` w CROSS JOIN {vcf_chunk} c
 		WHERE c.seq_region_id = ? + 0 AND c.width = w.column1 AND c.first_base BETWEEN ? - w.column1 AND ? + 0
-		AND c.last_base >= ? + 0`, []any{on.ID, start, end, start}, func(scan func(...any) error) error {
+		AND c.last_base >= ? + 0`, []any{sequence, start, end, start}, func(scan func(...any) error) error {
 		var chunk Place
 		err := scan(&chunk.ID, &chunk.First, &chunk.Last)
+
+		chunk.ID = s.chunkID(chunk.ID)
 		chunks = append(chunks, chunk)
 		return err
 	})
-	slices.SortFunc(chunks, func(a, b Place) int { return cmp.Compare(a.First, b.First) })
 	return chunks, err
 }
 
 // Covers reports whether any file has a record on a sequence.
 func (s *Store) Covers(ctx context.Context, on *assembly.Sequence) (bool, error) {
-	type key int64
+	segments, err := genomedb.Derived(ctx, s.db, readSegments)
 
-	return genomedb.Cached(ctx, s.db, key(on.ID), func(ctx context.Context) (bool, int64, error) {
-		chunks, err := s.chunks(ctx, `SELECT chunk_id FROM {vcf_chunk} WHERE seq_region_id = ? LIMIT 1`, on.ID)
-		return len(chunks) > 0, 0, err
-	})
+	for _, segment := range segments {
+		isCovered, err := segment.covers(ctx, on.ID)
+		if isCovered || err != nil {
+			return isCovered, err
+		}
+	}
+	return false, err
 }
 
 // Each calls each for the variants that touch an interval, ordered by start. An insertion touches both flanking
@@ -222,12 +255,23 @@ func (s *Store) Short(ctx context.Context, chunk Place, start, end int64) ([]*Va
 
 // AnyName returns the name of one variant, or "" if the file names none.
 func (s *Store) AnyName(ctx context.Context) (string, error) {
-	chunks, err := s.chunks(ctx, `SELECT name_key & ? FROM {vcf_name} ORDER BY name_key LIMIT 1`, MaxChunk)
-	if err != nil || len(chunks) == 0 {
+	segments, err := s.segments(ctx)
+
+	var keys []int64
+	for _, segment := range segments {
+		key, found, err := segment.first(ctx, `SELECT name_key FROM {vcf_name} ORDER BY name_key LIMIT 1`)
+		if err != nil {
+			return "", err
+		}
+		if found {
+			keys = append(keys, key&^MaxChunk|segment.chunkID(key&MaxChunk))
+		}
+	}
+	if len(keys) == 0 {
 		return "", err
 	}
 
-	all, err := s.read(ctx, chunks[0])
+	all, err := s.read(ctx, slices.Min(keys)&MaxChunk)
 	for _, v := range all {
 		if len(v.Names) > 0 && v.Failed == "" {
 			return v.Names[0], nil
@@ -262,20 +306,4 @@ func (s *Store) WithIDs(ctx context.Context, ids []int64) (found []Variant, err 
 		}
 	}
 	return found, nil
-}
-
-// chunks returns the sorted chunk IDs that a query selects.
-func (s *Store) chunks(ctx context.Context, query string, args ...any) (ids []int64, err error) {
-	if err := s.Check(ctx); err != nil {
-		return nil, err
-	}
-
-	err = s.db.Each(ctx, query, args, func(scan func(...any) error) error {
-		var id int64
-		err := scan(&id)
-		ids = append(ids, id)
-		return err
-	})
-	slices.Sort(ids)
-	return ids, err
 }

@@ -77,6 +77,9 @@ func countPassedShort(text []byte) (count int) {
 // Sample calls each for the variants in about count chunks, which are evenly spread. They include each file's first.
 // If isWanted is not nil, it passes over the records that name no wanted population, which is far quicker.
 func (s *Store) Sample(ctx context.Context, count int64, isWanted func(*Population) bool, each func(*Variant)) error {
+	if err := s.Check(ctx); err != nil {
+		return err
+	}
 	files, err := genomedb.Derived(ctx, s.db, readFiles)
 	if err != nil {
 		return err
@@ -95,15 +98,16 @@ func (s *Store) Sample(ctx context.Context, count int64, isWanted func(*Populati
 	before := int64(0)
 	for _, f := range files {
 		step := files[len(files)-1].lastChunk/count + 1
+		rows, shift := segment{Database: s.db.Segment(f.home.Segment)}, f.home.Shift
 
 		for ; before < f.lastChunk; before += step {
-			next, err := s.chunks(ctx, `SELECT chunk_id FROM {vcf_chunk} WHERE chunk_id > ? AND chunk_id <= ?
-				ORDER BY chunk_id LIMIT 1`, before, f.lastChunk)
-			if err != nil || len(next) == 0 { // early versions did not record the last chunk
+			next, found, err := rows.first(ctx, `SELECT chunk_id FROM {vcf_chunk} WHERE chunk_id > ? AND chunk_id <= ?
+				ORDER BY chunk_id LIMIT 1`, before-shift, f.lastChunk-shift)
+			if !found { // early versions did not record the last chunk
 				return err
 			}
 
-			if err := s.loadInto(ctx, &c, next[0]); err != nil {
+			if err := s.loadInto(ctx, &c, next+shift); err != nil {
 				return err
 			}
 			if _, err := c.variants(visit); err != nil {

@@ -40,10 +40,11 @@ type listedDatabase struct {
 	Release  string           `json:"release"`
 	Assembly string           `json:"assembly,omitempty"`
 	File     manifest.File    `json:"file"`
+	Segments []manifest.File  `json:"segments,omitempty"`
 	Linked   *manifest.Linked `json:"linked,omitempty"`
 	VCFs     []manifest.VCF   `json:"vcfs,omitempty"` // in place of Linked, if there are several
 	Skipped  []string         `json:"skipped_tables,omitempty"`
-	Bytes    int64            `json:"bytes"` // with the VCF files that the folder owns
+	Bytes    int64            `json:"bytes"` // with its segments, and the VCF files that the folder owns
 
 	KnownVariants string `json:"known_variants,omitempty"` // as results name them, if they are from VCF files
 }
@@ -116,7 +117,7 @@ func (l *listing) addDatabases(s *folder.Snapshot) {
 		l.Bytes += size
 		l.Databases = append(l.Databases, listedDatabase{Name: d.Name, Kind: d.Kind, Owner: d.Owner,
 			Release: genomedb.ReleaseOf(d), Assembly: d.Assembly, File: d.File, Linked: d.Linked, VCFs: d.VCFs,
-			Skipped: d.Skipped, Bytes: size})
+			Skipped: d.Skipped, Segments: d.Segments, Bytes: size})
 	}
 
 	slices.Sort(l.Lacking)

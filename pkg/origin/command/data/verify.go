@@ -93,6 +93,11 @@ func checksOf(s *folder.Snapshot) (checks []fileCheck) {
 		}
 		checks = append(checks, checkOf(s, d.Name, d.File, "restore the file from a backup, or load "+d.Name+" again"))
 
+		for _, f := range d.Segments {
+			remedy := "restore the file from a backup, or load the large VCF files of " + d.Owner + " again"
+			checks = append(checks, checkOf(s, d.Name, f, remedy))
+		}
+
 		for _, vcf := range d.VariantFiles() {
 			if vcf.Linked == nil {
 				continue
