@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/test/kit/tabixtest"
 )
 
@@ -112,6 +113,7 @@ func TestAddedTableCompletesEarlierEntries(t *testing.T) {
 }
 
 func TestAddedVariantsKeepTheOtherFiles(t *testing.T) {
+	readInPlace(t)
 	skipWithDetector(t)
 
 	for _, db := range []string{newFolder(t), ""} {
@@ -204,6 +206,7 @@ func TestEstimateOfAnAdditionCountsTheLoadedVariants(t *testing.T) {
 }
 
 func TestRefusedAdditionsChangeNothing(t *testing.T) {
+	readInPlace(t)
 	c := genomeWithVariants(t, newFolder(t))
 	mustLoadGenome(t, c)
 	mustLoad(t, load.Config{DB: c.DB, From: tinyDumps(t, tinyGenes, "ape_core_115_1")})
@@ -222,7 +225,7 @@ func TestRefusedAdditionsChangeNothing(t *testing.T) {
 		"read from known.vcf.gz, and":             {Species: "my_species", Variants: good},
 		"REF differs from the genome":             {Species: "my_species", Xrefs: table, Variants: wrongRef},
 		"expected a header":                       {Species: "my_species", Xrefs: good},
-		"https://a.invalid/a.gz is a URL":         {Species: "my_species", Variants: []string{"https://a.invalid/a.gz"}},
+		"ftp://a.invalid/a.gz is no http":         {Species: "my_species", Variants: []string{"ftp://a.invalid/a.gz"}},
 	} {
 		add.DB = c.DB
 
@@ -283,7 +286,7 @@ func TestNotesOnTheHeadersOfAddedVariants(t *testing.T) {
 		text := step.header + "\n" + strings.ReplaceAll(vcfHeader+"1|5|rs2|A|G|.|.|.\n", "|", "\t")
 		path := filepath.Join(tree(t, map[string]string{name: text}), name)
 
-		notes := mustAdd(t, load.AddConfig{DB: c.DB, Variants: []string{path}}).Notes
+		notes := mustAdd(t, load.AddConfig{DB: c.DB, Variants: []string{path}, Older: vcfscan.KeepOlder}).Notes
 		if strings.Contains(strings.Join(notes, "\n"), step.note) != step.isNoted {
 			t.Errorf("%q has the notes %q, want %q among them: %v", step.header, notes, step.note, step.isNoted)
 		}

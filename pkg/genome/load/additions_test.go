@@ -15,6 +15,7 @@ import (
 
 // One folder goes through the usual changes of a genome from an annotation.
 func TestVariantsAndChainsOfAGenome(t *testing.T) {
+	readInPlace(t)
 	dir := newFolder(t)
 	files := tree(t, map[string]string{
 		"a": "chain 1 x 20 + 0 4 1 9 + 0 4\n4\n",

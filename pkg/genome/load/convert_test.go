@@ -132,6 +132,7 @@ func TestConvertSharedDatabases(t *testing.T) {
 }
 
 func TestConvertGenomes(t *testing.T) {
+	readInPlace(t)
 	skipWithDetector(t)
 
 	file, loaded, converted := filepath.Join(t.TempDir(), "g.sqlite"), newFolder(t), newFolder(t)

@@ -265,6 +265,7 @@ func genomeWithVariants(t *testing.T, db string) load.GenomeConfig {
 }
 
 func TestFolderOfGenomes(t *testing.T) {
+	readInPlace(t)
 	skipWithDetector(t)
 
 	dir := newFolder(t)

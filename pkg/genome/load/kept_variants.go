@@ -121,7 +121,8 @@ func (c *change) amendCopy(ctx context.Context, file string, write func(context.
 // very load that is running.
 func (c *change) checkFileOf(d manifest.Database) error {
 	if err := c.writer.CheckFiles(d); err != nil {
-		return lostVariantsError(c.dir, d.Owner, fmt.Errorf("%s is damaged (%w)", d.Name, err))
+		return lostVariantsError(c.dir, d.Owner, fmt.Errorf("%s is damaged (%w), and this is no load of an annotation "+
+			"that has all those files as --variants", d.Name, err))
 	}
 	return nil
 }

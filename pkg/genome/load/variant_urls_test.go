@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"mirrornet/pkg/genome/format/bgzip"
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/genome/load/urlfile"
 	"mirrornet/pkg/genome/load/vcfscan"
@@ -130,11 +131,12 @@ func TestDownloadWithoutAnEndMustProveThatItIsWhole(t *testing.T) {
 	}{
 		{name: "plain text"},
 		{name: "bgzip", isBgzip: true, isTaken: true},
-		{name: "bgzip without its last block", isBgzip: true, lost: 28},
+		{name: "bgzip without its last block", isBgzip: true, lost: len(bgzip.EOF)},
 	} {
-		l := &lab{T: t, db: newFolder(t), dir: t.TempDir(), isBgzip: test.isBgzip}
-		content, err := os.ReadFile(l.write("calls", "", "2"))
-		must(t, err)
+		content := []byte(vcfHeader)
+		if test.isBgzip {
+			content = append(bgzip.AppendStored(nil, content), bgzip.EOF...)
+		}
 
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			conn, _, err := http.NewResponseController(w).Hijack()
@@ -146,7 +148,7 @@ func TestDownloadWithoutAnEndMustProveThatItIsWhole(t *testing.T) {
 		defer server.Close()
 
 		downloads := &urlfile.Set{Dir: t.TempDir(), Client: &sitefetch.Client{}}
-		_, err = downloads.Add(t.Context(), server.URL)
+		_, err := downloads.Add(t.Context(), server.URL)
 		must(t, err)
 
 		err = downloads.Fetch(t.Context(), func(string, int64) {})

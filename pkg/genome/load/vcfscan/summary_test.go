@@ -64,6 +64,7 @@ func TestSummaryCountsEveryKindOfRecord(t *testing.T) {
 		OtherNames: strings.Fields("a b c d e"),
 		WrongRef:   2, FirstWrongRef: "line 202 has T at 22:2, where the genome has C",
 	}
+	want.Traits.HasAF = true
 
 	for _, data := range [][]byte{plain(text), compress(t, text, true)} {
 		got, err := summarize(t, data)

@@ -18,7 +18,7 @@ func FuzzChunk(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, text string, at int64, name string) {
 		on := &assembly.Sequence{Name: "1", Length: 1000}
-		file := &File{project: Cohort, traits: Traits{EarlyInsertions: true}}
+		file := &File{project: Cohort, populations: fields[Cohort], traits: Traits{EarlyInsertions: true}}
 		c := new(chunk)
 		chunkErr := c.set(0, file, on, []byte(text))
 

@@ -63,7 +63,7 @@ func TestDetails(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		variants[0].File = &File{project: c.project}
+		variants[0].File = &File{project: c.project, populations: fields[c.project]}
 
 		if got := summarize(variants[0].Details()); got != c.want {
 			t.Errorf("%s %s:\n got %s\nwant %s", c.alts, c.info, got, c.want)

@@ -54,7 +54,7 @@ func writtenByCommand(t *testing.T, rows [][]string) []byte {
 	w := csv.NewWriter(&tsv)
 	w.Comma = '\t'
 	must(t, w.WriteAll(rows))
-	_, err := writeWorkbook(&book, &tsv)
+	_, err := writeWorkbook(&book, &tsv, new(""))
 	must(t, err)
 	return book.Bytes()
 }

@@ -39,7 +39,8 @@ func TestLongCellIsCutVisibly(t *testing.T) {
 	longest, tooLong := strings.Repeat("é", excelize.TotalCellChars), strings.Repeat("🧬", 16384)
 
 	var book bytes.Buffer
-	cut, err := writeWorkbook(&book, strings.NewReader("note\tvep_LINE\n"+longest+"\t6\n"+tooLong+"\t7\n"+tooLong+"\t9\n"))
+	cut, err := writeWorkbook(&book, strings.NewReader("note\tvep_LINE\n"+longest+"\t6\n"+tooLong+"\t7\n"+tooLong+"\t9\n"),
+		new(""))
 	must(t, err)
 
 	file, sheet := openBook(t, book.Bytes())

@@ -16,7 +16,7 @@ import (
 const sampledChunks, sampledAlleles = 256, 20_000
 
 // Populations lists the populations in which a sample of the known variants has frequencies, by VEP's names. A minor
-// allele's frequency counts as "overall". The caller must not change the list.
+// allele's frequency counts as [vcffreq.Overall]. The caller must not change the list.
 func (s *Source) Populations(ctx context.Context) ([]string, error) {
 	switch {
 	case vcfstore.Holds(s.known):

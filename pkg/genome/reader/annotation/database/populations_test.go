@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/genome/genomedb"
 	"mirrornet/pkg/genome/load"
+	"mirrornet/pkg/genome/reader/vcffreq"
 	"mirrornet/pkg/test/kit/fixture"
 )
 
@@ -24,7 +25,7 @@ func checkPopulations(t *testing.T, path string, want ...string) {
 }
 
 func TestAPopulationOfADumpCountsOnlyWithFrequencies(t *testing.T) {
-	checkPopulations(t, fixture.Sample(t, t.TempDir()+"/data/"), "overall")
+	checkPopulations(t, fixture.Sample(t, t.TempDir()+"/data/"), vcffreq.Overall)
 
 	file := fixture.Sample(t, filepath.Join(t.TempDir(), "sample.sqlite"))
 	human, _ := open(t, file).Resolve("homo_sapiens")
@@ -43,7 +44,7 @@ func TestAPopulationOfADumpCountsOnlyWithFrequencies(t *testing.T) {
 	}
 
 	change("population", "name = 'gnomADe:afr'")
-	checkPopulations(t, file, "gnomADe_AFR", "overall")
+	checkPopulations(t, file, "gnomADe_AFR", vcffreq.Overall)
 
 	change("allele", "frequency = NULL")
 	change("variation", "minor_allele_freq = NULL")
@@ -52,12 +53,12 @@ func TestAPopulationOfADumpCountsOnlyWithFrequencies(t *testing.T) {
 
 func TestPopulationsAreFoundBeyondTheStartOfAFile(t *testing.T) {
 	for _, c := range []struct{ usual, last, want string }{
-		{".", "FREQ=GnomAD_exomes:0.9,0.1", "gnomADe overall"},
-		{".", "MA=C;MAF=0.1", "overall"},
-		{"FREQ=GnomAD:0.9,0.1", "FREQ=GnomAD:0.9,0.1|TOMMO:1,0|GnomAD_exomes:0.9,0.1", "gnomADg overall gnomADe"},
-		{"FREQ=GnomAD:0.9,0.1", "RS=1;CAF=0.9,0.1", "gnomADg overall AF"},
-		{"FREQ=GnomAD:0.9,0.1;AF_TGP=.", "AF_TGP=0.1\r", "gnomADg overall AF"},
-		{"AN=2;FREQ=GnomAD:0.9,0.1", "AN=200;FREQ=GnomAD:0.9,0.1", "gnomADg overall"},
+		{".", "FREQ=GnomAD_exomes:0.9,0.1", "gnomADe :overall"},
+		{".", "MA=C;MAF=0.1", vcffreq.Overall},
+		{"FREQ=GnomAD:0.9,0.1", "FREQ=GnomAD:0.9,0.1|TOMMO:1,0|GnomAD_exomes:0.9,0.1", "gnomADg :overall gnomADe"},
+		{"FREQ=GnomAD:0.9,0.1", "RS=1;CAF=0.9,0.1", "gnomADg :overall AF"},
+		{"FREQ=GnomAD:0.9,0.1;AF_TGP=.", "AF_TGP=0.1\r", "gnomADg :overall AF"},
+		{"AN=2;FREQ=GnomAD:0.9,0.1", "AN=200;FREQ=GnomAD:0.9,0.1", "gnomADg :overall"},
 	} {
 		t.Run(c.last, func(t *testing.T) {
 			vcf := "##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n"
