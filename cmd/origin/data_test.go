@@ -112,7 +112,7 @@ func TestCommandsOfADataFolder(t *testing.T) {
 	run("data list --db $SOURCE", 0, "… core homo_sapiens 7 GRCh38 … $HUMAN reads $SOURCE/a.vcf.gz in place (5.0 kB) …")
 
 	// The fourth file is one that only the publication still has.
-	run("data verify --db $SOURCE", 1, "…or load homo_sapiens again …missing or damaged: 1 of 4 files")
+	run("data verify --db $SOURCE", 1, "…or load a.vcf.gz again …missing or damaged: 1 of 4 files")
 
 	run("data list --db "+t.TempDir(), 1, "…no data has been loaded…")
 }

@@ -3,6 +3,8 @@ package main
 import (
 	"errors"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"regexp"
@@ -18,7 +20,7 @@ func TestManualLoadsDbSNP(t *testing.T) {
 
 	page, err := os.ReadFile("../../docs/data.md")
 	must(t, err)
-	block := regexp.MustCompile("(?s)## Known variants\n.*?```text\n(.*?)origin run (.*?) -- ").FindSubmatch(page)
+	block := regexp.MustCompile("(?s)## Known variants\n.*?```text\n(.*?)https://.*?(/GCF.*?)```").FindSubmatch(page)
 	if block == nil {
 		t.Fatal("docs/data.md has no commands for dbSNP")
 	}
@@ -28,21 +30,25 @@ func TestManualLoadsDbSNP(t *testing.T) {
 	d := newDownloadRig(t, root)
 	t.Chdir(t.TempDir())
 
+	files := t.TempDir()
+	writeDbSNP(d, files+"/GCF_000001405.40.gz")
+	ncbi := httptest.NewServer(http.FileServer(http.Dir(files)))
+	defer ncbi.Close()
+
 	loads := "origin load --from " + d.from + "/ --release 115 --species human --kinds core --skip-tracks --db data/\n" +
-		"mv GCF_000001405.40.gz data/\n" + string(block[1])
-	writeDbSNP(d, "GCF_000001405.40.gz")
+		string(block[1]) + ncbi.URL + string(block[2])
 
 	shell := exec.Command("sh", "-ec", loads)
-	shell.Env = d.env
+	shell.Env = append(d.env, "MIRRORNET_MOST_COPIED=1") // as for the real file
 	out, err := shell.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", loads, err, out)
 	}
-	wantParts(t, "the loads", string(out), "read in place", "NT_113793.3")
+	wantParts(t, "the loads", string(out), "not copied", "NT_113793.3")
 
 	d.site.Close()
 	d.from = ""
-	j := d.start(append(strings.Fields(string(block[2])), "--download=false")...)
+	j := d.start("--db", "data/", "--download=false")
 	j.ask("GET "+rest115+"/variation/human/rs77", "200 OK", `"location":"7:43811-43811"`)
 	j.ask("GET "+rest115+"/vep/human/id/rs77", "200 OK", humanGene)
 	j.ask("GET "+rest115+"/variant_recoder/human/rs77", "200 OK", "g.43811")

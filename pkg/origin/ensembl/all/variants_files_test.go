@@ -28,6 +28,8 @@ func (g *vcfGenome) write(name, header string, records ...string) string {
 }
 
 func TestSeveralVariantFiles(t *testing.T) {
+	t.Setenv("MIRRORNET_MOST_COPIED", "1") // so the folder reads its files in place
+
 	g := newVCFGenome(t, vcfRecords())
 	dbSNP := g.write("dbsnp.vcf.gz", "",
 		"NC_000022.11 1010 rs7 G A,C,T . . RS=7;"+

@@ -222,6 +222,8 @@ func TestLostVCFIsAnError(t *testing.T) {
 
 // A folder opens a VCF file on demand, so its loss affects only the requests that read it.
 func TestVCFOfAFolder(t *testing.T) {
+	t.Setenv("MIRRORNET_MOST_COPIED", "1") // so the folder reads its files in place
+
 	g := newVCFGenome(t, vcfRecords())
 	g.DB = filepath.Join(filepath.Dir(g.DB), "data") + "/"
 	g.load()
@@ -269,14 +271,14 @@ func TestVCFFingerprint(t *testing.T) {
 
 func TestReloadWithoutVCF(t *testing.T) {
 	g := newVCFGenome(t, vcfRecords())
-	g.must(os.Remove(g.Variants))
+	path := g.Variants
+	g.must(os.Rename(path, path+".away"))
 	g.Variants = ""
 
 	// The file may only be out of reach for now, so its variants go only on request.
-	_, err := load.Genome(t.Context(), g.GenomeConfig)
-	if err == nil || !strings.Contains(err.Error(), "--kinds variation") {
-		t.Errorf("got %v, want the advice to remove the variants", err)
-	}
+	g.load()
+	g.must(os.Rename(path+".away", path))
+	expectParts(t, g.serve(), "/variation/homo_sapiens/rs1", 200, "mappings")
 
 	g.Replace = true
 	g.load()
