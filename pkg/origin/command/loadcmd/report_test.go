@@ -168,7 +168,7 @@ func TestRefusedFlags(t *testing.T) {
 		"--variants a --assembly v2":        "--assembly does not apply",
 		"--xrefs a --genetic-code 6":        "--genetic-code does not apply",
 		"--chain a=b --dry-run":             "--dry-run does not apply",
-		"--chain a=ftp://u:p@a.invalid/b": "a.invalid/b is no http or https URL",
+		"--chain a=ftp://u:p@a.invalid/b":   "a.invalid/b is no http or https URL",
 		"--homologies missing.tsv":          "there is no file missing.tsv",
 		"--genome a --site ftp://a.invalid": "write an http(s) URL",
 		"--genome a --site http://":         "write an http(s) URL",
