@@ -17,13 +17,6 @@ import (
 // silenceLimit is the pause after which a deserted body is given up.
 const silenceLimit = 5 * time.Second
 
-// Deserted reports whether all clients have left a body, and no background refresh wants it.
-func (b *Body) Deserted() bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.isDeserted()
-}
-
 // GivenUp reports whether a deserted body has been silent for too long.
 func (b *Body) GivenUp() bool {
 	b.mu.Lock()

@@ -91,7 +91,7 @@ func (r *Reader) AllowFallingBehind() {
 	r.mayFallBehind = true
 }
 
-// Keep marks a download that is wanted for the store. It is never [Body.Deserted], and that of a file goes on when its
+// Keep marks a download that is wanted for the store. It is never [Body.GivenUp], and that of a file goes on when its
 // last reader leaves.
 func (b *Body) Keep() {
 	b.mu.Lock()

@@ -77,8 +77,9 @@ func (c *Cache) mayResume(resp *Response, cause error) bool {
 		return false
 	}
 
-	// Nobody waits for the rest, and each try may keep one of the source's connections from other clients.
-	if resp.Stream.Deserted() {
+	// The source hangs and nobody waits, so each try would only keep one of its connections from other clients. A
+	// download that gets bytes goes on without clients, because one with a time limit may else never get the file.
+	if resp.Stream.GivenUp() {
 		return false
 	}
 
@@ -126,7 +127,7 @@ func (c *Cache) awaitRest(ctx context.Context, resp *Response, sources []fetch.S
 		}
 
 		// The last client has left during the wait.
-		if resp.Stream.Abandoned() || resp.Stream.Deserted() {
+		if resp.Stream.Abandoned() || resp.Stream.GivenUp() {
 			return nil, err
 		}
 
@@ -166,16 +167,11 @@ func announceStream(ctx context.Context, body *fanout.Body) {
 }
 
 // WantsRest tells the transport of a mirrored site whether it should resume the response to a request with this
-// context. wasInterrupted means that the response has not failed, but has given its connection to another request.
-func WantsRest(ctx context.Context, wasInterrupted bool) bool {
+// context.
+func WantsRest(ctx context.Context) bool {
 	stream, inFlight := ctx.Value(streamKey{}).(*atomic.Pointer[fanout.Body])
 	if !inFlight || stream.Load() == nil {
 		return true
 	}
-
-	// A download that gets bytes goes on without clients, also if it must take turns.
-	if wasInterrupted {
-		return !stream.Load().GivenUp()
-	}
-	return !stream.Load().Deserted()
+	return !stream.Load().GivenUp()
 }

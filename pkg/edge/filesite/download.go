@@ -177,8 +177,8 @@ func (d *download) readOrRecover(p []byte) (int, error) {
 	mismatches := 0
 
 	for pause := time.Duration(0); isFailure(err); pause += pauseStep {
-		// The clients have left, and a further request would keep a connection from other files.
-		if !httpcache.WantsRest(d.ctx, errors.Is(err, rangefetch.ErrYielded)) {
+		// The site is silent and the clients have left, so a further request would only keep a connection from other files.
+		if !httpcache.WantsRest(d.ctx) {
 			break
 		}
 

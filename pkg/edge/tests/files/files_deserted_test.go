@@ -98,15 +98,17 @@ func TestRetriesDoNotEndADownloadThatOnlyPauses(t *testing.T) {
 }
 
 // The site has ranges, so its transport could resume the file without the cache's help.
-func TestBrokenFileIsResumedOnlyForAClient(t *testing.T) {
+func TestBrokenFileIsResumedUnlessGivenUp(t *testing.T) {
 	const size = 2 << 20
 
 	for name, c := range map[string]struct {
-		patience time.Duration
+		patience time.Duration // of the client
+		silence  time.Duration // before the break
 		requests int64
 	}{
-		"the client waits":    {time.Minute, 2},
-		"the client has left": {time.Second, 1},
+		"the client waits":                    {time.Minute, 6 * time.Second, 2},
+		"the client has left":                 {time.Second, 3 * time.Second, 2},
+		"the client has left a silent source": {time.Second, 6 * time.Second, 1},
 	} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
 			site := edgetest.NewMirroredSite(t, n, size)
@@ -123,7 +125,7 @@ func TestBrokenFileIsResumedOnlyForAClient(t *testing.T) {
 				w.Header().Set("Accept-Ranges", "bytes")
 				w.Header().Set("Content-Length", fmt.Sprint(size))
 				io.WriteString(edgetest.Flushing{ResponseWriter: w}, site.Content()[:size*3/4])
-				rig.After(3*time.Second, rig.Abort)(w, r)
+				rig.After(c.silence, rig.Abort)(w, r)
 			})
 
 			ctx, cancel := context.WithTimeout(t.Context(), c.patience)
@@ -136,4 +138,50 @@ func TestBrokenFileIsResumedOnlyForAClient(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The site breaks each connection after a third of the file, and the client leaves before the first break.
+func TestUnsteadyDownloadIsFinishedWithoutItsClient(t *testing.T) {
+	const size = 6 << 20
+
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		site := edgetest.NewMirroredSite(t, n, size)
+		e := site.Edge("europe-1")
+
+		site.Handle(func(w http.ResponseWriter, r *http.Request) {
+			if rig.IsRoutine(r) {
+				site.ServeFile(w, r)
+				return
+			}
+			site.ServeFile(&breakingWriter{ResponseWriter: w, request: r, left: size / 3}, r)
+		})
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if got := e.Send(e.NewRequest("GET", edgetest.MirroredFile, nil).WithContext(ctx)); got.Body == site.Content() {
+			t.Fatal("the first try has got the whole file, want it cut off")
+		}
+
+		time.Sleep(time.Minute)
+		site.Handle(rig.Abort)
+		if got := e.Get(edgetest.MirroredFile); got.Body != site.Content() {
+			t.Errorf("a retry got status %d and %d bytes, want the whole stored file", got.Status, len(got.Body))
+		}
+	})
+}
+
+// breakingWriter sends some bytes, pauses for two seconds and breaks the connection.
+type breakingWriter struct {
+	http.ResponseWriter
+	request *http.Request
+	left    int
+}
+
+func (w *breakingWriter) Write(b []byte) (int, error) {
+	n, err := edgetest.Flushing{ResponseWriter: w.ResponseWriter}.Write(b[:min(len(b), w.left)])
+	w.left -= n
+	if n < len(b) {
+		rig.After(2*time.Second, rig.Abort)(w.ResponseWriter, w.request)
+	}
+	return n, err
 }
