@@ -77,13 +77,31 @@ groups:
           summary: "The nodes run different revisions of the region map."
 
       - alert: MirrornetServerErrors
+        # Only clients' requests count. An edge without the label "from" counts all of its requests.
         expr: |
-          (sum by (region) (rate(mirrornet_requests_total{job="mirrornet-edge", action!="self", status="5xx"}[5m])) > 0.1)
-            / sum by (region) (rate(mirrornet_requests_total{job="mirrornet-edge", action!="self"}[5m])) > 0.05
+          (sum by (region) (rate(
+            mirrornet_requests_total{job="mirrornet-edge", action!="self", from!~"edge|replica", status="5xx"}[5m]
+          )) > 0.1) / sum by (region) (rate(
+            mirrornet_requests_total{job="mirrornet-edge", action!="self", from!~"edge|replica"}[5m])) > 0.05
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "Over 5% of the requests to region {{ $labels.region }} fail."
+
+      - alert: MirrornetClientsRefused
+        # The edges refuse over half of the usage, as under a rate limit that is too low. What an operator has blocked
+        # counts neither as refused nor as usage.
+        expr: |
+          (
+            sum by (region) (rate(mirrornet_usage_class_requests_total{cache="refused"}[5m]))
+            - (sum by (region) (rate(mirrornet_requests_total{action="block", from!="replica"}[5m]))
+              or 0 * sum by (region) (rate(mirrornet_usage_class_requests_total[5m])))
+            > 0.1
+          ) > sum by (region) (rate(mirrornet_usage_class_requests_total{cache!="refused"}[5m]))
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Region {{ $labels.region }} refuses most requests. Check the setting limits, and run edge top."
 
       - alert: MirrornetSlowHits
         # One hit in ten takes over 0.5 s. Mirrored files do not count, because long downloads are no fault.

@@ -169,6 +169,88 @@ tests:
 
   - interval: 1m
     input_series:
+      # The publisher is down, so the polls of a replica fail.
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="polls", action="serve", from="replica", status="5xx"}
+        values: 0+12x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="polls", action="serve", from="client", status="2xx"}
+        values: 0+5x90
+      # Requests between nodes fail, and the senders turn to other sources.
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="nodes", action="serve", from="edge", status="5xx"}
+        values: 0+600x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="nodes", action="serve", from="client", status="2xx"}
+        values: 0+60x90
+      # The network's own requests must not hide the failures of clients.
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="hidden", action="serve", from="client", status="5xx"}
+        values: 0+60x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="hidden", action="serve", from="edge", status="2xx"}
+        values: 0+6000x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="hidden", action="serve", from="replica", status="2xx"}
+        values: 0+6000x90
+      # A node of 0.13.0 has no label "from".
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="old", action="serve", status="5xx"}
+        values: 0+60x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="old", action="serve", from="client", status="2xx"}
+        values: 0+60x90
+    alert_rule_test:
+      - alertname: MirrornetServerErrors
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, region: hidden}
+            exp_annotations:
+              summary: "Over 5% of the requests to region hidden fail."
+          - exp_labels: {severity: critical, region: old}
+            exp_annotations:
+              summary: "Over 5% of the requests to region old fail."
+
+  - interval: 1m
+    input_series:
+      # A limit refuses nine requests in ten.
+      - series: mirrornet_usage_class_requests_total{region="low", class="other", cache="refused"}
+        values: 0+540x90
+      - series: mirrornet_usage_class_requests_total{region="low", class="other", cache="hit"}
+        values: 0+60x90
+      # It refuses fewer than half.
+      - series: mirrornet_usage_class_requests_total{region="busy", class="other", cache="refused"}
+        values: 0+500x90
+      - series: mirrornet_usage_class_requests_total{region="busy", class="other", cache="hit"}
+        values: 0+300x90
+      - series: mirrornet_usage_class_requests_total{region="busy", class="other", cache="miss"}
+        values: 0+300x90
+      # It refuses a few requests of an idle region.
+      - series: mirrornet_usage_class_requests_total{region="idle", class="other", cache="refused"}
+        values: 0+3x90
+      - series: mirrornet_usage_class_requests_total{region="idle", class="other", cache="hit"}
+        values: 0+0x90
+      # A flood is blocked, on a node of this version and on one of 0.13.0.
+      - series: mirrornet_usage_class_requests_total{region="flood", class="other", cache="refused"}
+        values: 0+6000x90
+      - series: mirrornet_usage_class_requests_total{region="flood", class="other", cache="hit"}
+        values: 0+60x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="flood", action="block", from="client", status="4xx"}
+        values: 0+3000x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="flood", action="block", status="4xx"}
+        values: 0+3000x90
+      # A blocked flood must not hide a limit that refuses most other requests.
+      - series: mirrornet_usage_class_requests_total{region="both", class="other", cache="refused"}
+        values: 0+6540x90
+      - series: mirrornet_usage_class_requests_total{region="both", class="other", cache="hit"}
+        values: 0+60x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="both", action="block", from="client", status="4xx"}
+        values: 0+6000x90
+    alert_rule_test:
+      - {alertname: MirrornetClientsRefused, eval_time: 14m}
+      - alertname: MirrornetClientsRefused
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: low}
+            exp_annotations:
+              summary: "Region low refuses most requests. Check the setting limits, and run edge top."
+          - exp_labels: {severity: warning, region: both}
+            exp_annotations:
+              summary: "Region both refuses most requests. Check the setting limits, and run edge top."
+
+  - interval: 1m
+    input_series:
       - series: mirrornet_api_duration_seconds_bucket{instance="a", cache="hit", le="0.5"}
         values: 0+80x90
       - series: mirrornet_api_duration_seconds_bucket{instance="a", cache="hit", le="1"}

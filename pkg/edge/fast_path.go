@@ -93,7 +93,7 @@ func lacksRoutingCookie(cookie []byte) bool { return !bytes.Contains(cookie, []b
 type aliasMetrics struct {
 	series   *observe.Series
 	outcome  *observe.Outcome // template for the access log, or nil
-	subject  usage.Subject    // zero for a redirect
+	subject  usage.Subject    // zero for a redirect and for a replica's request, which are no usage
 	entry    warm.ID          // zero for a redirect
 	cacheKey string           // for Deps.AliasUsed, or empty
 
@@ -135,8 +135,8 @@ func (al *aliases) countResponse(hit *fastpath.Hit) {
 
 	metrics.series.Add(0, hit.Bytes)
 
-	isRedirect := metrics.subject == usage.Subject{}
-	if !isRedirect {
+	isUsage := metrics.subject != usage.Subject{}
+	if isUsage {
 		al.usage.Count(usage.Response{Client: hit.ClientData.(*usage.Client), Subject: metrics.subject,
 			UserAgent: asString(hit.UserAgent), Result: usage.Hit, Bytes: hit.Bytes})
 	}

@@ -215,7 +215,9 @@ func (al *aliases) addHit(rec *recorder, ex *exchange, p *plan, resp *httpcache.
 	}
 
 	metrics, size := al.newMetrics(ex.outcome, rec.status)
-	metrics.subject = ex.subject
+	if ex.isUsage() {
+		metrics.subject = ex.subject
+	}
 	metrics.isPage, metrics.hidesRate = ex.isPage, hidesRateLimits(rec.header)
 	metrics.entry = al.recency.ID(resp.Entry.Key)
 	if al.onUse != nil {

@@ -14,9 +14,6 @@ import (
 // maxPurgeWarnings limits the warnings in a receipt. Further ones are only counted.
 const maxPurgeWarnings = 20
 
-// publishedPrefix is where an origin offers its published files. They are cached, but are no endpoint.
-const publishedPrefix = "/data/"
-
 // purgeWarnings collects the items of a purge that may match no response.
 type purgeWarnings struct {
 	texts   []string

@@ -76,6 +76,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		ex.origins = ex.dataset.origins.Load() // before the snapshot; see followOrigins
 		ex.snapshot, ex.outcome.Dataset = ex.dataset.topology.Snapshot(), ex.dataset.namespace
 		ex.outcome.IsFile = ex.dataset.holdsFiles
+		ex.outcome.From = dp.senderOf(r, ex)
 		ex.dataset.nameIn(w.Header())
 
 		defer dp.end(sent, ex)
@@ -181,7 +182,6 @@ func (dp *dispatcher) end(r *http.Request, ex *exchange) {
 	o.Duration = dp.now().Sub(ex.start)
 	o.Status = ex.meter.status
 	o.Bytes = ex.meter.bytes
-	o.Forwarded = ex.hops > 0
 
 	if ex.cost != nil {
 		dp.admission.costs.End(ex.start.Add(o.Duration), ex.cost)

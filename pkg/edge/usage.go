@@ -2,18 +2,46 @@ package edge
 
 import (
 	"net/http"
+	"strings"
 
 	"mirrornet/pkg/edge/usage"
 	"mirrornet/pkg/protocol/apispec"
 	"mirrornet/pkg/route"
+	"mirrornet/pkg/util/observe"
 )
 
 // This file counts the usage of requests that the handler serves. fast_path.go counts that of aliases.
 
+// publishedPrefix is where an origin offers its published files. They are cached, but are no endpoint.
+const publishedPrefix = "/data/"
+
+// senderOf tells who has sent a request. r is without its dataset's prefix.
+func (dp *dispatcher) senderOf(r *http.Request, ex *exchange) observe.Sender {
+	// This needs no signature, so that nodes whose clocks or keys differ do not pass for clients that get errors.
+	if ex.hops > 0 {
+		return observe.FromEdge
+	}
+
+	// A download site, or an API without a catalogue, may have a folder of that name for its users.
+	hasCatalogue := dp.mode != None && !ex.dataset.holdsFiles
+	if hasCatalogue && strings.HasPrefix(r.URL.Path, publishedPrefix) {
+		return observe.FromReplica
+	}
+	return observe.FromClient
+}
+
+// isUsage reports whether this node counts the request as a user's.
+func (ex *exchange) isUsage() bool {
+	// The first node has counted a request that it forwards. Only a signature tells that: a client could else hide.
+	if ex.fromEdge() {
+		return false
+	}
+	return ex.outcome.From != observe.FromReplica
+}
+
 // countUsage counts a response that has ended. r is the request as it was sent.
 func (dp *dispatcher) countUsage(r *http.Request, ex *exchange) {
-	// The first node has counted a request that it forwards. Only a signature tells that: a client could else hide.
-	if ex.result == usage.NotUsage || ex.fromEdge() {
+	if ex.result == usage.NotUsage || !ex.isUsage() {
 		return
 	}
 

@@ -50,7 +50,8 @@ func (l *List) checkNodes(r *status.Report) {
 
 	if len(silent) > 0 {
 		l.add(OfNodes, problem.NodeDown, silent, "%s", areIn(silent, "down")).
-			advise("Start the edge there. If it runs, run edge check --live there.")
+			advise("Start the edge there. If it runs, run edge check --live there. " +
+				"If it is gone for good, run edge members forget NAME.")
 	}
 	if len(draining) > 0 {
 		l.add(OfNodes, problem.NodePaused, draining, "%s", areIn(draining, "paused")).
@@ -110,7 +111,8 @@ func (l *List) checkFailures(r *status.Report) {
 		}
 	}
 
-	const advice = "The log there names the sources that were tried."
+	const advice = "The log there names the sources that were tried. " +
+		"If clients get status 429, check the setting limits, and run edge top there."
 	if len(ongoing) > 0 {
 		l.add(OfNodes, problem.RequestsFail, ongoing, "Most of the latest requests to %s have failed.",
 			display.Listed(ongoing)).advise(advice)

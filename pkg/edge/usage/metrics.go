@@ -26,8 +26,8 @@ func (m *Meter) publish(metrics *observe.Metrics) {
 		{[]string{"program"}, "the program in User-Agent", m.byProgram},
 	} {
 		name := "mirrornet_usage_" + metric.labels[0]
-		help := ", by " + metric.about + ". Only a request's first node counts it. Excludes redirects, pages and " +
-			"requests about this node."
+		help := ", by " + metric.about + ". Only a request's first node counts it. Excludes redirects, pages, " +
+			"replicas' requests and requests about this node."
 
 		metrics.Counters(name+"_requests_total", "Clients' requests"+help, metric.labels,
 			func() []observe.Count { return metric.read(requests) })

@@ -83,7 +83,7 @@ func programOfProduct(product string) program {
 	case "python-httpx":
 		return pythonHTTPX
 
-	case "R", "RStudio", "httr2", "r-curl":
+	case "R", "RStudio", "biomaRt", "httr2", "r-curl":
 		return rLanguage
 	case "HTTP-Tiny", "libwww-perl":
 		return perl

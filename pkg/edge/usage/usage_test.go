@@ -155,6 +155,8 @@ func TestPrograms(t *testing.T) {
 		"libcurl/8.5.0 r-curl/5.2.1 httr/1.4.7":                                       "r",
 		"httr2/1.0.1 r-curl/5.2.1 libcurl/8.5.0":                                      "r",
 
+		"biomaRt R package (https://github.com/Huber-group-EMBL/biomaRt) version 2.70.6": "r",
+
 		"curl/8.14.1": "curl", "libcurl/8.5.0": "curl", "Wget/1.21.3": "wget", "aria2/1.36.0": "aria2",
 		"python-requests/2.32.3": "python-requests", "Python-urllib/3.11": "python-urllib",
 		"python-httpx/0.28.1": "python-httpx", "Python/3.13 aiohttp/3.11.0": "python-aiohttp",

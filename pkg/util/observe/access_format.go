@@ -49,7 +49,7 @@ func appendCombined(b []byte, o *Outcome, stamp []byte) []byte {
 	} else {
 		b = append(b, "0.0.0.0"...) // analysers require an address
 	}
-	if o.Forwarded {
+	if o.From == FromEdge {
 		b = append(b, " - "+EdgeUser+" ["...)
 	} else {
 		b = append(b, " - - ["...)

@@ -26,7 +26,8 @@ func TestRequestsAreCountedByDataset(t *testing.T) {
 	for _, want := range []string{
 		`mirrornet_dataset_requests_total{cache="hit",dataset="default",node="n",region="r",status="2xx"} 1`,
 		`mirrornet_dataset_requests_total{cache="hit",dataset="e115",node="n",region="r",status="2xx"} 2`,
-		`mirrornet_requests_total{action="serve",cache="hit",node="n",region="r",status="2xx",tier="lane"} 2`,
+		`mirrornet_requests_total{action="serve",cache="hit",from="",` +
+			`node="n",region="r",status="2xx",tier="lane"} 2`,
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the metrics lack %s", want)

@@ -52,13 +52,24 @@ type Outcome struct {
 	IsFile   bool   // the dataset is a mirrored download site
 	// OverLimit is set if the node's own rate limit has refused the request.
 	OverLimit bool
-	// Forwarded is set if another edge sent the request.
-	Forwarded bool
+	From      Sender
 
 	// The fields below appear only in the access log.
 	Protocol, Referer, UserAgent string
 	Peer                         netip.Addr // the connection's address; the combined format uses it if Client is unknown
 }
+
+// Sender tells who has sent a request to an edge. An origin leaves it empty, because it cannot always tell.
+type Sender string
+
+const (
+	FromClient  Sender = "client"
+	FromEdge    Sender = "edge"    // which asks its next source after an error, and counts what its own client gets
+	FromReplica Sender = "replica" // which asks for published files, and keeps serving its data after an error
+)
+
+// isServer reports whether the request is the network's own, so that its failure affects no client by itself.
+func (s Sender) isServer() bool { return s == FromEdge || s == FromReplica }
 
 // Metrics counts outcomes. It is safe for concurrent use.
 type Metrics struct {
@@ -84,8 +95,9 @@ func NewMetrics(node, region string) *Metrics {
 	m := &Metrics{registry: prometheus.NewRegistry(), identity: prometheus.Labels{"node": node, "region": region}}
 	reg := prometheus.WrapRegistererWith(m.identity, m.registry)
 	m.requests = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_requests_total",
-		Help: "Completed requests, by action, cache (hit or RFC 9211 fwd token), tier and status class."},
-		[]string{"action", "cache", "tier", "status"})
+		Help: "Completed requests, by action, cache (hit or RFC 9211 fwd token), tier, status class, and from (client, " +
+			"edge or replica; empty on an origin)."},
+		[]string{"action", "cache", "tier", "status", "from"})
 	m.endpoints = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_endpoint_requests_total",
 		Help: "Requests to the API, by catalogue endpoint, cache (hit or RFC 9211 fwd token) and tier."},
 		[]string{"endpoint", "cache", "tier"})
@@ -113,7 +125,7 @@ func NewMetrics(node, region string) *Metrics {
 // client's link demand, which says nothing about the node.
 func newAPIDuration(reg prometheus.Registerer) *prometheus.HistogramVec {
 	histogram := prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "mirrornet_api_duration_seconds",
-		Help:    "Like mirrornet_request_duration_seconds, but without the files of mirrored download sites.",
+		Help:    "Like mirrornet_request_duration_seconds, but without mirrored files and replicas' requests.",
 		Buckets: durationBounds[:]},
 		[]string{"cache"})
 	reg.MustRegister(histogram)
@@ -133,7 +145,7 @@ type labels struct {
 	dataset                            string
 	failed                             bool // status 5xx or 429; like why, it is not exported
 	overLimit                          bool // not exported either
-	forwarded                          bool // not exported either
+	from                               Sender
 	isFile                             bool
 }
 
@@ -144,26 +156,26 @@ type Series struct {
 	requests, bytes prometheus.Counter
 	endpoint        prometheus.Counter  // nil if no endpoint matched
 	duration        prometheus.Observer // nil for the actions self and block
-	apiDuration     prometheus.Observer // also nil for mirrored files
+	apiDuration     prometheus.Observer // also nil for mirrored files and for replicas
 }
 
 // Series returns the counters for the labels of o.
 func (m *Metrics) Series(o Outcome) *Series {
 	failed := o.Status >= 500 || o.Status == http.StatusTooManyRequests
 	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100, o.Dataset, failed, o.OverLimit,
-		o.Forwarded, o.IsFile}
+		o.From, o.IsFile}
 	if s, ok := m.series.Load(l); ok {
 		return s.(*Series)
 	}
 	s := &Series{
 		of:       l,
-		requests: m.requests.WithLabelValues(l.action, l.cache, l.tier, strconv.Itoa(l.class)+"xx"),
+		requests: m.requests.WithLabelValues(l.action, l.cache, l.tier, strconv.Itoa(l.class)+"xx", string(l.from)),
 		bytes:    m.bytes.WithLabelValues(l.cache),
 	}
 	if l.action != "self" && l.action != "block" {
 		s.duration = m.duration.WithLabelValues(l.cache)
 	}
-	if s.duration != nil && !l.isFile {
+	if s.duration != nil && !l.isFile && l.from != FromReplica {
 		s.apiDuration = m.api.WithLabelValues(l.cache)
 	}
 	if l.endpoint != "" {

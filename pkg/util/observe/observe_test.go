@@ -29,9 +29,12 @@ func TestMetrics(t *testing.T) {
 	rec := httptest.NewRecorder()
 	m.Handler().ServeHTTP(rec, httptest.NewRequest("GET", "/metrics", nil))
 	for _, want := range []string{
-		`mirrornet_requests_total{action="serve",cache="hit",node="asia-1",region="asia",status="2xx",tier="memory"} 1`,
-		`mirrornet_requests_total{action="serve",cache="uri-miss",node="asia-1",region="asia",status="4xx",tier=""} 1`,
-		`mirrornet_requests_total{action="serve",cache="hit",node="asia-1",region="asia",status="2xx",tier="lane"} 101`,
+		`mirrornet_requests_total{action="serve",cache="hit",from="",` +
+			`node="asia-1",region="asia",status="2xx",tier="memory"} 1`,
+		`mirrornet_requests_total{action="serve",cache="uri-miss",from="",` +
+			`node="asia-1",region="asia",status="4xx",tier=""} 1`,
+		`mirrornet_requests_total{action="serve",cache="hit",from="",` +
+			`node="asia-1",region="asia",status="2xx",tier="lane"} 101`,
 		`mirrornet_endpoint_requests_total{cache="hit",endpoint="lookup_id",node="asia-1",region="asia",tier="lane"} 101`,
 		`mirrornet_response_bytes_total{cache="hit",node="asia-1",region="asia"} 111`,
 		`mirrornet_fetches_total{kind="origin",node="asia-1",region="asia",result="2xx",source="http://o"} 1`,

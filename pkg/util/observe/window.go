@@ -86,13 +86,12 @@ func (m *Metrics) sample(now time.Time) sample {
 		n := c.count.Load()
 		s.Requests += n
 
-		// A node that gets an error from this one asks its next source. If its client gets an error, it counts that.
-		if c.of.class == 5 && !c.of.forwarded {
+		if c.of.class == 5 && !c.of.from.isServer() {
 			s.errors += n
 		}
 
 		switch {
-		case c.of.forwarded, c.of.action == "page", c.of.action == "redirect", c.of.action == "block":
+		case c.of.from.isServer(), c.of.action == "page", c.of.action == "redirect", c.of.action == "block":
 		case c.of.failed:
 			s.Failed += n
 			if !c.of.overLimit {

@@ -26,7 +26,7 @@ func TestFastPathAccessLog(t *testing.T) {
 		func(c *rig.Config) { c.Access = logs.Access }).DialFastPath("127.0.0.1")
 	c.Warm("GET", "/thing/x?expand=1", "User-Agent: first", "Referer: http://first/")
 	hit := c.Do("GET", "/thing/x?expand=1", `user-AGENT:  a "b" `, "Referer: http://r/")
-	logs.Access.Log(&observe.Outcome{Forwarded: true, Status: 200})
+	logs.Access.Log(&observe.Outcome{From: observe.FromEdge, Status: 200})
 	logs.Close()
 	text := log.String()
 	if !hit.ByFastPath || !strings.Contains(text, ` "http://r/" "a \x22b\x22"`+"\n") {

@@ -41,7 +41,8 @@ func TestEventsAreServedLocally(t *testing.T) {
 			}
 		}
 		if text := e.MetricsPage(); !strings.Contains(text,
-			`mirrornet_requests_total{action="self",cache="",node="europe-1",region="europe",status="2xx",tier=""} 3`) ||
+			`mirrornet_requests_total{action="self",cache="",from="client",`+
+				`node="europe-1",region="europe",status="2xx",tier=""} 3`) ||
 			strings.Contains(text, `mirrornet_request_duration_seconds_count{`) {
 			t.Errorf("%s", text)
 		}

@@ -205,6 +205,8 @@ func TestUsageOnTheFastPath(t *testing.T) {
 		"User-Agent: curl/8")
 	fast("HEAD", 200, "JP homo_sapiens gene campus other hit", "HEAD", "/gene/human", tokyo)
 
+	fast("a replica's pull", 200, "", "GET", "/data/manifest.json", tokyo)
+
 	setClasses(n, region.Class{Name: "lab", Networks: networks("133.39.1.0/24")})
 	fast("a new class", 200, "JP homo_sapiens gene lab other hit", "GET", "/gene/human", tokyo)
 
