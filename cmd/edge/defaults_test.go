@@ -95,7 +95,13 @@ func TestOperatorMovesTheOriginWithOneFile(t *testing.T) {
 	r.expectOrigins(asia, old)
 
 	r.apply("origins: [" + old + ", " + moved + "]")
-	r.expectLine(r.apply("origins: ["+moved+"], geo: {update: dbip}"), `^asia-1 .* confirmed .* restart it for geo.update$`)
+
+	// europe keeps its own origins, so it cannot see the new one serve.
+	r.expectLine(r.apply("origins: ["+moved+"]"), `^exit 1.*defaults.origins: .*`+regexp.QuoteMeta(old))
+	r.expectOrigins(asia, old, moved)
+
+	r.expectLine(r.apply("origins: ["+moved+"], geo: {update: dbip}", "--force"),
+		`^asia-1 .* confirmed .* restart it for geo.update$`)
 	r.expectLine(r.apply("origins: ["+moved+"]"), `^asia-1 .* confirmed .* -$`)
 	r.expectOrigins(asia, moved)
 	r.expectOrigins(r.europe, old)

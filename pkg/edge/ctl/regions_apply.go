@@ -34,7 +34,7 @@ and a disconnected node applies it when it reconnects.`,
 
 	r := newReviser(c)
 	force := c.Flags().Bool("force", false,
-		"apply also files that undo changes since the export, or that replace all origins")
+		"apply also files that undo changes since the export, or that keep no origin that serves")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		dir := args[0]
@@ -66,7 +66,7 @@ and a disconnected node applies it when it reconnects.`,
 		}
 
 		if !*force {
-			if err := checkAnOriginStays(base, next); err != nil {
+			if err := r.checkAnOriginStays(base, next); err != nil {
 				return err
 			}
 		}
@@ -74,26 +74,6 @@ and a disconnected node applies it when it reconnects.`,
 		return applyFolder(r, base, dir, files, *force)
 	}
 	return c
-}
-
-// checkAnOriginStays returns an error if next replaces all origins of the network's defaults. One mistyped address would
-// then cut all nodes off at once.
-func checkAnOriginStays(base *revision.Base, next *region.Map) error {
-	current, err := base.Files.Map()
-	if err != nil {
-		return err
-	}
-
-	before, after := current.Network().Defaults.Origins(), next.Network().Defaults.Origins()
-	stays := slices.ContainsFunc(before, func(o region.Origin) bool { return slices.ContainsFunc(after, o.SameServer) })
-
-	// If either list is empty, the nodes have origins of their own, or refuse the revision.
-	if stays || len(before) == 0 || len(after) == 0 {
-		return nil
-	}
-	return errors.New("defaults.origins: this replaces all origins at once, so a wrong address would fail every miss\n" +
-		"  to move safely: add the new origin, see in edge regions that it serves, and then remove the old one\n" +
-		"  to replace them all now: add --force\nnothing was applied")
 }
 
 // applyFolder sends a folder's files, unless its notes show that they are outdated. It keeps those notes current.
