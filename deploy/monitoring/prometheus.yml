@@ -9,7 +9,7 @@ rule_files: [alerts.yml]
 # Add no target labels named node or region, because the metrics have their own.
 scrape_configs:
   - job_name: mirrornet-edge
-    # With admin.guard_reads, name a copy of admin.token_file:
+    # With admin.guard_reads, give all edges the same admin.token_file, and save what "edge keys metrics" prints:
     # authorization: {credentials_file: /etc/prometheus/mirrornet-token}
     static_configs:
       - targets: ["127.0.0.1:9081", "127.0.0.1:9082", "127.0.0.1:9083"] # admin.listen of each edge

@@ -19,6 +19,8 @@ func TestGuardReads(t *testing.T) {
 
 	bearer := func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+token) }
 	basic := func(r *http.Request) { r.SetBasicAuth("operator", token) }
+	scraper := func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+reqguard.MetricsToken(token)) }
+	foreign := func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+reqguard.MetricsToken("another")) }
 	nothing := func(*http.Request) {}
 	for _, test := range []struct {
 		method, path string
@@ -37,6 +39,13 @@ func TestGuardReads(t *testing.T) {
 		{"GET", "/status.json", func(r *http.Request) { r.SetBasicAuth(token, "") }, 401, "Authorization: Bearer"},
 		{"GET", "/metrics", nothing, 401, "Authorization: Bearer"},
 		{"GET", "/metrics", bearer, 200, "figures"},
+		{"GET", "/metrics", scraper, 200, "figures"},
+		{"GET", "/metrics", foreign, 401, "Authorization: Bearer"},
+		{"POST", "/metrics", scraper, 403, "Authorization: Bearer"},
+		{"GET", "/metrics/../status.json", scraper, 401, "Authorization: Bearer"},
+		{"GET", "/status.json", scraper, 401, "Authorization: Bearer"},
+		{"GET", "/debug/pprof/cmdline", scraper, 401, "Authorization: Bearer"},
+		{"POST", "/reload", scraper, 403, "Authorization: Bearer"},
 		{"GET", "/debug/pprof/cmdline", nothing, 401, "Authorization: Bearer"},
 		{"GET", "/debug/pprof/cmdline", bearer, 200, ""},
 		{"POST", "/reload", basic, 403, "Authorization: Bearer"},

@@ -66,7 +66,7 @@ because their keys are unknown. edge keys rotate gossip replaces the key.`,
 		})
 	}
 
-	c.AddCommand(list, rotateCommand(), exportKeysCommand(), operatorKeyCommand())
+	c.AddCommand(list, rotateCommand(), exportKeysCommand(), operatorKeyCommand(), metricsTokenCommand())
 	return c
 }
 

@@ -2,8 +2,10 @@
 package reqguard
 
 import (
+	"crypto/hmac"
 	"crypto/sha256"
 	"crypto/subtle"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -26,7 +28,7 @@ type Guard struct {
 	// TokenFile is the file that holds the token. A refusal names it.
 	TokenFile string
 	// Reads requires Token for GET and HEAD too, except on /livez and /readyz. For reads only, browsers may send
-	// it as a Basic password.
+	// it as a Basic password. /metrics also accepts the [MetricsToken].
 	Reads bool
 }
 
@@ -114,11 +116,30 @@ func (g Guard) checkToken(r *http.Request) error {
 		return fmt.Errorf("this node accepts no token, because %w", err)
 	}
 
-	given, want := sha256.Sum256([]byte(sentToken(r))), sha256.Sum256([]byte(token))
-	if token == "" || subtle.ConstantTimeCompare(given[:], want[:]) != 1 {
+	if token == "" {
 		return errToken
 	}
-	return nil
+	if hasToken(r, token) {
+		return nil
+	}
+
+	isScrape := isRead(r) && r.URL.Path == "/metrics"
+	if isScrape && hasToken(r, MetricsToken(token)) {
+		return nil
+	}
+	return errToken
+}
+
+// MetricsToken returns the token that opens only /metrics. It changes with the admin token, and does not reveal that.
+func MetricsToken(adminToken string) string {
+	mac := hmac.New(sha256.New, []byte(adminToken))
+	mac.Write([]byte("mirrornet metrics"))
+	return hex.EncodeToString(mac.Sum(nil))
+}
+
+func hasToken(r *http.Request, token string) bool {
+	given, want := sha256.Sum256([]byte(sentToken(r))), sha256.Sum256([]byte(token))
+	return subtle.ConstantTimeCompare(given[:], want[:]) == 1
 }
 
 // sentToken returns the token that r carries, if any.
