@@ -118,6 +118,43 @@ func (p *purgeParts) locatePrefix(prefix string) (ds *dataset, rest, problem str
 	return ds, prefix, problem
 }
 
+// leftOutWarnings names the further APIs that keep their responses below one of the written prefixes. An operator who
+// erases private requests would otherwise take the confirmation for all datasets.
+func (p *purgeParts) leftOutWarnings(prefixes []string) []string {
+	// The operator has chosen a dataset, and so knows of them.
+	if p.named != nil {
+		return nil
+	}
+
+	var leftOut []string
+	for _, ds := range p.table.nonDefault() {
+		// A download site has other paths than the API.
+		if ds.holdsFiles {
+			continue
+		}
+
+		if slices.ContainsFunc(prefixes, func(prefix string) bool { return p.leavesOut(ds, prefix) }) {
+			leftOut = append(leftOut, string(ds.name))
+		}
+	}
+
+	if len(leftOut) == 0 {
+		return nil
+	}
+	return []string{"a prefix covers only the default dataset; to cover the others, repeat the purge for each of these " +
+		"datasets: " + strings.Join(leftOut, ", ")}
+}
+
+// leavesOut reports whether a prefix selects no dataset itself, and the purge lacks it for ds.
+func (p *purgeParts) leavesOut(ds *dataset, prefix string) bool {
+	if hasDatasetPrefix(prefix) {
+		return false
+	}
+
+	part := p.parts[ds]
+	return part == nil || !slices.Contains(part.Prefixes, prefix)
+}
+
 // unknown describes the problem of a name that no dataset has.
 func (p *purgeParts) unknown(name region.DatasetName) string {
 	names := make([]string, len(p.table.list))

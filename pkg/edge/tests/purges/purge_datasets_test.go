@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/cache/purge"
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -52,7 +53,7 @@ func TestPurgeSelectsDatasets(t *testing.T) {
 			{purge.Request{URLs: list{"http://grch37.rest.test/datasets/grch37/thing/a"}, Dataset: "grch37"}, "grch37", ""},
 			{purge.Request{URLs: list{"/datasets/e115/thing/a", "/datasets/grch37/thing/b", "/thing/a"}}, "default e115", ""},
 
-			{purge.Request{Prefixes: list{"/"}}, "default", ""},
+			{purge.Request{Prefixes: list{"/"}, Dataset: "default"}, "default", ""},
 			{purge.Request{Prefixes: list{"/datasets/e115"}}, "e115", ""},
 			{purge.Request{Prefixes: list{"/datasets/grch37/thing/"}}, "grch37", ""},
 
@@ -70,6 +71,38 @@ func TestPurgeSelectsDatasets(t *testing.T) {
 
 			if got := refetched(e, "GET", "/thing/a", ""); got != c.purged {
 				t.Errorf("%+v purged %q, want %q", c.request, got, c.purged)
+			}
+		}
+	})
+}
+
+func TestReceiptNamesTheAPIsThatAPrefixLeavesOut(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		edgetest.DeclareDatasets(n, nil)
+		n.ChangeNetwork(func(network *region.Network) {
+			site := edgetest.EchoDataset("e115")
+			site.Name, site.Files = "ftp", true
+			network.Datasets = append(network.Datasets, site)
+		})
+		e := n.Edge("europe-1")
+		refetched(e, "GET", "/thing/a", "")
+
+		for _, c := range []struct{ prefixes, purged, leftOut string }{
+			{"/", "default", "e115, grch37"},
+			{"/thing/a /thing/b", "default", "e115, grch37"},
+			{"/thing/ /datasets/e115/thing/", "default e115", "grch37"},
+			{"/thing/ /datasets/e115/thing/ /datasets/grch37/thing/", "default e115 grch37", ""},
+			{"/datasets/default/thing/", "default", ""},
+			{"/datasets/ftp/thing/", "", ""},
+		} {
+			receipt, err := e.Purge(t.Context(), purge.Request{Prefixes: strings.Fields(c.prefixes)})
+			_, leftOut, _ := strings.Cut(strings.Join(receipt.Warnings, "\n"), "datasets: ")
+			if err != nil || leftOut != c.leftOut {
+				t.Errorf("%s: error %v, warnings %q; want one for %q", c.prefixes, err, receipt.Warnings, c.leftOut)
+			}
+
+			if got := refetched(e, "GET", "/thing/a", ""); got != c.purged {
+				t.Errorf("%s purged %q, want %q", c.prefixes, got, c.purged)
 			}
 		}
 	})
