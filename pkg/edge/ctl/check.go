@@ -39,7 +39,7 @@ fails.`,
   edge check --regions ./regions
   edge check --live`,
 		Args: cli.NoArgs}
-	cl := newClient(c, "regions")
+	cl := newFileClient(c, "regions")
 
 	var live liveFlags
 	live.add(c.Flags())

@@ -119,6 +119,7 @@ type client struct {
 	admin, output string
 	read          func() (settings.Config, error)
 	command       *cobra.Command
+	reads         []string        // the flags of the settings that the command reads
 	source        settings.Source // how the settings file was chosen
 	searched      bool            // source is set
 	notified      bool            // the notice about defaultAdmin was printed
@@ -129,10 +130,17 @@ const defaultAdmin = settings.DefaultAdmin
 
 func (cl *client) given(flag string) bool { return cl.command.Flags().Changed(flag) }
 
-// newClient adds the flags for reaching a node to c. The command accepts every setting as a flag, but its help
-// lists only the token file and the flags in shown.
+// accessSettings are the flags that find a node, its token and the operator's keys. They change nothing on the node,
+// and a script may give the same ones to all its commands.
+var accessSettings = []string{
+	"admin-listen", "admin-token-file", "state", "operator-key-file", "operator-public-key-file",
+}
+
+// newClient adds the flags for reaching a node to c. Of the settings, the command takes accessSettings and those in
+// shown. Its help lists only the token file and the flags in shown.
 func newClient(c *cobra.Command, shown ...string) *client {
-	cl := &client{read: settings.AddFlags(c), command: c}
+	cl := &client{read: settings.AddFlags(c), command: c, reads: slices.Concat(accessSettings, shown)}
+	c.PreRunE = func(*cobra.Command, []string) error { return cl.refuseUnreadSettings() }
 
 	c.Flags().SortFlags = false // only the help needs the order
 	c.Flags().VisitAll(func(f *pflag.Flag) {
@@ -145,6 +153,32 @@ func newClient(c *cobra.Command, shown ...string) *client {
 		"", "admin `address` of the node (default: admin.listen from the configuration, else "+defaultAdmin+")")
 	c.Flags().StringVarP(&cl.output, "output", "o", "table", "output `format`: table or json")
 	return cl
+}
+
+// newFileClient is newClient for a command that can work from a node's settings alone. It takes them all.
+func newFileClient(c *cobra.Command, shown ...string) *client {
+	cl := newClient(c, shown...)
+	c.PreRunE = nil
+	return cl
+}
+
+// refuseUnreadSettings returns an error if the command has the flag of a setting that it would ignore. The exit code 0
+// would let the operator believe that the node has that setting. Variables pass, because a node shares its own with the
+// commands in its container.
+func (cl *client) refuseUnreadSettings() error {
+	var flags, paths []string
+	cl.command.Flags().Visit(func(f *pflag.Flag) {
+		path, isSetting := settings.PathOfFlag(f.Name)
+		if isSetting && !slices.Contains(cl.reads, f.Name) {
+			flags, paths = append(flags, "--"+f.Name), append(paths, path)
+		}
+	})
+
+	if len(flags) == 0 {
+		return nil
+	}
+	return cli.Usagef("%s does not read %s, so nothing was done; to change the node's %s, edit its edge.yaml",
+		cl.command.CommandPath(), strings.Join(flags, ", "), strings.Join(paths, ", "))
 }
 
 // configFlag adds only --config to c. The returned function finds and reads the settings as a client does.

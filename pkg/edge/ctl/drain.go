@@ -1,6 +1,7 @@
 package ctl
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -46,6 +47,15 @@ Without a name, the command lists the active drains.`,
 	howLong := settings.DurationFlag(c.Flags(), "for", 0, "duration of the drain, from 1m to 7d (required with a name)")
 	why := c.Flags().String("why", "", "`reason`, shown to other operators")
 	kind := kindFlag(c)
+
+	// An operator who writes --region in place of the name needs the right command, and no advice on settings.
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return cmp.Or(cl.refuseDrainWithoutName(c), cl.refuseUnreadSettings())
+		}
+		return cl.refuseUnreadSettings()
+	}
+
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if err := cl.check(); err != nil {
 			return err
@@ -80,10 +90,6 @@ Without a name, the command lists the active drains.`,
 
 // listDrains prints the active drains.
 func (cl *client) listDrains(c *cobra.Command) error {
-	if err := cl.refuseDrainWithoutName(c); err != nil {
-		return err
-	}
-
 	where, err := cl.address()
 	if err != nil {
 		return err
@@ -110,7 +116,7 @@ func (cl *client) listDrains(c *cobra.Command) error {
 func (cl *client) refuseDrainWithoutName(c *cobra.Command) error {
 	name := "NAME"
 	switch {
-	// Every command takes the node's settings as flags. These two are such settings, and select nothing to drain.
+	// These two flags are settings of a node, and select nothing to drain.
 	case cl.given("node"):
 		name = shellquote.Word(c.Flag("node").Value.String())
 	case cl.given("region"):

@@ -37,7 +37,7 @@ or a log collector are ignored.`,
 		Example: "  edge regions replay --log access.log.gz --to network",
 		Args:    cli.NoArgs,
 	}
-	cl := newClient(c, "regions", "geo-database", "geo-asn-database", "trusted-proxies")
+	cl := newFileClient(c, "regions", "geo-database", "geo-asn-database", "trusted-proxies")
 	logs := c.Flags().StringArray("log", nil, "access log `file`, or - for standard input; may be repeated (required)")
 	to := c.Flags().String("to", "", "`folder` with the changed region files (required)")
 	c.RunE = func(c *cobra.Command, _ []string) error {

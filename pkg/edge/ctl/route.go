@@ -59,7 +59,7 @@ files and assumes that every region is healthy.
   edge route 203.0.113.9 --navigate
   edge route --file addresses.txt`,
 		Args: cli.Args(cobra.MaximumNArgs(1))}
-	cl := newClient(c, "region", "regions", "geo-database", "geo-asn-database")
+	cl := newFileClient(c, "region", "regions", "geo-database", "geo-asn-database")
 
 	var q routeQuery
 	c.Flags().StringVar(&q.host, "host", "", "`hostname` that the client uses (default: the first canonical hostname)")

@@ -35,6 +35,17 @@ func AddFlags(c *cobra.Command) func() (Config, error) {
 	}
 }
 
+// PathOfFlag returns the setting of a flag, such as limits.per_hour for limits-per-hour. ok is false for another flag.
+func PathOfFlag(name string) (path string, ok bool) {
+	var doc document
+	for _, s := range doc.all() {
+		if s.flag() == name {
+			return s.path, true
+		}
+	}
+	return "", false
+}
+
 // settingFlag is a flag with the room for its value.
 type settingFlag struct {
 	pflag.Flag
