@@ -29,11 +29,11 @@ export async function compare(data, r) {
     return {name: region.name, row, got};
   });
 
-  // The first region that responds by itself is the reference.
+  // The first region that serves the request by itself is the reference.
   let reference;
   for (const {name, got} of results) {
     const response = await got.catch(() => null);
-    if (response && answererOf(name, response) === name) {
+    if (response && !hasFailed(response) && answererOf(name, response) === name) {
       reference = response;
       break;
     }
@@ -41,12 +41,20 @@ export async function compare(data, r) {
 
   const outcomes = await Promise.all(results.map((result) => fillRow(result, reference)));
   const gone = namesWith(outcomes, 'unreachable');
+  const failed = namesWith(outcomes, 'failed');
   const passedOn = outcomes.filter((o) => o.verdict === 'forwarded');
   $('compared').textContent =
     conclusionOf(outcomes) +
     passedOn.map((o) => ` ${o.name} passed the request on to ${answererOf(o.name, o.response)}.`).join('') +
+    (failed && ` The request failed in ${failed}.`) +
     (gone && ` No response from ${gone}.`);
 }
+
+/**
+ * hasFailed reports whether a response tells of the server's trouble or of its rate limit, and nothing of its data.
+ * @param {{status: number}} response
+ */
+const hasFailed = ({status}) => status >= 500 || status === 429;
 
 /** answererOf returns the region that has answered in the name of another, as for a drained one, or else that name. */
 const answererOf = (name, response) => response.headers.get('Mirror-Region') || name;
@@ -71,6 +79,7 @@ async function fillRow({name, row, got}, reference) {
 
 async function verdictOf(name, response, reference) {
   if (!response) return ['unreachable', '–'];
+  if (hasFailed(response)) return ['failed', 'not compared: failed'];
 
   // Such a response tells nothing about the data of the region that was asked.
   const answerer = answererOf(name, response);
@@ -90,13 +99,13 @@ const bytesOf = async ({body}) => new Uint8Array(await body.arrayBuffer());
 const namesWith = (outcomes, verdict) => outcomes.flatMap((o) => (o.verdict === verdict ? o.name : [])).join(', ');
 
 function conclusionOf(outcomes) {
-  if (!outcomes.some((o) => o.response?.status < 500)) return 'No region can serve this request now.';
+  if (!outcomes.some((o) => o.response && !hasFailed(o.response))) return 'No region can serve this request now.';
 
   const differing = namesWith(outcomes, 'differs');
   const cause = 'The data release may differ, or the response may be specific to each region.';
   if (differing) return `The response differs in ${differing}. ${cause}`;
   const same = namesWith(outcomes, 'same');
   if (!same) return 'There was nothing to compare.';
-  if (!namesWith(outcomes, 'forwarded')) return 'All responses are identical.';
+  if (!namesWith(outcomes, 'forwarded') && !namesWith(outcomes, 'failed')) return 'All responses are identical.';
   return `The responses of ${namesWith(outcomes, 'reference')}, ${same} are identical.`;
 }

@@ -212,6 +212,20 @@ async function missingNote(got, r) {
   );
 }
 
+/** renewBar asks the server whether the outage in the page's bar lasts. Without an answer, the bar stays. */
+async function renewBar() {
+  const query = new URLSearchParams({endpoint: endpoint.id, 'mirror-prefer': data.here});
+  const html = await fetch(`${location.pathname}?${query}`, {headers: {Accept: 'text/html'}, cache: 'no-store'})
+    .then((response) => response.text())
+    .catch(() => '');
+
+  const page = new DOMParser().parseFromString(html, 'text/html');
+  for (const id of ['bar', 'network-sign']) {
+    const renewed = page.getElementById(id);
+    if (renewed) $(id).replaceWith(renewed);
+  }
+}
+
 let inFlight; // AbortController of the request in progress
 async function submit() {
   clearTimeout(typing);
@@ -235,6 +249,7 @@ async function run(r) {
     const got = await send(data.prefix, data.here, r, stop.signal, (n) => {
       $('answer').querySelector('[data-size]').textContent = bytes(n);
     });
+    if ($('outage')) renewBar();
     const missing = await missingNote(got, r);
     const picture = await pictureOf(got, r, stop.signal);
     if (inFlight !== stop) return;
