@@ -95,13 +95,7 @@ func TestOperatorMovesTheOriginWithOneFile(t *testing.T) {
 	r.expectOrigins(asia, old)
 
 	r.apply("origins: [" + old + ", " + moved + "]")
-
-	// europe keeps its own origins, so it cannot see the new one serve.
-	r.expectLine(r.apply("origins: ["+moved+"]"), `^exit 1.*defaults.origins: .*`+regexp.QuoteMeta(old))
-	r.expectOrigins(asia, old, moved)
-
-	r.expectLine(r.apply("origins: ["+moved+"], geo: {update: dbip}", "--force"),
-		`^asia-1 .* confirmed .* restart it for geo.update$`)
+	r.expectLine(r.apply("origins: ["+moved+"], geo: {update: dbip}"), `^asia-1 .* confirmed .* restart it for geo.update$`)
 	r.expectLine(r.apply("origins: ["+moved+"]"), `^asia-1 .* confirmed .* -$`)
 	r.expectOrigins(asia, moved)
 	r.expectOrigins(r.europe, old)
@@ -109,6 +103,14 @@ func TestOperatorMovesTheOriginWithOneFile(t *testing.T) {
 	r.edit("europe", func(text string) string { return regexp.MustCompile(`(?m)^origins:.*\n`).ReplaceAllString(text, "") })
 	r.expectLine(r.europe.command("reload", "--config", r.europe.config.File), "origins")
 	asia.eventually("it serves the new origin", func() error { return contains(asia.get(asia.config.HTTP, "/a"), "moved") })
+
+	// Nor must a mistyped address in two revisions, once the asked node has probed its origins.
+	mistyped := "http://" + freeAddress(t)
+	r.apply("origins: [" + moved + ", " + mistyped + "]")
+	r.europe.eventually("it refuses to remove the origin that serves", func() error {
+		return contains(r.apply("origins: ["+mistyped+"]", "--dry-run"), "this removes "+moved)
+	})
+	r.expectLine(r.apply("origins: ["+moved+"]"), `^asia-1 .* confirmed `)
 
 	// Both nodes now depend on the network's origins, also after a restart.
 	r.expectLine(r.apply("limits: {per_hour: 9}"), `^asia-1 .* refused .* origins: is required`)

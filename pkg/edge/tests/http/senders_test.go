@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"testing"
 
+	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/test/sim/edgetest"
 	"mirrornet/pkg/test/sim/rig"
 )
@@ -29,16 +30,17 @@ func wantSenders(t *testing.T, e *rig.Edge, want map[string]int) {
 func TestReplicaIsNoClient(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		edgetest.DeclareDatasets(n, nil)
+		n.ChangeNetwork(func(network *region.Network) { network.API = "proxy" })
 		u := &usageCheck{t, n, map[string]int{}}
 		europe, asia := n.Edge("europe-1"), n.Edge("asia-1")
 
 		u.adds("a poll", europe.Get("/data/manifest.json"), 200, "")
 		u.adds("a poll of a further dataset", europe.Get("/datasets/e115/data/manifest.json"), 200, "")
-		u.adds("a poll through the shield", asia.Get("/data/manifest.json"), 200, "")
+		u.adds("a relayed poll", europe.From(rig.Japan.String()).Get("/data/manifest.json", "Host", "rest.test"), 200, "")
 		u.adds("a user", europe.Get("/database"), 200, "other other other other other miss")
 
-		wantSenders(t, europe, map[string]int{"replica": 2, "edge": 1, "client": 1})
-		wantSenders(t, asia, map[string]int{"replica": 1})
+		wantSenders(t, europe, map[string]int{"replica": 2, "client": 1})
+		wantSenders(t, asia, map[string]int{"edge": 1})
 	})
 }
 

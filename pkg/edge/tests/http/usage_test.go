@@ -184,7 +184,8 @@ func TestUsageOnTheFastPath(t *testing.T) {
 
 	n := rig.New(t)
 	u := newUsageCheck(t, n)
-	c := n.Edge("europe-1", rig.FastPath).DialFastPath("127.0.0.1")
+	e := n.Edge("europe-1", rig.FastPath)
+	c := e.DialFastPath("127.0.0.1")
 
 	fast := func(what string, status int, labels, method, target string, lines ...string) {
 		t.Helper()
@@ -205,10 +206,11 @@ func TestUsageOnTheFastPath(t *testing.T) {
 		"User-Agent: curl/8")
 	fast("HEAD", 200, "JP homo_sapiens gene campus other hit", "HEAD", "/gene/human", tokyo)
 
-	fast("a replica's pull", 200, "", "GET", "/data/manifest.json", tokyo)
-
 	setClasses(n, region.Class{Name: "lab", Networks: networks("133.39.1.0/24")})
 	fast("a new class", 200, "JP homo_sapiens gene lab other hit", "GET", "/gene/human", tokyo)
+
+	e.Origin.Handle(rig.Respond(200, "{}", "Cache-Control", "max-age=5"))
+	fast("a replica's pull", 200, "", "GET", "/data/manifest.json", tokyo)
 
 	n.Peer("asia-1", nil)
 	fast("a redirect", 307, "", "GET", "/gene/human", tokyo, "Host: rest.test", "Sec-Fetch-Mode: navigate",
