@@ -79,7 +79,7 @@ async function fillRow({name, row, got}, reference) {
 
 async function verdictOf(name, response, reference) {
   if (!response) return ['unreachable', '–'];
-  if (hasFailed(response)) return ['failed', 'not compared: failed'];
+  if (hasFailed(response)) return ['failed', 'failed'];
 
   // Such a response tells nothing about the data of the region that was asked.
   const answerer = answererOf(name, response);
