@@ -170,26 +170,26 @@ tests:
   - interval: 1m
     input_series:
       # The publisher is down, so the polls of a replica fail.
-      - series: mirrornet_requests_total{job="mirrornet-edge", region="polls", action="serve", from="replica", status="5xx"}
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="polls", from="replica", status="5xx"}
         values: 0+12x90
-      - series: mirrornet_requests_total{job="mirrornet-edge", region="polls", action="serve", from="client", status="2xx"}
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="polls", from="client", status="2xx"}
         values: 0+5x90
       # Requests between nodes fail, and the senders turn to other sources.
-      - series: mirrornet_requests_total{job="mirrornet-edge", region="nodes", action="serve", from="edge", status="5xx"}
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="nodes", from="edge", status="5xx"}
         values: 0+600x90
-      - series: mirrornet_requests_total{job="mirrornet-edge", region="nodes", action="serve", from="client", status="2xx"}
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="nodes", from="client", status="2xx"}
         values: 0+60x90
       # The network's own requests must not hide the failures of clients.
-      - series: mirrornet_requests_total{job="mirrornet-edge", region="hidden", action="serve", from="client", status="5xx"}
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="hidden", from="client", status="5xx"}
         values: 0+60x90
-      - series: mirrornet_requests_total{job="mirrornet-edge", region="hidden", action="serve", from="edge", status="2xx"}
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="hidden", from="edge", status="2xx"}
         values: 0+6000x90
-      - series: mirrornet_requests_total{job="mirrornet-edge", region="hidden", action="serve", from="replica", status="2xx"}
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="hidden", from="replica", status="2xx"}
         values: 0+6000x90
       # A node of 0.13.0 has no label "from".
       - series: mirrornet_requests_total{job="mirrornet-edge", region="old", action="serve", status="5xx"}
         values: 0+60x90
-      - series: mirrornet_requests_total{job="mirrornet-edge", region="old", action="serve", from="client", status="2xx"}
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="old", from="client", status="2xx"}
         values: 0+60x90
     alert_rule_test:
       - alertname: MirrornetServerErrors
@@ -226,7 +226,7 @@ tests:
         values: 0+6000x90
       - series: mirrornet_usage_class_requests_total{region="flood", class="other", cache="hit"}
         values: 0+60x90
-      - series: mirrornet_requests_total{job="mirrornet-edge", region="flood", action="block", from="client", status="4xx"}
+      - series: mirrornet_requests_total{region="flood", action="block", from="client", status="4xx"}
         values: 0+3000x90
       - series: mirrornet_requests_total{job="mirrornet-edge", region="flood", action="block", status="4xx"}
         values: 0+3000x90
@@ -235,7 +235,7 @@ tests:
         values: 0+6540x90
       - series: mirrornet_usage_class_requests_total{region="both", class="other", cache="hit"}
         values: 0+60x90
-      - series: mirrornet_requests_total{job="mirrornet-edge", region="both", action="block", from="client", status="4xx"}
+      - series: mirrornet_requests_total{region="both", action="block", from="client", status="4xx"}
         values: 0+6000x90
     alert_rule_test:
       - {alertname: MirrornetClientsRefused, eval_time: 14m}
