@@ -51,6 +51,9 @@ func TestRetryDoesNotWaitForAStalledDownload(t *testing.T) {
 
 func TestDownloadWhoseClientsHaveLeft(t *testing.T) {
 	table := stalling{length: 2000, sent: 1000, framing: "chunks"}
+	tagged := table
+	tagged.fields = []string{"Etag", `"1"`}
+
 	wantFetches := func(t *testing.T, n *stallScene, want int) {
 		t.Helper()
 		if got := n.fetches(); got != want {
@@ -99,8 +102,6 @@ func TestDownloadWhoseClientsHaveLeft(t *testing.T) {
 			n.ask(node).expect(t, "the third try", 3*time.Second, "complete")
 		})
 
-		tagged := table
-		tagged.fields = []string{"Etag", `"1"`}
 		run("is not resumed after a stall", tagged, func(t *testing.T, n *stallScene) {
 			n.leaveAfter(node, time.Second)
 			time.Sleep(3 * stallTimeout)
@@ -108,8 +109,19 @@ func TestDownloadWhoseClientsHaveLeft(t *testing.T) {
 		})
 	}
 
-	withStalls(t, "is not resumed after a break", table, oneNode, func(t *testing.T, n *stallScene) {
-		n.Server("origin").Handle(n.breakOff)
+	withStalls(t, "is resumed after a break", tagged, oneNode, func(t *testing.T, n *stallScene) {
+		n.Server("origin").Handle(n.breakOffAfter(3 * time.Second))
+		n.leaveAfter("europe-1", time.Second)
+		time.Sleep(3 * stallTimeout)
+
+		wantFetches(t, n, 2)
+		if got := n.Node("europe-1").Get(stallPath); !got.IsHit() || got.Body != string(n.text) {
+			t.Errorf("got %v, want a hit with the whole text", got)
+		}
+	})
+
+	withStalls(t, "is not resumed after a silence and a break", tagged, oneNode, func(t *testing.T, n *stallScene) {
+		n.Server("origin").Handle(n.breakOffAfter(6 * time.Second))
 		n.leaveAfter("europe-1", time.Second)
 		time.Sleep(3 * stallTimeout)
 		wantFetches(t, n, 1)
@@ -125,14 +137,16 @@ func TestDownloadWhoseClientsHaveLeft(t *testing.T) {
 	})
 }
 
-// breakOff sends the start of the text, and closes the connection three seconds later.
-func (n *stallScene) breakOff(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("Content-Type", "text/plain")
-	w.Header().Set("Cache-Control", "max-age=3600")
-	w.Header().Set("Etag", `"1"`)
-	edgetest.Flushing{ResponseWriter: w}.Write(n.text[:n.sent])
+// breakOffAfter returns a handler that sends the start of the text, and closes the connection after a silence.
+func (n *stallScene) breakOffAfter(silence time.Duration) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "text/plain")
+		w.Header().Set("Cache-Control", "max-age=3600")
+		w.Header().Set("Etag", `"1"`)
+		edgetest.Flushing{ResponseWriter: w}.Write(n.text[:n.sent])
 
-	rig.After(3*time.Second, rig.Abort)(w, r)
+		rig.After(silence, rig.Abort)(w, r)
+	}
 }
 
 func TestBackgroundRefreshIsResumed(t *testing.T) {
@@ -144,12 +158,12 @@ func TestBackgroundRefreshIsResumed(t *testing.T) {
 		e.Get(stallPath)
 		time.Sleep(2 * time.Second)
 
-		n.Server("origin").Handle(n.breakOff)
+		n.Server("origin").Handle(n.breakOffAfter(6 * time.Second))
 		if got := e.Get(stallPath); got.Body != "old" {
 			t.Fatalf("got %v, want the stale copy", got)
 		}
 
-		synctest.Sleep(4 * time.Second)
+		synctest.Sleep(7 * time.Second)
 		if got := e.Get(stallPath); !got.IsHit() || got.Body != string(n.text) {
 			t.Errorf("got %v, want a hit with the new text", got)
 		}
