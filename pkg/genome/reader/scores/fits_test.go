@@ -80,7 +80,9 @@ func TestWhoseRowItIs(t *testing.T) {
 			got, err = "swapped", nil
 		}
 		for _, v := range s.Values(rows, Target{}, "1") {
-			got += v.Text
+			if v.Name == "v" {
+				got += v.Text
+			}
 		}
 		if got != c.want || err != nil {
 			t.Errorf("%s: got %q, %v; want %q", c.name, got, err, c.want)

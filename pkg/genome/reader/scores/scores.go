@@ -145,7 +145,7 @@ func (s *Source) open(folder string) error {
 			return err
 		}
 	}
-	return nil
+	return s.reportAlleles()
 }
 
 func (s *Source) namesOtherAssembly(t *table) bool {

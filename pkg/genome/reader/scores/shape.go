@@ -31,6 +31,12 @@ func (t *table) learnShape(s *settings) error {
 	}
 	t.endAt = t.endColumn()
 
+	if s.isMatchOpen && !t.impliesAlleles {
+		if err := t.refuseUnnamedAlleles(); err != nil {
+			return err
+		}
+	}
+
 	if !s.takesSwapped || t.order == unordered {
 		return nil
 	}
