@@ -59,10 +59,25 @@ func (t *table) guess() (int, error) {
 	}
 
 	titled := slices.DeleteFunc(candidates, func(column int) bool { return !t.hasIDTitle(column) })
-	if len(titled) == 0 || titled[0] == first {
+	if len(titled) == 0 {
 		return first, nil
 	}
+	if titled[0] == first {
+		return t.guessAmongTitled(first, titled[1:])
+	}
 	return t.guessBesideTitled(first, titled)
+}
+
+// guessAmongTitled decides if the first candidate has the title of IDs, as some others may have.
+func (t *table) guessAmongTitled(first int, others []int) (int, error) {
+	isVague := func(column int) bool { return vagueTitle.MatchString(t.title(column)) }
+	rival := slices.IndexFunc(others, func(column int) bool { return !isVague(column) && t.kind(column) != integer })
+
+	// The title does not tell whose names these are: Name,Gene / Ann Miller,ACT1
+	if rival >= 0 && isVague(first) && !areStableIDs(t.title(first), valuesOf(t.body, first), false) {
+		return 0, t.refuseEither(first, others[rival])
+	}
+	return first, nil
 }
 
 // guessBesideTitled decides between the first candidate and later ones that have the title of IDs.
@@ -88,7 +103,7 @@ func (t *table) guessBesideTitled(first int, titled []int) (int, error) {
 	// Counts would find unrelated genes of NCBI Gene: Sample,Genes / liver,673
 	best := titled[max(plain, 0)]
 	if t.kind(best) == integer && !ncbiTitle.MatchString(t.title(best)) {
-		return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, best+1))
+		return 0, t.refuseEither(first, best)
 	}
 	return best, nil
 }
@@ -137,7 +152,7 @@ func (t *table) guessBesideIntegers(first int, others []int) (int, error) {
 
 	switch {
 	case titled >= 0 && vagueTitle.MatchString(t.title(first)) && !isCounter:
-		return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, texts[titled]+1))
+		return 0, t.refuseEither(first, texts[titled])
 	case t.hasIDTitle(first) && (!isCounter || len(others) == 0):
 		return first, nil
 	case titled >= 0:
@@ -161,6 +176,10 @@ func (t *table) mayBeID(column int) bool {
 
 	isWords := func(value string) bool { return kindOfValue(value) == words }
 	return !isWords(title) || slices.ContainsFunc(valuesOf(t.body, column), isWords)
+}
+
+func (t *table) refuseEither(one, other int) error {
+	return t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", one+1, other+1))
 }
 
 // refuse adds the choices to a reason.

@@ -218,6 +218,15 @@ func TestOneAnswerForARepeatedValue(t *testing.T) {
 	}
 }
 
+func TestOneAnswerForAWordInPlaceOfAGene(t *testing.T) {
+	const text = "Gene,Growth\nACT1,slow\nno name,slow\nHO,fast\nno name,fast\nSUA7,slow\nName,Ward\nMiller,B\n"
+
+	got := runTablesScript[string](t, `readIDs(input[0], '', {sameTable: [3]}).ids.join()`, []string{text})
+	if want := "ACT1,no name,HO,no name,SUA7"; got != want {
+		t.Errorf("the page sends %q, want %q", got, want)
+	}
+}
+
 // A cell gets the rows that the server has numbered for it, however the server has split the cell.
 func TestCellsWithSeveralIDs(t *testing.T) {
 	const table = "Gene names\tlfc\nACT1;NOPE1\t1.5\nARG5,6;ACT1\t2.5\n\t0.5\nCDC28;YBR160W\t0.3\nNO1;NO2\t0.1\n"

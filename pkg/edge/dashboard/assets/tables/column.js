@@ -45,7 +45,19 @@ export function proposeColumn(table) {
   }
 
   const titled = others.filter(({title}) => isIDTitle(title));
-  return isIDTitle(first.title) || titled.length === 0 ? first : besideTitled(first, titled);
+  if (titled.length === 0) return first;
+  return isIDTitle(first.title) ? amongTitled(first, titled) : besideTitled(first, titled);
+}
+
+/**
+ * amongTitled decides if the first column of names has the title of IDs, as some later ones have.
+ * @type {(first: Candidate, others: Candidate[]) => Proposal}
+ */
+function amongTitled(first, others) {
+  const rival = others.find(({title, numbers}) => !numbers && !vagueTitle.test(title));
+
+  // The title does not tell whose names these are: Name,Gene / Ann Miller,ACT1
+  return rival && vagueTitle.test(first.title) && !holdsStableIDs(first, false) ? either(first, rival) : first;
 }
 
 /**

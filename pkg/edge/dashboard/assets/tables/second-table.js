@@ -36,7 +36,11 @@ export function mayBeTitles(row, column, followsGap, values) {
   if (widthOf(row) < 2 || row.cells.some((cell) => isNumber(cell.trim()))) return false;
 
   const cells = row.cells.map((_, i) => cellOf(row, i));
-  const namesPersons = cells.some((cell, i) => personalTitle.test(cell) && !values.some((v) => cellOf(v, i) === cell));
-  if (isColumnName(cells[column - 1] ?? '') || namesPersons) return true;
+  const hasTitle = cells.some((cell, i) => {
+    const isUsualTitle = personalTitle.test(cell) || (i === column - 1 && isColumnName(cell));
+    return isUsualTitle && !values.some((value) => cellOf(value, i) === cell);
+  });
+
+  if (hasTitle) return true;
   return followsGap && !cells.some(mayBeSymbol);
 }
