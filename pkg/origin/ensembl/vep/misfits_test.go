@@ -68,7 +68,8 @@ func TestMisfitsInABatch(t *testing.T) {
 	}{
 		{"", []string{swapped}, mismatch},
 		{"", []string{fits, "7-420001-C-A", "99-1-C-A", "wibble", "rs1", "7:g.43810T>A", fits},
-			"C/A outside_sequence,not_annotated not_annotated not_annotated not_annotated C/A"},
+			"C/Aother_assembly outside_sequence,not_annotated not_annotated not_annotated not_annotated C/Aother_assembly"},
+		{"", []string{fits, "7-420001-C-A", fits}, "C/A outside_sequence,not_annotated C/A"},
 		{"", mostlyForeign, "other_assembly,not_annotated " + strings.Repeat(other+" ", 3) + "C/A"},
 		{"input_assembly=GRCh38", mostlyForeign, "C/A " + strings.Repeat(mismatch+" ", 3) + "C/A"},
 		{"input_assembly=GRCh37", mostlyForeign, "400"},
@@ -80,6 +81,36 @@ func TestMisfitsInABatch(t *testing.T) {
 	} {
 		if got := outcomes(ask(h, "/vep/human/region?"+c.query, "variants", c.items)); got != c.want {
 			t.Errorf("%q with %q:\n got %s\nwant %s", c.items, c.query, got, c.want)
+		}
+	}
+}
+
+func TestPositionsBeyondTheEndCountAgainstTheAssembly(t *testing.T) {
+	h := sampleOrigin(t)
+
+	for _, c := range []struct {
+		first, beyond string
+		isDoubted     bool
+	}{
+		{fits, "7-42%04d-C-A", true},
+		{fits, "7:42%04d:C:A", true},
+		{fits, "7:g.42%04dC>A", true},
+		{"chr pos a1 a2\n7 43810 C A", "7 42%04d C A", true},
+		{fits, "7 42%04d . N <DEL> . . SVLEN=-90", false},
+	} {
+		list := c.first + "\n"
+		for i := range 10 {
+			list += fmt.Sprintf(c.beyond+"\n", 100+i)
+		}
+
+		r := httptest.NewRequest(http.MethodPost, "/vep/human/region", strings.NewReader(list))
+		r.Header.Set("Content-Type", "text/plain")
+		r.Header.Set("Accept", apispec.TSV)
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, r)
+
+		if got := w.Body.String(); strings.Contains(got, "other_assembly") != c.isDoubted {
+			t.Errorf("%s: got %.900s, want a doubt: %v", c.beyond, got, c.isDoubted)
 		}
 	}
 }

@@ -158,7 +158,7 @@ func evidenceOf(in hgvs.Input, on *assembly.Sequence, bases *source.Window) vari
 
 	start, end := in.Start.Base, in.Start.Base+len(in.Ref)-1
 	if !variant.IsACGT(in.Ref) || start < 1 || int64(end) > on.Length {
-		return variant.NoEvidence
+		return evidenceOfStart(start, on)
 	}
 
 	if basesAt(bases, start, len(in.Ref)) == in.Ref {

@@ -123,6 +123,9 @@ func (r *Reader) addAsSPDI(ctx context.Context, text string, fit readings) {
 	if !fit.ref.one {
 		v.Evidence = misfit(fit.found, fit.name.Deleted, fit.name.Inserted)
 	}
+	if fit.on != nil {
+		v.Evidence |= evidenceOfStart(fit.name.Position, fit.on)
+	}
 }
 
 // refuseUnplaced refuses a name whose position would be a guess.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genome/bio/effect"
+	"mirrornet/pkg/genome/reader/assembly"
 	"mirrornet/pkg/origin/ensembl/vep/variant"
 )
 
@@ -146,7 +147,20 @@ func (r *Reader) rejectOutside(v *variant.Variant) {
 		v.Warn(variant.OutsideSequence, "%s. Nothing is annotated outside them", cause)
 		return
 	}
+
+	if !v.Structural {
+		v.Evidence = evidenceOfStart(v.Start, v.On)
+	}
 	v.Reject(variant.OutsideSequence, cause, "Check the position and the assembly")
+}
+
+// evidenceOfStart counts a small variant that starts beyond the end of its sequence as a misfit. Another assembly may
+// have that position.
+func evidenceOfStart(start int, on *assembly.Sequence) variant.Evidence {
+	if int64(start) > on.Length {
+		return variant.RefIsForeign
+	}
+	return variant.NoEvidence
 }
 
 // warnOfOtherStart warns if the genome cannot tell whether a row counts from 1 or from 0. An error would also hit real

@@ -76,12 +76,13 @@ func (r *Reader) OrderedElement(ctx context.Context, line ensembl.Line, list str
 
 // refuseUnordered returns the error of a row of which the genome has neither allele, and keeps its evidence.
 func (r *Reader) refuseUnordered(ctx context.Context, row, name string, start int, alleles []string) error {
-	var found variant.Evidence
+	var found, ofStart variant.Evidence
 	for _, allele := range alleles {
 		at, err := r.placeOf(ctx, name, start, len(allele))
 		if err != nil {
 			return err
 		}
+		ofStart = evidenceOfStart(int(at.Start), at.On)
 		found |= misfitAt(r.Genome, int(at.Start), variant.Forward(allele, at.Strand), "")
 	}
 	if r.Genome.Err != nil {
@@ -92,7 +93,7 @@ func (r *Reader) refuseUnordered(ctx context.Context, row, name string, start in
 	if found == variant.NoEvidence {
 		reason = errNoBases
 	}
-	r.KeepPlace(row, reason).Evidence = found
+	r.KeepPlace(row, reason).Evidence = found | ofStart
 	return reason
 }
 
