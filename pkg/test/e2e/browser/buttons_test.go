@@ -265,7 +265,12 @@ func (p *page) checkText(what, got, want string) {
 func testChosenTranscript(p *page) {
 	p.result("/?gene=SHANK3" + ofHuman + "#transcripts")
 	p.tab("sequences", "ready", "amino acids")
+
+	// A transcript without a protein does not change the kind that the next one shows.
+	p.chooseTranscript("retained intron")
 	p.chooseTranscript("SHANK3-203 ")
+	p.until("the protein is shown again", `document.querySelector(`+quote(kindMenu)+`).value === 'Protein'`)
+
 	p.choose(kindMenu, "cDNA")
 	p.panels()
 

@@ -132,6 +132,15 @@ func checkPictureChooses(p *page) {
 	p.press(at[0], at[1])
 	isChosen(second)
 
+	// The second half of a double click meets the transcript that has moved into that row.
+	send(p, input.DispatchMouseEvent, input.DispatchMouseEventParams{Type: "mouseMoved", X: at[0] + 1, Y: at[1]})
+	address := eval[string](p, `location.search`)
+	for _, half := range []input.DispatchMouseEventType{"mousePressed", "mouseReleased"} {
+		send(p, input.DispatchMouseEvent,
+			input.DispatchMouseEventParams{Type: half, X: at[0] + 1, Y: at[1], Button: "left", ClickCount: 2})
+	}
+	p.checkText("the address after a double click", eval[string](p, `location.search`), address)
+
 	last := nameAt(-1)
 	p.keys(kb.End + kb.Enter)
 	isChosen(last)

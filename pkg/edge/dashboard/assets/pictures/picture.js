@@ -241,6 +241,11 @@ export class Figure {
 
   click(event) {
     const mark = this.markAt(event);
+
+    // The first half of a double click has acted, and may have moved another mark under the pointer.
+    const actsAtOnce = mark?.isButton || (this.view.isPlain && event.pointerType === 'mouse');
+    if (actsAtOnce && event.detail > 1) return;
+
     if (mark && (mark.isButton || mark === this.selected)) mark.act?.(event);
     else this.select(mark);
   }

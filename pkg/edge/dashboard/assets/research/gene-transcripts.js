@@ -139,7 +139,8 @@ function sequencesPanel(gene, first, onChoose) {
   const describe = (t) => `${t.name} (${t.protein ? count(t.protein.length, 'amino acid') : t.biotype})`;
 
   const transcripts = choice('Transcript', gene.transcripts.map(describe), change, gene.transcripts.indexOf(first));
-  const types = choice('Sequence', Object.values(kinds), change, allTypes.indexOf(query.get('sequence')));
+  let wanted = query.get('sequence'); // the kind that the reader has chosen, which a transcript may lack
+  const types = choice('Sequence', Object.values(kinds), chooseType, allTypes.indexOf(wanted));
   transcripts.control.addEventListener('change', () => onChoose(readChoice().transcript));
 
   // readChoice first limits the kinds to those that the transcript has.
@@ -149,9 +150,15 @@ function sequencesPanel(gene, first, onChoose) {
     allTypes.forEach((type, i) => {
       types.control.options[i].disabled = !possible.includes(type);
     });
-    if (!possible.includes(allTypes[types.control.selectedIndex])) types.control.value = kinds[possible[0]];
 
-    return {transcript, type: allTypes[types.control.selectedIndex]};
+    const type = possible.includes(wanted) ? wanted : possible[0];
+    types.control.value = kinds[type];
+    return {transcript, type};
+  }
+
+  function chooseType() {
+    wanted = allTypes[types.control.selectedIndex];
+    change();
   }
 
   function change() {
