@@ -33,6 +33,7 @@ var researchSteps = []struct {
 	{"gene variants", testGeneVariants},
 	{"variant", testVariant},
 	{"variant summary", testVariantSummary},
+	{"named sources", testNamedSources},
 	{"own variant", testOwnVariant},
 	{"wrong reference base", testWrongReferenceBase},
 	{"typed variant", testTypedVariant},

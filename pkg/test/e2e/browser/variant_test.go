@@ -28,23 +28,36 @@ const knownVariants = `##fileformat=VCFv4.2
 22 50627779 rs4 T C . . AF=0.12
 `
 
-// serveKnownVariants starts a single edge beside the network, whose origin has the demo genome and a VCF file. It
-// returns a browser that may visit the edge, and the edge's URL.
-func serveKnownVariants(t *testing.T, network *chromium, vcf string) (*chromium, string) {
+// knownFile is a VCF file whose spaces stand for tabs, and the name of its source, if any.
+type knownFile struct{ source, vcf string }
+
+// serveKnownVariants starts a single edge beside the network, whose origin has the demo genome and some VCF files. It
+// returns a browser that may visit the edge, and the edge's URL. The origin takes originPort, and the edge the next.
+func serveKnownVariants(t *testing.T, network *chromium, originPort int, files ...knownFile) (*chromium, string) {
 	t.Helper()
-	const originPort, edgePort = 8091, 8092
+	n, folder, edgePort := network.n, t.TempDir(), originPort+1
+	data := filepath.Join(folder, "data") + "/"
 
-	n, folder := network.n, t.TempDir()
-	file, data := filepath.Join(folder, "known.vcf"), filepath.Join(folder, "data")+"/"
-	if err := os.WriteFile(file, []byte(strings.ReplaceAll(vcf, " ", "\t")), 0o644); err != nil {
-		t.Fatal(err)
+	load := func(flags ...string) {
+		flags = append([]string{"load", "--db", data, "--species", "homo_sapiens"}, flags...)
+		if out, err := exec.Command(filepath.Join(n.Bin, "origin"), flags...).CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
 	}
+	load("--annotation", genomeFile(t, "demo/ensembl111.gtf.gz"), "--fasta", genomeFile(t, "demo/genome.fa.gz"),
+		"--assembly", "GRCh38", "--release", "111")
 
-	load := exec.Command(filepath.Join(n.Bin, "origin"), "load", "--db", data, "--variants", file,
-		"--annotation", genomeFile(t, "demo/ensembl111.gtf.gz"), "--fasta", genomeFile(t, "demo/genome.fa.gz"),
-		"--species", "homo_sapiens", "--assembly", "GRCh38", "--release", "111")
-	if out, err := load.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	for _, known := range files {
+		file := filepath.Join(folder, "known"+known.source+".vcf")
+		if err := os.WriteFile(file, []byte(strings.ReplaceAll(known.vcf, " ", "\t")), 0o644); err != nil {
+			t.Fatal(err)
+		}
+
+		flags := []string{"--variants", file}
+		if known.source != "" {
+			flags = append(flags, "--source", known.source)
+		}
+		load(flags...)
 	}
 
 	address := func(port int) string { return fmt.Sprint("127.0.0.1:", n.Port(port)) }
@@ -62,7 +75,7 @@ func serveKnownVariants(t *testing.T, network *chromium, vcf string) (*chromium,
 	answers(originPort)
 	n.Process(filepath.Join(n.Bin, "edge"), "serve", "--origins", "http://"+address(originPort),
 		"--listen-http", address(edgePort), "--admin-listen", address(edgePort+1000),
-		"--state", filepath.Join(n.Dir, "known-variants"))
+		"--state", filepath.Join(n.Dir, fmt.Sprint("known-variants-", edgePort)))
 	answers(edgePort)
 
 	return &chromium{ctx: network.ctx, n: n, hosts: map[string]bool{address(edgePort): true}},
@@ -134,7 +147,7 @@ const minorReference = `{
 }`
 
 func testVariantSummary(t *testing.T, network *chromium) {
-	c, base := serveKnownVariants(t, network, knownVariants)
+	c, base := serveKnownVariants(t, network, 8091, knownFile{vcf: knownVariants})
 	p := c.open(t, phone, "")
 	open := func(variant string) {
 		t.Helper()
@@ -203,6 +216,20 @@ func testVariantSummary(t *testing.T, network *chromium) {
 			p.visit("about:blank")
 			p.visit(base + address + variant)
 			p.shows("#summary", reason)
+		}
+	}
+
+	// The name also fits another transcript of the gene, which the page does not show.
+	for name, want := range map[string]string{
+		"ARSA:c.542T>G": "22-50626976-A-C", "22-50627463-AGA-A": "22-50627458-TAG-T", "22-50627463-A-AGA": "22-50627458-T-TAG",
+		"22-50625988-TT-AC": "22-50625988-TT-AC",
+	} {
+		open(name)
+		p.unfold("notations", "ready", ":g.")
+
+		got := eval[[]string](p, `document.querySelector('#notations').innerText.match(/22-\d+-[ACGT]+-[ACGT]+/g)`)
+		if !slices.Equal(got, []string{want}) {
+			t.Errorf("%s has the other notations %q, want only %s", name, got, want)
 		}
 	}
 

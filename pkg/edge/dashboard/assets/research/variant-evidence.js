@@ -10,7 +10,7 @@ const significant = new Intl.NumberFormat('en', {maximumSignificantDigits: 4}).f
 /** frequencyOf writes a frequency for people. */
 export const frequencyOf = (v) => (Number.isNaN(number(v)) ? '' : significant(number(v)));
 
-// The whole projects of /vep. Any other population is a part of one.
+// The whole projects of /vep. A source that the operator has named is whole too, and has its name as its key.
 const projects = new Map([
   ['gnomade', 'gnomAD exomes'],
   ['gnomadg', 'gnomAD genomes'],
@@ -18,13 +18,24 @@ const projects = new Map([
   ['cohort', 'the loaded cohort'],
 ]);
 
-/** populationName returns the name of a population of /vep, such as gnomade_afr. */
-export function populationName(key) {
-  if (projects.has(key)) return projects.get(key);
-  if (/^(afr|amr|asn|eas|eur|sas)$/.test(key)) return `${projects.get('af')} ${key.toUpperCase()}`;
+/**
+ * describePopulations adds name and isWhole to the frequencies that /vep gives an allele. A key such as gnomade_afr or
+ * cases_eas is a part of the project or source that it begins with.
+ */
+export function describePopulations(frequencies) {
+  const wholes = [...projects.keys(), ...frequencies.map(({population}) => population)];
+  const nameOf = (key) => projects.get(key) ?? text(key);
 
-  const [project, group] = key.split(/_(.*)/);
-  return projects.has(project) ? `${projects.get(project)} (${text(group).toUpperCase()})` : text(key);
+  function describe(key) {
+    if (/^(afr|amr|asn|eas|eur|sas)$/.test(key)) return {name: `${nameOf('af')} ${key.toUpperCase()}`, isWhole: false};
+
+    const whole = wholes.find((other) => key.startsWith(`${other}_`));
+    if (!whole) return {name: nameOf(key), isWhole: true};
+
+    const group = key.slice(whole.length + 1).toUpperCase();
+    return {name: `${nameOf(whole)} (${group.replace(/(^|_)MIN$/, ' lowest').trim()})`, isWhole: false};
+  }
+  return frequencies.map((f) => ({...f, ...describe(f.population)}));
 }
 
 export const soft = (...content) => el('span', {class: 'soft'}, ...content);
@@ -32,16 +43,12 @@ const highest = (list) => list.reduce((most, f) => (f.frequency > most.frequency
 
 // fromPrediction returns the frequencies that /vep has sent.
 function fromPrediction({known}) {
-  const order = [...projects.keys()];
   const stated = known.flatMap(({frequencies}) => frequencies);
-  const byPopulation = groupBy(stated, (f) => f.population);
+  const distinct = Array.from(groupBy(stated, (f) => f.population).values(), ([first]) => first);
 
-  return Array.from(byPopulation, ([key, [{frequency}]]) => ({
-    name: populationName(key),
-    frequency,
-    isWhole: projects.has(key),
-    place: order.indexOf(key),
-  })).sort((a, b) => a.place - b.place);
+  // Named sources follow the projects.
+  const placeOf = ({population}) => [...projects.keys(), population].indexOf(population);
+  return describePopulations(distinct).sort((a, b) => placeOf(a) - placeOf(b));
 }
 
 // fromVariation returns the frequencies of /variation, which knows more studies than /vep, and those of genotype files.
@@ -65,13 +72,14 @@ function fromVariation(variant, {id, theirs, record}) {
 // A patch or an alternative haplotype repeats a place of the chromosome.
 const isPatch = (mapping) => /^(CHR_)?(HSCHR|HG\d)/.test(text(mapping.seq_region_name));
 
-const mostProjects = 3;
+// /variation may list dozens of studies.
+const mostStudies = 3;
 
-function frequencyLines(list) {
+function frequencyLines(list, mostWhole) {
   const line = ({frequency, name}, before = '') =>
     el('div', {}, before && soft(before), el(before ? 'span' : 'b', {}, frequencyOf(frequency)), soft(` in ${name}`));
 
-  const whole = list.filter((f) => f.isWhole).slice(0, mostProjects);
+  const whole = list.filter((f) => f.isWhole).slice(0, mostWhole);
   const top = highest([...whole, ...list]);
   if (list.length === 1) return [line(top)];
   return [...whole.map((f) => line(f)), !whole.includes(top) && line(top, 'highest ')];
@@ -124,12 +132,13 @@ export function evidenceReader(p, species, {omitsKnown}) {
   }
 
   async function frequency(allele) {
-    let list = fromPrediction(allele);
+    const predicted = fromPrediction(allele);
+    if (predicted.length > 0) return cell('value', ...frequencyLines(predicted, Infinity));
 
     for (const known of allele.known.filter((k) => k.theirs && !k.record.somatic)) {
-      if (list.length === 0) list = fromVariation(await variantOf(known.id), known);
+      const list = fromVariation(await variantOf(known.id), known);
+      if (list.length > 0) return cell('value', ...frequencyLines(list, mostStudies));
     }
-    if (list.length > 0) return cell('value', ...frequencyLines(list));
 
     const lines = minorAlleleLines(allele);
     return lines.length > 0 ? cell('value', ...lines) : without('frequency', allele);

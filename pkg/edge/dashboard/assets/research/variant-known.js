@@ -4,7 +4,7 @@ import {panel} from '../shared/panel.js';
 import {grouped, isObject, number, objects, sentence, strings, text, words} from '../shared/values.js';
 import {longColumn, table} from './result-table.js';
 import {abridged, factList, hasPhenotypes, hasVariants, notice, notLoaded} from './result.js';
-import {frequencyOf, loadedKinds, populationName} from './variant-evidence.js';
+import {describePopulations, frequencyOf, loadedKinds} from './variant-evidence.js';
 import {requestAbout, subject, variantLink} from './variant-subject.js';
 
 const entriesOf = (v) => (isObject(v) ? Object.entries(v) : []);
@@ -65,8 +65,8 @@ function knownTable(species, known) {
 function cachedFrequencies(alleles) {
   const rows = [];
   for (const {id, theirs, frequencies} of alleles.flatMap(({known}) => known)) {
-    for (const {population, frequency} of frequencies) {
-      rows.push({id, allele: theirs, population: populationName(population), frequency});
+    for (const {name, frequency} of describePopulations(frequencies)) {
+      rows.push({id, allele: theirs, population: name, frequency});
     }
   }
 
@@ -114,8 +114,8 @@ const notations = {
   vcf_string: 'VCF',
 };
 
-/** notationsPanel lists the other ways to write a variant. */
-export function notationsPanel(species, id) {
+/** notationsPanel lists the other ways to write some variants, each given by an ID or a name. */
+export function notationsPanel(species, ids) {
   function listOf([allele, names]) {
     const lines = (field) => strings(names[field]).map((name) => el('div', {}, el('code', {}, name)));
     const rows = Object.entries(notations).map(([field, label]) => [label, ...lines(field)]);
@@ -123,8 +123,9 @@ export function notationsPanel(species, id) {
   }
 
   async function load(p) {
-    const response = await requestAbout(p, 'variant_recoder', {species: species.name, id, vcf_string: 1});
-    const alleles = objects(response)
+    const recode = (id) => requestAbout(p, 'variant_recoder', {species: species.name, id, vcf_string: 1});
+    const alleles = (await Promise.all(ids.map(recode)))
+      .flatMap((response) => objects(response))
       .flatMap(entriesOf)
       .filter(([, names]) => isObject(names));
     return alleles.length > 0 ? alleles.flatMap(listOf) : notice('This variant has no other notation.');

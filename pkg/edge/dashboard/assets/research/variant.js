@@ -6,7 +6,7 @@ import {ownConsequences} from '../shared/consequences.js';
 import {loggedButton} from '../shared/own-text.js';
 import {panel} from '../shared/panel.js';
 import {readPlace} from '../shared/place.js';
-import {objects, sentence, strings, text} from '../shared/values.js';
+import {number, objects, sentence, strings, text} from '../shared/values.js';
 import {addPanels, dataFact, hasVariants, notLoaded, omits, setHeading, showFacts, startPage} from './result.js';
 import {allelesOf} from './variant-alleles.js';
 import {evidenceReader} from './variant-evidence.js';
@@ -62,10 +62,28 @@ async function load(p) {
     consequencesPanel(prediction.call, alleles),
     ...knownPanels(species, prediction, alleles),
     ...(tracks ? [tracksAround(alleles[0].result, await tracks)] : []),
-    notationsPanel(species, subject),
+    notationsPanel(species, namesToRecode(alleles)),
   );
 
   return summary({species, residue, alleles, evidenceOf: evidenceReader(p, species, prediction)});
+}
+
+// namesToRecode names exactly the alleles that the page shows. The recoder would try a gene's name on each transcript,
+// and guess anew how a name with colons counts.
+function namesToRecode(alleles) {
+  const isID = callOf(subject).endpoint === 'vep_id_get';
+  const haveBases = alleles.every(({bases}) => bases && /^[ACGT]+$/.test(bases.ref + bases.alt));
+  return isID || !haveBases ? [subject] : alleles.map(genomicName);
+}
+
+function genomicName({result, bases: {ref, alt}}) {
+  const [start, end] = [result.start, result.end].map(number);
+  const on = `${text(result.seq_region_name)}:g.`;
+  if (ref === '') return `${on}${end}_${start}ins${alt}`;
+  if (ref.length === 1 && alt.length === 1) return `${on}${start}${ref}>${alt}`;
+
+  const place = start === end ? start : `${start}_${end}`;
+  return alt === '' ? `${on}${place}del` : `${on}${place}delins${alt}`;
 }
 
 function changesNothing(result) {
