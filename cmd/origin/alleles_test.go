@@ -104,7 +104,7 @@ func onPage[In any](t *testing.T, function string, inputs []In) (outputs []strin
 	must(t, err)
 	script := nodetest.Command(t, dashboard, "--input-type=module", "-e", `import {json} from 'node:stream/consumers';
 		globalThis.document = {addEventListener() {}, getElementById() {}};
-		const {sentLines, savedTable} = await import('./testdata/saved.mjs');
+		const {sentLines, sentAlleles, savedTable} = await import('./testdata/saved.mjs');
 		console.log(JSON.stringify(await Promise.all((await json(process.stdin)).map(`+function+`))));`)
 	script.Dir, script.Stdin = dashboard, bytes.NewReader(encoded)
 
@@ -118,8 +118,8 @@ func onPage[In any](t *testing.T, function string, inputs []In) (outputs []strin
 // The page gets the origin's own results for the lines that it sends.
 func TestRowsOfRecordsOnThePage(t *testing.T) {
 	type visit struct {
-		Text, Response       string
-		EitherOrder, IsSheet bool
+		Text, Response, ResponseToAlleles string
+		EitherOrder, IsSheet              bool
 	}
 
 	db, cases := sampleFile(t), recordCases(t)
@@ -130,6 +130,11 @@ func TestRowsOfRecordsOnThePage(t *testing.T) {
 
 	for i, sent := range onPage(t, "sentLines", visits) {
 		visits[i].Response = annotateText(t, db, sent, cases[i].flags("--format", "tsv", "--canonical")...)
+	}
+	for i, sent := range onPage(t, "sentAlleles", visits) {
+		if sent != "" {
+			visits[i].ResponseToAlleles = annotateText(t, db, sent, "--format", "tsv", "--canonical")
+		}
 	}
 
 	// In a workbook, the row that comes twice is the sheet's.
@@ -154,11 +159,12 @@ func TestPageMarksAnIDWhoseAllelesDifferInImpact(t *testing.T) {
 	ids := row(1, "A", missense, "t1", "YES") + row(1, "T", stop, "t1", "YES") +
 		row(2, "A", missense, "t1", "YES") + row(2, "T", missense, "t1", "YES") + row(2, "T", intron, "t2", "")
 	record := row(1, "A", missense, "t2", "") + row(1, "A", intron, "t1", "YES") + row(1, "T", stop, "t1", "YES")
+	alone := row(1, "A", missense, "t2", "") + row(1, "A", intron, "t1", "YES") + row(2, "T", stop, "t1", "YES")
 
-	visits := []struct{ Text, Response string }{
-		{"SNP,note\nrs1,a\nrs2,b\n", strings.ReplaceAll(titles+ids, " ", "\t")},
+	visits := []struct{ Text, Response, ResponseToAlleles string }{
+		{"SNP,note\nrs1,a\nrs2,b\n", strings.ReplaceAll(titles+ids, " ", "\t"), ""},
 		{strings.ReplaceAll("#CHROM POS ID REF ALT QUAL FILTER INFO\n7 1 . G A,T . . .\n", " ", "\t"),
-			strings.ReplaceAll(titles+record, " ", "\t")},
+			strings.ReplaceAll(titles+record, " ", "\t"), strings.ReplaceAll(titles+alone, " ", "\t")},
 	}
 	saved := onPage(t, "savedTable", visits)
 

@@ -122,6 +122,8 @@ type Line struct {
 	Guarded int
 	// Cells holds the values in Row if they are those of a record of VCF.
 	Cells []string
+	// IsRecord is set by [Lines.Rewrite] if the text was made of Cells, and so is in no other format.
+	IsRecord bool
 }
 
 // MaxLine is the maximum length of [Line.Text].

@@ -38,6 +38,9 @@ func (r Row) Cells() []string { return r.cells[:r.width()] }
 // Len returns the number of cells, with the empty ones.
 func (r Row) Len() int { return len(r.cells) }
 
+// IsFull reports whether the row's text may have further cells, which only [PaddedCells] returns.
+func (r Row) IsFull() bool { return len(r.cells) == mostColumns }
+
 // MayHaveName reports whether the row may begin with a name or number for which the header has no cell. A row with a
 // remark may pass too, so the caller must see whether the values fit the moved titles.
 func (r Row) MayHaveName(header Row) bool {

@@ -50,7 +50,8 @@ func TestRecordsPassTheSameGate(t *testing.T) {
 		{titles + "7\t2\t.\tC\tT 9 PASS . GT 0/1\n7 3 . C T\nrs1", first + "7 2 . C T . . .|7 3 . C T . . .|rs1"},
 
 		// A quoted cell is not cut again, whatever it holds.
-		{"##a=b\n#CHROM,POS,ID,REF,ALT,Note\n7,1,.,A,C,\"x\t1984\t3\tA\tC;1984;3;A;C\"", "7 1 . A C . . ."},
+		{"##a=b\n#CHROM,POS,ID,REF,ALT,Note\n7,1,.,A,C,\"x\t1984\t3\tA\tC;1984;3;A;C\"", "7 1 A C"},
+		{"##a=b\n#CHROM,POS,ID,REF,ALT\n7,1,.,A,C,\"x\t1984\t3\tA\tC;1984;3;A;C\"", "7 1 . A C . . ."},
 		{"7\t1\t.\tA\tC\t.\t.\t.\t\"seen\nMiller\"\t1984\tA\tC", "7 1 . A C . . ."},
 		{"7\t1\t.\tA\tC\t.\t.\t.\t\"seen\nMiller\"\t1984\t3\tA\tC", "asks about quotes"},
 		{titles + "7\t2\t\"5 prime\tA\tC\t.\t.\t.\n7\t3\t7\"\tA\tC\t.\t.\t.", "asks about quotes"},
@@ -153,6 +154,41 @@ func TestSamplesAmongOwnColumns(t *testing.T) {
 		hasSamples := strings.Contains(vcf, "\tFORMAT\tS1\tS2\tUnused\n") && strings.HasSuffix(vcf, "\tGT\t01-Jan\t1\t\n")
 		if vcf != "" && !hasSamples {
 			t.Errorf("%q is saved as\n%s\nwant only the samples after FORMAT", texts[i], vcf)
+		}
+	}
+}
+
+// The saved VCF takes QUAL, FILTER, INFO and the samples by their titles, also below a long header.
+func TestOtherTitlesAfterALT(t *testing.T) {
+	cases := []struct{ titles, cells, want string }{
+		{"Patient QUAL FILTER INFO FORMAT S1", "Ann 50 q10 DP=9 GT 0/2", "50 q10 DP=9;CSQ GT 0/2"},
+		{"FORMAT S1 S2", "GT 0/2 1/1", ". . CSQ GT 0/2 1/1"},
+		{"QUALITY FILTER INFO FORMAT S1", "50 q10 . GT 0/2", ". q10 CSQ GT 0/2"},
+		{"FILTER INFO", "q10 DP=9", ". q10 DP=9;CSQ"},
+		{"Patient Born Note", "Ann 1984 seen", ". . CSQ"},
+		{"Patient Born Details", "Ann 1984 SVLEN=9", ". . SVLEN=9;CSQ"},
+	}
+
+	var texts []string
+	for _, c := range cases {
+		table := "#CHROM POS ID REF ALT " + c.titles + "\n7 1,023 v1 A C,T " + c.cells + "\n"
+		texts = append(texts, strings.Repeat("##contig=<ID=7>\n", 3000)+strings.ReplaceAll(table, " ", "\t"))
+	}
+	const save = `async (text) => {
+		const {vcfFile} = await import('../assets/annotate/save.js');
+		const results = Object.assign(echoed(await inputOf(new Blob([text]))), {species: {name: 'human'}});
+		return (await (await vcfFile(results)).text()).replace(/CSQ=\S+/, 'CSQ').replaceAll('\t', ' ');
+	}`
+
+	for i, vcf := range onAnnotate[string](t, save, texts) {
+		c := cases[i]
+		titles := "\n#CHROM POS ID REF ALT QUAL FILTER INFO"
+		if _, samples, ok := strings.Cut(c.titles, "FORMAT"); ok {
+			titles += " FORMAT" + samples
+		}
+
+		if want := titles + "\n7 1023 v1 A C,T " + c.want + "\n"; !strings.HasSuffix(vcf, want) {
+			t.Errorf("%s: the VCF ends with %q, want %q", c.titles, vcf[max(len(vcf)-200, 0):], want)
 		}
 	}
 }

@@ -107,8 +107,8 @@ func (s *Source) reportAlleles() error {
 
 var notInNames = regexp.MustCompile(`\W`)
 
-// outputFor returns the index of the output with a name. A new one is empty in all tables, so that the files of a source
-// give the same fields even if their titles differ.
+// outputFor returns the index of the output with a name. A new one is empty in all tables, so that the files of a
+// source give the same fields even if their titles differ.
 func (s *Source) outputFor(name string) int {
 	if i := slices.IndexFunc(s.Outputs, func(o Output) bool { return o.Name == name }); i >= 0 {
 		return i

@@ -131,7 +131,7 @@ func pickWorst(query url.Values) error {
 	}
 
 	query.Set("pick", "1")
-	query.Set("pick_order", cmp.Or(query.Get("pick_order"), "rank,mane_select,canonical"))
+	query.Set("pick_order", cmp.Or(query.Get("pick_order"), "rank,mane_select,canonical,mane_plus_clinical"))
 	return nil
 }
 

@@ -334,7 +334,7 @@ func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, line 
 // showOrder keeps a record with swapped alleles from contradicting its consequences.
 func (s *stream) showOrder(in *inputLine, v *variant.Variant) {
 	if s.file.TSV {
-		in.Text, in.IsVCF = in.Shown(), false
+		in.Text, in.IsVCF = lineOfAllele(in.Line, v).Shown(), false
 	}
 
 	// A table shows the new order. But the page must recount the genotypes, and a lift to the other strand can look
@@ -404,9 +404,9 @@ func (s *stream) readHeader(ctx context.Context, comments []string, first ensemb
 
 	// The user's own columns have FILTER already, and the site too, unless a lift or a swap of alleles changes it.
 	mayChangeSite := s.data.Lift != nil || s.input.EitherOrder
-	s.file.Own.OmitsSite = s.records != nil && s.records.IsAsTitled && !mayChangeSite
+	s.file.Own.OmitsSite = s.records != nil && s.records.ShowsSite && !mayChangeSite
 	if !s.local.Appended {
-		s.file.Own.Filter = h.FilterColumn()
+		s.file.Own.HasFilter = h.HasFilter()
 	}
 
 	// Nothing else tells the rows of a record apart, in a join or when they are annotated again.
@@ -432,7 +432,12 @@ func (s *stream) parse(line ensembl.Line) inputLine {
 		return in
 	}
 
-	in.Record, in.IsVCF = s.file.Parse(cmp.Or(line.Whole, in.Text))
+	layout := s.file.Layout
+	if line.IsRecord {
+		layout = layout.AsDeclared()
+	}
+
+	in.Record, in.IsVCF = layout.Parse(cmp.Or(line.Whole, in.Text))
 	if in.IsVCF {
 		in.Text, in.err = in.Record.Variant(), nil
 	}

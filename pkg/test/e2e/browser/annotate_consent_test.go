@@ -44,9 +44,17 @@ func testAnnotateConsent(t *testing.T, c *chromium) {
 	p.shows("#job-message", "(line 1)")
 	p.until("there is nothing else to annotate", `document.querySelector('#keep-lines').hidden`)
 
+	// The lines may be the rows of a table with spaces.
+	p.drop("gwas.txt", "SNP A1 A2 Z N\n7:43810:C:A A C 2.51 4471021\n7:43810:C:T T C 1.07 4471021\n")
+	p.shows("#job-answers", "Choose columns")
+	p.review("annotate-consent-columns")
+	p.click("#choose-columns")
+	p.click("#annotate-rows")
+	p.annotated("of 2 variants")
+
 	p.drop("ids.txt", "rs699\n7-43810-C-A\n")
 	p.shows("#source", "ids.txt")
-	if sent := p.bodies(); strings.Contains(sent, "Patient") {
+	if sent := p.bodies(); strings.Contains(sent, "Patient") || strings.Contains(sent, "4471021") {
 		t.Errorf("a name was sent:\n%s", sent)
 	}
 }

@@ -15,10 +15,12 @@ func testNamedSources(t *testing.T, network *chromium) {
 	c, base := serveKnownVariants(t, network, originPort,
 		knownFile{"Cases", header + site + "rs1 T C . . AF=0.2;AF_eas=0.33\n"},
 		knownFile{"my_controls", header + site + "rs1 T C . . AF=0.05\n"},
-		knownFile{"", header + "##fileDate=2027-01-03\n##source=ClinVar\n" + site + "3049 T C . . CLNSIG=Likely_pathogenic;RS=1\n"})
+		knownFile{"", header + "##fileDate=2027-01-03\n##source=ClinVar\n" +
+			site + "3049 T C . . CLNSIG=Likely_pathogenic;RS=1\n"})
 
 	ask := func(target string, answer any) {
-		if err := json.Unmarshal([]byte(c.n.Get(originPort, target+"content-type=application/json").Text), answer); err != nil {
+		reply := c.n.Get(originPort, target+"content-type=application/json")
+		if err := json.Unmarshal([]byte(reply.Text), answer); err != nil {
 			t.Fatal(err)
 		}
 	}

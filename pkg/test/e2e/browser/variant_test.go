@@ -221,8 +221,8 @@ func testVariantSummary(t *testing.T, network *chromium) {
 
 	// The name also fits another transcript of the gene, which the page does not show.
 	for name, want := range map[string]string{
-		"ARSA:c.542T>G": "22-50626976-A-C", "22-50627463-AGA-A": "22-50627458-TAG-T", "22-50627463-A-AGA": "22-50627458-T-TAG",
-		"22-50625988-TT-AC": "22-50625988-TT-AC",
+		"ARSA:c.542T>G": "22-50626976-A-C", "22-50627463-AGA-A": "22-50627458-TAG-T",
+		"22-50627463-A-AGA": "22-50627458-T-TAG", "22-50625988-TT-AC": "22-50625988-TT-AC",
 	} {
 		open(name)
 		p.unfold("notations", "ready", ":g.")

@@ -1,124 +1,189 @@
 // Chooses the results that stand beside a row of the user's table. Each speaks of one allele. lines_appended.go of
-// pkg/origin/ensembl/vep does the same for origin annotate.
-import {isPlaceholder, numbersOfAlts, splitAlts} from './records.js';
-import {altOf, inputOf} from './results.js';
+// pkg/origin/ensembl/vep does the same for origin annotate, and annotate/one_row.go tells there what a row hides.
+import {isJoint} from './alone.js';
+import {altColumn, isSymbolic, numbersOfAlts, refColumn, splitAlts} from './records.js';
+import {inputOf} from './results.js';
 
 /**
  * @import {Results} from './results.js'
  * @typedef {{firstRow: number, endRow: number, worstRow: number}} Entry has the rows of one variant
- * @typedef {{row?: number, number?: number}} Pick is a row of the results, and the number of its ALT in a record
+ *
+ * @typedef {object} Pick is the row of some results that is saved
+ * @property {Results} results
+ * @property {Entry} [entry]
+ * @property {number} [row] unless there is no result
+ * @property {number} [number] that of its ALT in a record
  */
 
 /** fieldsBeside returns the fields of a result beside the user's cells. @param {string[]} fields */
 export function fieldsBeside(fields) {
   return fields.flatMap((name) => {
-    if (name === 'CANONICAL') return [name, 'CANONICAL_Consequence'];
+    if (name === 'CANONICAL') return [name, 'CANONICAL_Consequence', 'OTHER_GENES'];
 
     // An upstream server does not number the alleles.
     return name === 'Existing_variation' && !fields.includes('ALLELE_NUM') ? [name, 'ALLELE_NUM'] : name;
   });
 }
 
-/**
- * isOfAlt returns a test of whether a row of the results belongs to one of a record's alleles.
- * @type {(results: Results, ref: string, alts: string[], alt: string) => (row: number) => boolean}
- */
-function isOfAlt(results, ref, alts, alt) {
-  const spelled = alts.map((other) => (isPlaceholder(other) ? '*' : other.toUpperCase()));
-  const wanted = alt.toUpperCase();
+/** @type {(pick: Pick) => Results['list'][number] | undefined} */
+export const resultOf = ({results, row}) => results.resultOf[row];
 
-  if (!results.fields.includes('ALLELE_NUM')) {
-    const alleleOf = results.column('Allele');
-    return (row) => altOf(ref.toUpperCase(), spelled, alleleOf(row)) === wanted;
+/** Picker finds the most severe row of a line, or of each of its alleles. */
+export class Picker {
+  /** @type {Map<string, Pick>} by the line, and the number of an allele that was sent alone */
+  #picks = new Map();
+
+  /** @param {Results} results */
+  constructor(results) {
+    this.results = results;
+
+    for (const some of [results, results.alone].filter(Boolean)) {
+      for (const entry of some.entries) {
+        const {line, number} = some.resultOf[entry.worstRow].variant;
+        this.#picks.set(`${line} ${number ?? ''}`, {results: some, entry, row: entry.worstRow, number});
+      }
+    }
   }
 
-  // Among plain bases, the server's numbers skip an allele that is repeated.
-  const hasSymbols = spelled.some((other) => /[<[\]]/.test(other));
-  const numbered = hasSymbols ? spelled : [...new Set(spelled)].filter((other) => other !== ref.toUpperCase());
+  /** @type {(line: number) => Pick} */
+  ofLine(line) {
+    return this.#picks.get(`${line} `) ?? {results: this.results};
+  }
 
-  // A record's own breakend has no number, and goes with each mate.
-  const numberOf = results.column('ALLELE_NUM');
-  return (row) => (numberOf(row) ? numbered[Number(numberOf(row)) - 1] === wanted : /[[\]]/.test(alt));
+  /** @type {(line: number, site: string[]) => Pick[]} ofAlleles takes a record that has results. */
+  ofAlleles(line, site) {
+    const {results} = this;
+    const whole = this.ofLine(line);
+    const alts = splitAlts(site[altColumn]);
+
+    return numbersOfAlts(site[refColumn], alts).map((number) => {
+      if (!isJoint(alts)) return {...whole, number};
+      if (!isSymbolic(alts[number - 1])) return this.#picks.get(`${line} ${number}`) ?? {results, number};
+
+      // A record's own breakend has no number, and goes with each mate.
+      const numberOf = results.column('ALLELE_NUM');
+      const isMate = /[[\]]/.test(alts[number - 1]);
+
+      /** @param {number} row */
+      const isOfAllele = (row) => (numberOf(row) ? Number(numberOf(row)) === number : isMate);
+      return {...whole, row: results.worstOf(whole.entry, isOfAllele), number};
+    });
+  }
 }
 
-/**
- * picksOfAlleles returns the most severe row of each allele of a record. An allele without any has no row.
- * @type {(results: Results, entry: Entry, ref: string, alts: string[]) => Pick[]}
- */
-export function picksOfAlleles(results, entry, ref, alts) {
-  const numbers = numbersOfAlts(ref, alts);
-  if (numbers.length === 1) return [{row: entry.worstRow, number: numbers[0]}];
-
-  return numbers.map((number) => ({
-    row: results.worstOf(entry, isOfAlt(results, ref, alts, alts[number - 1])),
-    number,
-  }));
+/** @type {(pick: Pick) => number[]} rowsAround returns all rows of a pick's place. An ID may have several places. */
+function rowsAround(pick) {
+  const {firstRow, endRow} = resultOf(pick);
+  return Array.from({length: endRow - firstRow}, (_, i) => firstRow + i);
 }
 
-/** @type {(entry: Entry) => number[]} */
-const rowsOf = ({firstRow, endRow}) => Array.from({length: endRow - firstRow}, (_, i) => firstRow + i);
+/** @type {(results: Results) => (row: number) => string} The function gives '' for a record's own breakend. */
+const alleleColumn = (results) => results.column(results.fields.includes('ALLELE_NUM') ? 'ALLELE_NUM' : 'Allele');
 
-/** @type {(results: Results, entry: Entry, row: number) => string} */
-function canonicalConsequence(results, entry, row) {
-  const [canonical, consequence, ...keys] = ['CANONICAL', 'Consequence', 'Gene', 'Allele', 'ALLELE_NUM'].map((name) =>
-    results.column(name),
-  );
+/** @param {Pick} pick */
+function canonicalConsequence(pick) {
+  const {results, row} = pick;
+  const [canonical, consequence, gene] = ['CANONICAL', 'Consequence', 'Gene'].map((name) => results.column(name));
   if (canonical(row)) return consequence(row);
 
-  /** @param {number} other */
-  const isAlike = (other) =>
-    results.resultOf[other] === results.resultOf[row] && keys.every((key) => key(other) === key(row));
-  const found = rowsOf(entry).find((other) => isAlike(other) && canonical(other));
+  const alleleOf = alleleColumn(results);
+  const found = rowsAround(pick).find(
+    (other) => canonical(other) && gene(other) === gene(row) && alleleOf(other) === alleleOf(row),
+  );
   return found === undefined ? '' : consequence(found);
 }
 
 /**
- * hidesOtherImpact reports whether a row shows one allele of an ID whose alleles differ in impact.
- * @type {(results: Results, entry: Entry, row: number) => boolean}
+ * otherGenes names each further gene in which a pick's allele has a high or moderate impact, with its most severe term.
+ * @param {Pick} pick
  */
-function hidesOtherImpact(results, entry, row) {
-  const result = results.resultOf[row];
-  if (!/^[A-Za-z]\w*$/.test(result.variant.sent.trim())) return false;
+function otherGenes(pick) {
+  const {results, row, number} = pick;
+  const {effectOf, featureOf} = results;
+  const [gene, alleleOf] = [results.column('Gene'), alleleColumn(results)];
 
-  const ofPlace = rowsOf(entry).filter((other) => results.resultOf[other] === result);
-  const ofAlleles = [...Map.groupBy(ofPlace, results.column('Allele')).values()];
-  const levels = ofAlleles.map((rows) => Math.min(...rows.map((other) => results.effectOf[other].level)));
-  return new Set(levels).size > 1;
+  // The row of a record's own breakend stands for one of its mates.
+  const allele = alleleOf(row) || String(number ?? '');
+
+  const serious = rowsAround(pick)
+    .filter((other) => effectOf[other].isSerious && gene(other) && gene(other) !== gene(row))
+    .filter((other) => !allele || [allele, ''].includes(alleleOf(other)))
+    .sort((a, b) => effectOf[a].rank - effectOf[b].rank);
+
+  const byGene = Map.groupBy(serious, (other) => featureOf[other].gene);
+  return Array.from(byGene, ([name, [worst]]) => `${name}:${effectOf[worst].terms[0]}`)
+    .sort()
+    .join();
 }
 
-/** @type {(list: string, number: number) => string} itemOf keeps one item of a list that has one for each allele. */
-const itemOf = (list, number) => splitAlts(list)[number - 1] ?? list;
+/** hidesOtherImpact reports whether the alleles of a pick's variant differ in impact. @param {Pick} pick */
+function hidesOtherImpact(pick) {
+  const {results} = pick;
+  const byAllele = Map.groupBy(rowsAround(pick), alleleColumn(results));
+  const ofOwnBreakend = byAllele.get('') ?? [];
+  byAllele.delete('');
+
+  /** @param {number[]} rows */
+  const levelOf = (rows) => Math.min(...[...rows, ...ofOwnBreakend].map((row) => results.effectOf[row].level));
+  return new Set(byAllele.values().map(levelOf)).size > 1;
+}
+
+const hiddenAlleles =
+  'The alleles differ in impact, and this row shows only one. Give each its own row, ' +
+  'or name yours beside an ID in columns such as A1 and A2';
+
+/** @param {Pick} pick */
+function warningCells(pick) {
+  const {codes, warnings, isReordered} = resultOf(pick);
+  const sentences = warnings.split(' | ');
+  let all = codes ? codes.split(',').map((code, i) => [code, sentences[i]]) : [];
+
+  // The table shows the new order of the alleles, and its genotypes follow that.
+  if (isReordered) all = all.filter(([code]) => code !== 'ref_mismatch');
+  if (!pick.number && hidesOtherImpact(pick)) all.push(['ambiguous_input', hiddenAlleles]);
+
+  return {
+    WARNING_CODES: all.map(([code]) => code).join(','),
+    WARNINGS: all.map(([, sentence]) => sentence).join(' | '),
+  };
+}
+
+/** @type {(site: string[]) => Record<string, string>} */
+const siteCells = ([CHROM, POS, ID, REF, ALT]) => ({CHROM, POS, ID, REF, ALT});
+
+/** @type {(pick: Pick) => Record<string, string>} cellsBeside returns the cells of a pick by their titles. */
+export function cellsBeside(pick) {
+  const result = resultOf(pick);
+  if (!result) return {};
+
+  return {
+    ...pick.results.cells(pick.row),
+    ...siteCells(result.site.split('\t')),
+    ...warningCells(pick),
+    INPUT: inputOf(result),
+    CANONICAL_Consequence: canonicalConsequence(pick),
+    OTHER_GENES: otherGenes(pick),
+    ERROR: result.error,
+  };
+}
 
 /**
- * cellsBeside returns the cells of a pick by their titles.
- * @type {(results: Results, entry: Entry, pick: {row: number, number?: number}) => Record<string, string>}
+ * cellsBesideRecord is like cellsBeside for a record with the columns CHROM to ALT in site. isSwapped tells that the
+ * genome has its ALT.
+ * @type {(pick: Pick, site: string[], isSwapped?: boolean) => Record<string, string>}
  */
-export function cellsBeside(results, entry, {row, number}) {
-  const result = results.resultOf[row];
-  const {variant, site, codes, warnings, error} = result;
-  const [CHROM, POS, ID, REF, ALT] = site.split('\t');
+export function cellsBesideRecord(pick, site, isSwapped) {
+  const {results, row, number} = pick;
+  const own = number ? site.with(altColumn, splitAlts(site[altColumn])[number - 1]) : site;
 
   /** @type {Record<string, string>} */
-  const cells = {...results.cells(row), LINE: String(variant.line), INPUT: inputOf(result), CHROM, POS, ID, REF, ALT};
-  Object.assign(cells, {WARNING_CODES: codes, WARNINGS: warnings, ERROR: error});
-  cells.CANONICAL_Consequence = canonicalConsequence(results, entry, row);
+  const cells = {...cellsBeside(pick), INPUT: own.join(' '), ALLELE_NUM: String(number ?? '')};
 
-  if (number) {
-    cells.ALLELE_NUM = String(number);
-    cells.INPUT = cells.INPUT.replace(/\S+[,/]\S+$/, (alts) => itemOf(alts, number));
+  if (number && row === undefined) cells.ERROR = `The server has no result for allele ${number} alone`;
+  if (!results.liftedFrom && !isSwapped) return {...cells, ...siteCells(own)};
 
-    const lifted = results.liftedFrom
-      ? results.fields.filter((/** @type {string} */ name) => name.endsWith('_variant'))
-      : [];
-    for (const name of ['ALT', ...lifted]) cells[name] = itemOf(cells[name], number);
-  }
-
-  if (hidesOtherImpact(results, entry, row)) {
-    const warning =
-      `The ID has the alleles ${REF}/${ALT.replaceAll(',', '/')}, which differ in impact, and this row shows ` +
-      'only one. Name yours in columns such as A1 and A2';
-    cells.WARNING_CODES = [codes, 'ambiguous_input'].filter(Boolean).join(',');
-    cells.WARNINGS = [warnings, warning].filter(Boolean).join(' | ');
-  }
-  return cells;
+  // The server has written the new site, but was not sent its ID.
+  const [id] = site[2].split(';');
+  if (!cells.POS) return {...cells, ID: ''};
+  return {...cells, ID: id === '.' ? (resultOf(pick).oldName ?? id) : id};
 }

@@ -1,5 +1,5 @@
 // Puts the question of a step to the visitor, and hands the answer to the job. columns.js asks for a table's columns.
-import {$, count} from '../shared/base.js';
+import {$, button, count} from '../shared/base.js';
 import {ask, show, showForm, showMenu} from './frame.js';
 import {adviseWithoutLift, titleNote} from './lift.js';
 import {assemblyOf} from './needs.js';
@@ -76,12 +76,18 @@ async function aboutConsent(job) {
     (sends) => () => job.restart({consent: {...answers.consent, [subject]: sends}}),
   );
 
+  // Only the visitor can tell that spaces divide the lines into columns: SNP A1 A2 Z N
+  const isList = !reading.input.choice && !reading.input.header.columns;
+  const mayBeTable = isList && subject === 'names' && doubtful.some(({sent}) => sent.includes(' '));
+  const chooseColumns = () => job.restart({layout: {separator: ' '}});
+
   return {
     heading,
     show() {
       const message = `${unsentNote(job)}${text(doubtful, reading.input)}`;
       show('asking', message, `Send ${hasOthers ? `${them} too` : them}`, send);
       Object.assign($('keep-lines'), {hidden: !hasOthers, textContent: `Annotate without ${them}`, onclick: keep});
+      if (mayBeTable) $('job-answers').append(button('Choose columns', chooseColumns, {id: 'choose-columns'}));
     },
   };
 }

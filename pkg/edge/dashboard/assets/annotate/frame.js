@@ -40,9 +40,15 @@ export function ask(question, answers) {
   $('job-answers').append(...answers.map(([label, step]) => button(label, step)));
 }
 
-function headline({isComplete, done, input, annotated, failed, serious}, isRunning) {
-  const progress = `${done.toLocaleString('en')} of ${count(input.variants.length, 'variant')}`;
-  if (!isComplete) return `${isRunning ? 'Annotating' : 'Stopped after'} ${progress}`;
+function headline(results, isRunning) {
+  const {isComplete, isFinished, alone, input, annotated, failed, serious} = results;
+  const progress = (part, unit) => {
+    const share = `${part.done.toLocaleString('en')} of ${count(part.input.variants.length, unit)}`;
+    return `${isRunning ? 'Annotating' : 'Stopped after'} ${share}`;
+  };
+
+  if (!isComplete) return progress(results, 'variant');
+  if (!isFinished) return progress(alone, 'single allele');
   if (annotated === 0) return 'No variant could be annotated';
   if (input.variants.length === 1) return `This variant has ${serious ? 'a' : 'no'} high or moderate impact`;
 
@@ -57,8 +63,9 @@ export function showProgress(results, question = emptyHeading) {
   heading.ariaBusy = isRunning;
 
   const progress = $('job-progress');
-  progress.hidden = !results || results.isComplete;
-  progress.value = results ? results.done / results.input.variants.length : 0;
+  const part = results?.alone ?? results;
+  progress.hidden = !results || results.isFinished;
+  progress.value = progress.hidden ? 0 : part.done / part.input.variants.length;
 }
 
 export function showForm(isShown) {

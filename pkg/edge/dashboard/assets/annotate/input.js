@@ -6,6 +6,7 @@ import {headingLines} from '../shared/heading.js';
 import {isComment} from '../shared/list.js';
 import {findCells, fixedColumns, recordCells, recordIn, resemblesVariant, unquote, variantOf} from './line.js';
 import {fromLine, fromRecord} from './outgoing.js';
+import {areOfVCF} from './records.js';
 import {areSiteTitles, RowReader} from './rows.js';
 
 /** @import {Source} from '../files/file.js' */
@@ -35,8 +36,7 @@ function columnsOf(line) {
   if (!/^\s*"?#?CHROM/i.test(line)) return null;
 
   const cells = findCells(line, /^POS$/i);
-  const isVCF = cells?.slice(2, 5).join().toUpperCase() === 'ID,REF,ALT';
-  return isVCF ? [...fixedColumns, ...cells.slice(fixedColumns.length)] : null;
+  return cells && areOfVCF(cells) ? [...fixedColumns, ...cells.slice(fixedColumns.length)] : null;
 }
 
 const isTitle = (line) => title.test(line.replace(/^\s*"/, '')) && !/^\S+?[\s,;"]+\d+\b/.test(line);

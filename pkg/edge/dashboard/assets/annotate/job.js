@@ -292,8 +292,15 @@ export class Job {
 
     // Until there are results, the visitor may try again with another species.
     const cause = error?.message ?? 'Cancelled.';
-    if (!this.run?.results.done) show('stopped', cause, 'Try again', () => this.goOn({}));
-    else show('stopped', `${cause} The results below are incomplete.`, 'Continue', () => this.#attempt());
+    if (!this.run?.results.done) {
+      show('stopped', cause, 'Try again', () => this.goOn({}));
+      return;
+    }
+
+    const lack = this.run.results.isComplete
+      ? 'Your own table cannot be saved before each allele has its result.'
+      : 'The results below are incomplete.';
+    show('stopped', `${cause} ${lack}`, 'Continue', () => this.#attempt());
   }
 
   /** changeLinks returns the buttons that lead back to the answers behind the results. */

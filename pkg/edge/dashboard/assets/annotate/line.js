@@ -6,6 +6,7 @@ import {cutLine, trim} from '../files/rows.js';
  * @typedef {object} Variant
  * @property {string} sent the text that is sent, or that is shown if it is withheld
  * @property {number} [line] the number of its line or row
+ * @property {number} [number] that of an allele in its record, if it is sent alone
  * @property {string} [site] a record's columns CHROM to ALT
  * @property {boolean} [isUnordered] either allele may be REF
  * @property {boolean} [isWithheld]

@@ -7,7 +7,15 @@ import {firstRows, isMarked, tableOf, titleCells} from '../files/table.js';
 import {areMost} from '../files/values.js';
 import {Choice} from './choice.js';
 import {eachLine, ListInput} from './input.js';
-import {findCells, findSeparator, isTableRow, locusAfterName, recordCells, rolesByValues} from './line.js';
+import {
+  findCells,
+  findSeparator,
+  fixedColumns,
+  isTableRow,
+  locusAfterName,
+  recordCells,
+  rolesByValues,
+} from './line.js';
 import {wholeVariant} from './outgoing.js';
 import {proposeRoles} from './roles.js';
 import {countParts, nameSite, roleOf, variantWords} from './titles.js';
@@ -28,9 +36,6 @@ import {countParts, nameSite, roleOf, variantWords} from './titles.js';
 const judgedLines = 100;
 const mostRowsAbove = 10;
 
-// vcfTitles matches titles that VCF has, followed by any samples.
-const vcfTitles = /^\W*CHROM\W+POS\W+ID\W+REF\W+ALT(?:\W+(?:QUAL|FILTER|INFO))*(?:\W+FORMAT\b.*|\W*)$/i;
-
 /**
  * hasVCFHeader is false for a table that only begins with VCF's titles. Its cells may be quoted, and the user's own.
  * @param {ListInput} list
@@ -38,7 +43,10 @@ const vcfTitles = /^\W*CHROM\W+POS\W+ID\W+REF\W+ALT(?:\W+(?:QUAL|FILTER|INFO))*(
 function hasVCFHeader({header: {columns, titles, comments}}) {
   if (!columns) return false;
   if (comments.some((comment) => comment.startsWith('##'))) return true;
-  return vcfTitles.test(titles) && !/^[^\t]*[,;]/.test(titles);
+
+  const further = columns.slice(fixedColumns.length);
+  const hasOwnColumns = further.some(Boolean) && further[0].toUpperCase() !== 'FORMAT';
+  return !hasOwnColumns && !/^[^\t]*[,;]/.test(titles);
 }
 
 /** @param {Sample} sample */

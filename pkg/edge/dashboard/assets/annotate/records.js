@@ -1,5 +1,6 @@
 // Describes a saved table whose rows are records of VCF. records.go of pkg/origin/ensembl/vep/input has the same rules
 // and their reasons, and both pass its testdata/records.json. Only the page tells a sample by its cells.
+import {fixedColumns} from './line.js';
 
 export const refColumn = 3;
 export const altColumn = 4;
@@ -7,7 +8,12 @@ const formatColumn = 8;
 const firstSample = 9;
 
 const mostDetailedSamples = 10;
-const vcfTitles = /^#?CHROM POS ID REF ALT \S+ \S+ INFO(?: |$)/i;
+
+/** anyAlt stands for the allele of a row without a result. */
+export const anyAlt = -1;
+
+/** isSymbolic tells a structural allele from bases. @param {string} alt */
+export const isSymbolic = (alt) => /[<[\]]|^\.\w|\w\.$/.test(alt);
 
 /** @param {string} alt */
 export const isPlaceholder = (alt) => /^<(?:NON_REF|\*|X)>$/.test(alt);
@@ -97,8 +103,42 @@ export async function findSamples(titles, groups) {
   return columns.filter((column) => !filled.has(column) || (leads.get(column) ?? sureLead) > 0);
 }
 
-/** @param {string[]} titles */
-export const areOfVCF = (titles) => vcfTitles.test(titles.join(' '));
+/**
+ * areOfVCF reports whether some titles are those of VCF, each in its place. They may end after ALT.
+ * @param {string[]} titles
+ */
+export function areOfVCF(titles) {
+  const own = titles.slice(0, Math.min(titles.findLastIndex(Boolean) + 1, fixedColumns.length));
+
+  /** @param {string} title */
+  const plain = (title) => title.replace(/^#/, '').toUpperCase();
+  return own.length > altColumn && own.every((title, i) => plain(title) === plain(fixedColumns[i]));
+}
+
+/**
+ * readsVCFSite reports whether the variants of a table come from its first columns, CHROM to ALT.
+ * @param {import('./choice.js').Choice} choice
+ */
+export function readsVCFSite({table, at}) {
+  const isInPlace = at.chr === 0 && at.pos === 1 && at.ref === refColumn && at.alt === altColumn;
+  return isInPlace && areOfVCF(table.titles.slice(0, altColumn + 1));
+}
+
+/**
+ * holdsRecords reports whether each allele of an input gets its own row in the saved table.
+ * @param {import('./input.js').Input} input
+ */
+export const holdsRecords = ({choice, header}) =>
+  choice ? readsVCFSite(choice) && areOfVCF(choice.table.titles) : Boolean(header.columns);
+
+/**
+ * readsOf returns an allele's item of the list AD, or ''. Some callers write only one number.
+ * @type {(list: string, allele: number, alts: string[]) => string}
+ */
+function readsOf(list, allele, alts) {
+  const reads = list.split(',');
+  return reads.length === 1 + alts.length ? (reads[allele] ?? '') : '';
+}
 
 export class Records {
   /**
@@ -118,7 +158,7 @@ export class Records {
 
     /** @param {string} key */
     const isDeclared = (key) => comments.some((comment) => RegExp(`^"?##FORMAT=<ID=${key}[,>]`).test(comment));
-    const details = this.samples.length <= mostDetailedSamples ? ['DP', 'GQ'].filter(isDeclared) : [];
+    const details = this.samples.length <= mostDetailedSamples ? ['DP', 'GQ', 'AD'].filter(isDeclared) : [];
     this.keys = ['GT', ...details];
   }
 
@@ -128,17 +168,23 @@ export class Records {
   }
 
   /**
-   * callsOf returns the further cells of each sample. counted has the numbers of the alleles that become 1.
-   * @type {(cells: string[], counted: number[]) => string[]}
+   * callsOf returns the further cells of each sample. allele is the number of the row's allele, which is 0 for REF.
+   * @type {(cells: string[], allele: number) => string[]}
    */
-  callsOf(cells, counted) {
+  callsOf(cells, allele) {
+    const alts = splitAlts(cells[altColumn]?.trim() ?? '');
+
+    // A row without a result counts each alternative allele, so that a filter for carriers shows its error.
+    const counted = allele === anyAlt ? numbersOfAlts(cells[refColumn]?.trim() ?? '', alts) : [allele];
+
     const format = (cells[formatColumn] ?? '').trim().split(':');
     const indexes = this.keys.map((key) => format.indexOf(key));
 
     return this.samples.flatMap((column) => {
       const items = (cells[column] ?? '').split(':');
       const [genotype, ...details] = indexes.map((index) => items[index]?.trim() ?? '');
-      return [genotypeOf(genotype, counted), ...details.map((item) => (item === '.' ? '' : item))];
+      const numbers = details.map((item, i) => (this.keys[i + 1] === 'AD' ? readsOf(item, allele, alts) : item));
+      return [genotypeOf(genotype, counted), ...numbers.map((item) => (item === '.' ? '' : item))];
     });
   }
 }

@@ -49,6 +49,9 @@ export class Results {
   problems = new Map(); // by code: {count, examples}
   filled = new Set(); // those of sparseFields that have a value in some row
 
+  /** @type {Results | undefined} those of each allele by itself, once these are complete; see alone.js */
+  alone;
+
   // These lists have an element for each row.
   rows = [];
   resultOf = [];
@@ -67,6 +70,11 @@ export class Results {
 
   get isComplete() {
     return this.done === this.input.variants.length;
+  }
+
+  /** isFinished tells that nothing is left to send, so the user's own table can be saved. */
+  get isFinished() {
+    return this.isComplete && (this.alone?.isComplete ?? true);
   }
 
   /** @param {import('./service.js').Batch} batch the response to the next variants of the input */
@@ -162,6 +170,7 @@ export class Results {
     const [sequence, start] = cells;
     const result = {variant, site: cells.join('\t'), sequence, start, codes, warnings, error, firstRow, endRow};
     if (isReordered) result.isReordered = true;
+    if (this.liftedFrom) result.oldName = site.split('\t')[2]; // the server names it after its place in the input
     this.list.push(result);
 
     for (const text of rows) {

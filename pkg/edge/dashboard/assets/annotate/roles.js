@@ -105,7 +105,10 @@ function siteColumns(columns, {titles, rows}) {
   if (/^Tumor_Seq_Allele2$/i.test(titles[at.alt]) || haveFixedOrder(columns, titles)) delete at.strand;
 
   if (variant?.[0] === 2 && at.ref === 3) at.id ??= 2;
-  if (at.id === at.chr + 2 && at.alt === at.chr + 4) at.info ??= at.chr + 7;
+
+  // INFO may lack its title, and a structural variant needs the END in it. But notes may stand there too.
+  const hasVCFOrder = at.id === at.chr + 2 && at.alt === at.chr + 4;
+  if (hasVCFOrder && rows.some((row) => valueOf(row, at.chr + 7).includes('='))) at.info ??= at.chr + 7;
   return at;
 }
 

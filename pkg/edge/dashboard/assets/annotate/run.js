@@ -1,6 +1,7 @@
 // Sends the variants that steps.js has released, and tells what their results show of the whole list.
 import {TooLarge} from '../files/file.js';
 import {count} from '../shared/base.js';
+import {resultsAlone} from './alone.js';
 import {isLiftable} from './assembly.js';
 import {completed} from './batch.js';
 import {show, showForm, showProgress} from './frame.js';
@@ -29,6 +30,11 @@ const growthPerUpdate = 1.5;
 
 /** @type {(findings: Doubt[], name: 'compared' | 'misfits' | 'swapped') => number} */
 const sumOf = (findings, name) => findings.reduce((sum, finding) => sum + finding[name], 0);
+
+/** @param {Results} results */
+function checkSize({rows}) {
+  if (rows.length > mostRows) throw new TooLarge(`The results have over ${count(mostRows, 'row')}.`);
+}
 
 /** A Run annotates an input. It keeps the batches that have arrived, so it can continue after a failure. */
 export class Run {
@@ -91,7 +97,7 @@ export class Run {
     let rowsShown = 0;
 
     while (!results.isComplete) {
-      if (results.rows.length > mostRows) throw new TooLarge(`The results have over ${count(mostRows, 'row')}.`);
+      checkSize(results);
       showProgress(results);
 
       const variants = all.slice(results.done, results.done + service.batchSize);
@@ -99,6 +105,7 @@ export class Run {
       const batch = await completed(sent, variants, header);
       signal.throwIfAborted();
       results.add(batch);
+      if (results.isComplete) results.alone = resultsAlone(results);
 
       // The rest would probably fail too, unless the visitor has left out the first variants.
       const seemsInVain = this.seemsMisread && !header.omitted && !header.keptAssembly && !this.#goesOnWithoutResults;
@@ -113,7 +120,25 @@ export class Run {
         rowsShown = results.rows.length;
       }
     }
+
+    await this.#sendAlleles(signal);
     this.#conclude();
+  }
+
+  /** sendAlleles is the last step, so that saving the user's table needs no server. @param {AbortSignal} signal */
+  async #sendAlleles(signal) {
+    const {service} = this.#state.replies;
+    const {alone} = this.results;
+    const {header, variants} = alone.input;
+
+    while (!alone.isComplete) {
+      checkSize(alone);
+      showProgress(this.results);
+
+      const batch = await service.annotate(variants.slice(alone.done, alone.done + service.batchSize), header, signal);
+      signal.throwIfAborted();
+      alone.add(batch);
+    }
   }
 
   #remarks() {

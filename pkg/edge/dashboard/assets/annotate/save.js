@@ -4,10 +4,11 @@ import {pacer} from '../files/file.js';
 import {cutLine, onOneLine, separators, widthOf} from '../files/rows.js';
 import {addedTitles, fileOf, ownFileOf, titleRowsOf} from '../files/saved-table.js';
 import {count} from '../shared/base.js';
-import {cellsBeside, fieldsBeside, picksOfAlleles} from './appended.js';
+import {cellsBeside, cellsBesideRecord, fieldsBeside, Picker, resultOf} from './appended.js';
 import {fixedColumns} from './line.js';
-import {altColumn, areOfVCF, findSamples, numbersOfAlts, Records, refColumn, splitAlts} from './records.js';
+import {altColumn, anyAlt, findSamples, holdsRecords, Records, refColumn} from './records.js';
 import {inputOf} from './results.js';
+import {recordFormOf, siteOfRow} from './table-records.js';
 import {isIn} from './verdict.js';
 
 const infoColumn = fixedColumns.length - 1;
@@ -85,16 +86,20 @@ async function ownRows(input) {
   return {titleRows: [{number: titleLine, own}], width, readings: readings()};
 }
 
-// recordGroups yields the cells of the first table's records, some at a time.
-async function* recordGroups(input) {
-  const numbers = new Set(input.variants.flatMap(({line, laterTitles}) => (laterTitles ? [] : line)));
-  const cellsOf = (row) => (input.choice ? row.cells : input.recordOf(row));
+// rowsOf yields the rows below the titles of a table or a list, some at a time.
+async function* rowsOf(input) {
+  if (!input.choice) yield* input.rows();
+  else for await (const readings of input.readings()) yield readings.map(({row}) => row);
+}
 
-  for await (const group of input.choice ? input.readings() : input.rows()) {
-    const rows = input.choice ? group.map(({row}) => row) : group;
+// recordGroups yields the cells of the first table's records, some at a time. recordOf gives null for another row.
+async function* recordGroups(input, recordOf = (row) => (input.choice ? row.cells : input.recordOf(row))) {
+  const numbers = new Set(input.variants.flatMap(({line, laterTitles}) => (laterTitles ? [] : line)));
+
+  for await (const rows of rowsOf(input)) {
     yield rows
       .filter(({number}) => numbers.has(number))
-      .map(cellsOf)
+      .map((row) => recordOf(row))
       .filter(Boolean);
   }
 }
@@ -102,10 +107,7 @@ async function* recordGroups(input) {
 // recordsOf returns the Records of a table that has the titles of VCF, and otherwise null.
 async function recordsOf({input, liftedFrom}, titles) {
   const {choice, header} = input;
-
-  // Chosen columns may place the variant elsewhere than CHROM to ALT do.
-  const isElsewhere = choice && (choice.at.ref !== refColumn || choice.at.alt !== altColumn);
-  if (!areOfVCF(titles) || isElsewhere) return null;
+  if (!holdsRecords(input)) return null;
 
   // The server tells only of a whole record whether it has swapped the lifted alleles, which genotypes must follow.
   if (choice && liftedFrom && header.isEitherOrder) return new Records(titles, header.comments, []);
@@ -114,16 +116,17 @@ async function recordsOf({input, liftedFrom}, titles) {
 }
 
 // earlierPick returns the one of a record's picks that it got when it was annotated before, or else the most severe.
-function earlierPick(picks, entry, number) {
-  return picks.find((pick) => pick.number === number) ?? picks.find(({row}) => row === entry.worstRow) ?? picks[0];
+function earlierPick(picks, number) {
+  const rankOf = ({results, row}) => results.effectOf[row]?.rank ?? Infinity;
+  return picks.find((pick) => pick.number === number) ?? picks.toSorted((a, b) => rankOf(a) - rankOf(b))[0];
 }
 
 /**
  * appendedFile returns each row of the user's table with its most severe result. A record of VCF gets a row for each
- * allele. The results must be complete.
+ * allele. The results must be finished.
  */
 export async function appendedFile(results, options) {
-  const {input, entries, resultOf, liftedFrom} = results;
+  const {input, liftedFrom} = results;
   const {choice, header} = input;
   const {titleRows, width, readings} = choice
     ? {titleRows: titleRowsOf(choice.table), width: input.width, readings: input.readings()}
@@ -135,38 +138,40 @@ export async function appendedFile(results, options) {
   const ownTitles = titleRows.at(-1).own.map((title) => title.trim());
 
   const records = await recordsOf(results, ownTitles);
-  const entryOf = new Map(entries.map((entry) => [resultOf[entry.worstRow].variant.line, entry]));
-
-  function resultOfPick({row: {number}, kind}, entry, pick) {
-    const cells = pick.row === undefined ? {LINE: String(number)} : cellsBeside(results, entry, pick);
-    if (!entry && kind !== 'comment' && !input.laterTitles.has(number))
-      cells.ERROR = 'This row has no alternative allele';
-    if (entry && pick.row === undefined) cells.ERROR = `The server has no result for allele ${pick.number} alone`;
-    return names.map((name) => cells[name] ?? '');
-  }
+  const picker = new Picker(results);
+  const inOrder = (cells, line) => names.map((name) => (name === 'LINE' ? String(line) : (cells[name] ?? '')));
 
   // addedTo returns the added cells of each row that a reading gets.
-  function addedTo(reading) {
-    const {number, cells} = reading.row;
-    const entry = entryOf.get(number);
-    const worst = {row: entry?.worstRow};
-    if (!records) return [resultOfPick(reading, entry, worst)];
+  function addedTo({row, kind}) {
+    const whole = picker.ofLine(row.number);
+    const isLeftOut = kind === 'comment' || input.laterTitles.has(row.number);
 
-    const ref = cells[refColumn]?.trim() ?? '';
-    const alts = splitAlts(cells[altColumn]?.trim() ?? '');
-    const result = resultOf[worst.row];
-    let picks = result && !result.error ? picksOfAlleles(results, entry, ref, alts) : [];
+    const site = records && !isLeftOut && siteOfRow(row);
+    if (site) return addedToRecord(row, site, whole);
 
-    // A row without a result counts each alternative allele, so that a filter for carriers shows its error.
-    if (picks.length === 0) {
-      return [[...records.callsOf(cells, numbersOfAlts(ref, alts)), ...resultOfPick(reading, entry, worst)]];
-    }
-    if (records.wasAnnotated) picks = [earlierPick(picks, entry, Number(cells[records.numberColumn]))];
+    const cells = whole.entry || isLeftOut ? cellsBeside(whole) : {ERROR: 'This row has no alternative allele'};
+    return [[...(records?.callsOf(row.cells, anyAlt) ?? []), ...inOrder(cells, row.number)]];
+  }
+
+  function addedToRecord({number: line, cells}, site, whole) {
+    const added = (pick, allele, isSwapped) => [
+      ...records.callsOf(cells, allele),
+      ...inOrder(cellsBesideRecord(pick, site, isSwapped), line),
+    ];
+
+    const result = resultOf(whole);
+    let picks = result && !result.error ? picker.ofAlleles(line, site) : [];
+    if (picks.length === 0) return [added(whole, anyAlt)];
+    if (records.wasAnnotated) picks = [earlierPick(picks, Number(cells[records.numberColumn]))];
+
+    // The error of one allele is that of its record.
+    const failed = picks.find((pick) => resultOf(pick)?.error);
+    if (failed) return [added({...failed, number: undefined}, anyAlt)];
 
     // If the genome has ALT, the change is REF.
-    const isSwapped = choice ? result.site.split('\t')[altColumn] === ref.toUpperCase() : result.isReordered;
-    const countedOf = (pick) => [header.isEitherOrder && isSwapped ? 0 : pick.number];
-    return picks.map((pick) => [...records.callsOf(cells, countedOf(pick)), ...resultOfPick(reading, entry, pick)]);
+    const hasRefAsAlt = result.site.split('\t')[altColumn] === site[refColumn].toUpperCase();
+    const isSwapped = header.isEitherOrder && (choice ? hasRefAsAlt : result.isReordered);
+    return picks.map((pick) => added(pick, isSwapped ? 0 : pick.number, isSwapped));
   }
 
   async function* rows() {
@@ -276,10 +281,17 @@ function headerLines(results, {titles, samples}) {
  * @typedef {{titles: string[], samples: number, keep: (cells: string[]) => string[]}} Shape
  */
 
-/** shapeOf leaves out the user's own columns, which VCF cannot hold. @returns {Promise<Shape>} */
-async function shapeOf(input) {
-  const titles = input.choice ? fixedColumns : (input.header.columns ?? (await titlesOfFirstRecord(input)));
-  const samples = await findSamples(titles, recordGroups(input));
+/**
+ * shapeOf leaves out the user's own columns, which VCF cannot hold.
+ * @param {import('./input.js').Input} input
+ * @param {import('./table-records.js').RecordForm} [form]
+ * @returns {Promise<Shape>}
+ */
+async function shapeOf(input, form) {
+  const titles = input.choice
+    ? (form?.titles ?? fixedColumns)
+    : (input.header.columns ?? (await titlesOfFirstRecord(input)));
+  const samples = await findSamples(titles, recordGroups(input, form?.recordOf));
 
   // A VCF file may have FORMAT without any sample.
   const hasFormat = samples.length > 0 || titles.at(-1).toUpperCase() === 'FORMAT';
@@ -330,7 +342,8 @@ async function liftedAnnotations({input, release}, service) {
 /** vcfFile returns the whole input as annotated VCF. The results must be complete. */
 export async function vcfFile(results, service) {
   const {input, list} = results;
-  const shape = await shapeOf(input);
+  const form = input.choice && recordFormOf(input.choice);
+  const shape = await shapeOf(input, form);
   const lifted = results.liftedFrom && (await liftedAnnotations(results, service));
 
   // Only the page knows which variants the visitor has left out.
@@ -341,13 +354,26 @@ export async function vcfFile(results, service) {
   const generated = (result) => annotatedRecord(generatedCells(result, shape.samples), infoOf(result));
   let next = 0;
 
-  function records(row) {
+  function resultsOf(row) {
+    const own = [];
+    while (list[next]?.variant.line === row.number) own.push(list[next++]);
+    return own;
+  }
+
+  // Nothing but its variants is kept of a table, unless it was a VCF file.
+  function ofTable(row) {
+    const own = resultsOf(row);
+    const isRecord = form && own.length === 1 && !own[0].variant.isWithheld && !own[0].variant.laterTitles;
+
+    const cells = isRecord && form.recordOf(row);
+    return cells ? [annotatedRecord(shape.keep(cells), infoOf(own[0]))] : own.map(generated);
+  }
+
+  function ofList(row) {
     const comment = input.commentIn(row);
     if (comment) return input.header.columns ? [comment] : [];
 
-    const own = [];
-    while (list[next]?.variant.line === row.number) own.push(list[next++]);
-
+    const own = resultsOf(row);
     const cells = input.recordOf(row);
     if (!cells) return own.map(generated);
 
@@ -360,10 +386,9 @@ export async function vcfFile(results, service) {
   const pace = pacer();
   const linesPerPart = 200;
 
-  // Nothing but its variants is kept of a table.
-  const write = input.choice ? generated : records;
+  const write = input.choice ? ofTable : ofList;
 
-  for await (const group of input.choice ? [list] : input.rows()) {
+  for await (const group of rowsOf(input)) {
     for (let at = 0; at < group.length; at += linesPerPart) {
       parts.push(part(group.slice(at, at + linesPerPart).flatMap(write)));
       await pace();

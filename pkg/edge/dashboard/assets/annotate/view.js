@@ -151,17 +151,17 @@ export class ResultsView {
 
   // showFormats puts the likeliest format on the button, and the others in its menu.
   showFormats() {
-    const {isComplete, input} = this.results;
+    const {isComplete, isFinished, input} = this.results;
     const [table, own, vcf] = ['save-tsv', 'save-own', 'save-vcf'].map((id) => this.part(id));
 
     const format = this.part('format').value === 'xlsx' ? 'Excel' : 'TSV';
     table.textContent = `Save ${isComplete ? 'results only' : 'incomplete results'} (${format})`;
     own.textContent = `Save my table with results (${format})`;
-    own.disabled = !isComplete;
+    own.disabled = !isFinished;
     vcf.disabled = !isComplete;
 
     const isTable = input.choice || input.isSheet;
-    const [first, second] = isTable && isComplete ? [own, table] : [table, own];
+    const [first, second] = isTable && isFinished ? [own, table] : [table, own];
     if (first.parentElement !== this.part('saving')) {
       this.part('saving').prepend(first);
       vcf.before(second);

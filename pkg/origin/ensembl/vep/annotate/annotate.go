@@ -63,9 +63,9 @@ func (an *Annotator) Annotate(ctx context.Context, v *variant.Variant) ([]*resul
 		all = nil
 	}
 
-	var canonical []*result.Consequence
+	var canonical, serious []*result.Consequence
 	if an.Options.OneRow {
-		canonical = inCanonical(all)
+		canonical, serious = inCanonical(all), seriousInGenes(all)
 		warnOfOtherAlleles(v, all)
 	}
 
@@ -77,7 +77,7 @@ func (an *Annotator) Annotate(ctx context.Context, v *variant.Variant) ([]*resul
 
 	if an.Options.OneRow {
 		for _, c := range chosen {
-			c.InCanonical = canonicalTerms(c, canonical)
+			c.InCanonical, c.OtherGenes = canonicalTerms(c, canonical), otherGenes(c, serious)
 		}
 	}
 	return chosen, an.describeVariant(ctx, v, chosen, &an.Result)

@@ -23,11 +23,14 @@ const (
 // mostDetailedSamples limits the samples that get their depth and quality too. A cohort would not fit a workbook.
 const mostDetailedSamples = 10
 
-const genotypeKey = "GT"
+const (
+	genotypeKey = "GT"
+	readsKey    = "AD"
+)
 
 var (
-	detailKeys     = []string{"DP", "GQ"}
-	declaredDetail = regexp.MustCompile(`^"?##FORMAT=<ID=(DP|GQ)[,>]`)
+	detailKeys     = []string{"DP", "GQ", readsKey}
+	declaredDetail = regexp.MustCompile(`^"?##FORMAT=<ID=(DP|GQ|AD)[,>]`)
 
 	// A table that was annotated before has these titles. The page numbers them from its second run on.
 	lineTitle   = regexp.MustCompile(`^vep\d*_LINE$`)
@@ -38,8 +41,8 @@ var (
 type Records struct {
 	// WasAnnotated tells that the table has results already. Its rows are not split a second time.
 	WasAnnotated bool
-	// IsAsTitled tells that the user has not chosen the columns.
-	IsAsTitled bool
+	// ShowsSite tells that the table has all fixed columns of VCF, and that the user has chosen no others.
+	ShowsSite bool
 
 	numberColumn int      // has the number of each row's allele, or is -1
 	samples      []string // those that get further columns
@@ -118,9 +121,10 @@ func (r *Records) AppendCalls(b []byte, cells []string, allele int, writer varfi
 		return b
 	}
 
+	alts := varfile.SplitAlts(strings.TrimSpace(cells[altColumn]))
 	counted := []int{allele}
 	if allele == AnyAlt {
-		counted = numbersOfAlts(at(cells, altColumn-1), varfile.SplitAlts(strings.TrimSpace(cells[altColumn])))
+		counted = numbersOfAlts(strings.TrimSpace(cells[altColumn-1]), alts)
 	}
 
 	format := strings.Split(strings.TrimSpace(cells[formatColumn]), ":")
@@ -135,6 +139,9 @@ func (r *Records) AppendCalls(b []byte, cells []string, allele int, writer varfi
 			if i == 0 {
 				b, isDone = appendGenotype(b, item, counted)
 			} else {
+				if r.keys[i] == readsKey {
+					item = readsOf(item, allele, len(alts))
+				}
 				isDone = item == "." // in a column of numbers, a missing one is an empty cell
 			}
 
@@ -145,6 +152,15 @@ func (r *Records) AppendCalls(b []byte, cells []string, allele int, writer varfi
 		}
 	}
 	return b
+}
+
+// readsOf returns an allele's item of the list AD, or "". Some callers write only one number.
+func readsOf(list string, allele, alts int) string {
+	reads := strings.Split(list, ",")
+	if allele == AnyAlt || len(reads) != 1+alts {
+		return ""
+	}
+	return at(reads, allele)
 }
 
 // itemOf returns the item of a sample's cell that has an index in FORMAT, or "" if there is none.

@@ -209,8 +209,7 @@ func (r *tableReader) readWithoutChoice(line ensembl.Line) (ensembl.Line, error)
 
 	// This is a VCF file that was saved as a table. With its header line restored, the output names the samples.
 	if hasTitles && r.titles.haveSamples() {
-		line.Text = "#" + strings.TrimPrefix(strings.Join(r.titles.Cells(), "\t"), "#")
-		return line, nil
+		return r.restoreHeader(line), nil
 	}
 
 	if hasTitles || r.isCaption(line.Text) {

@@ -180,6 +180,20 @@ func (r *tableReader) offer(t *table, first idlist.Row) string {
 	return fmt.Sprintf("%s\n  %s\nThe columns begin: %s", request, r.spell(t.choice()), strings.Join(list, ", "))
 }
 
+// offerOtherForm names the columns of positions beside those of IDs. For any other table, it tells of whole variants.
+func (r *tableReader) offerOtherForm(t *table) string {
+	byPlace := tableOf(t.titles)
+	byPlace.shift = t.shift
+	byPlace.takePair()
+
+	hasSite := min(byPlace.chrom, byPlace.pos, byPlace.ref, byPlace.alt) >= 0
+	if t.whole >= 0 && hasSite {
+		return "\nTo read the positions, write " + r.spell(byPlace.choice())
+	}
+	return "\nIf one column holds whole variants, write " + r.spell("variant=?") +
+		". Add gene=? for a change such as c.100del"
+}
+
 // spell returns a choice as the user writes it.
 func (o *TableOptions) spell(choice string) string {
 	if o.Remark != nil {

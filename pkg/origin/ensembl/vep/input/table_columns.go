@@ -25,7 +25,7 @@ type table struct {
 	shift     int  // 1 if each row begins with a name that has no title
 	isAligned bool // a row has proved shift
 
-	hasSamples  bool
+	hasInfo     bool // some row had an INFO
 	isUnordered bool // ref and alt are the columns a1 and a2
 	isWholeMAF  bool // the rows need no rewriting
 }
@@ -158,23 +158,24 @@ func (t *table) proposeWithoutSite(first idlist.Row, hasPlace bool) (*table, err
 	}
 	t.whole = -1
 
-	// A GWAS table does not say which of its two alleles is the reference.
-	pair := t.columns[unorderedRole]
-	if len(pair) == 2 && t.lacksRefAndAlt() {
-		t.ref, t.alt = pair[0], pair[1]
-		t.isUnordered, t.firstAlt = true, -1
-	}
-
+	t.takePair()
 	if !hasPlace || !t.isUnordered {
 		return t, fmt.Errorf("no column is known to hold %s", strings.Join(t.markMissing(), " or "))
 	}
 	return t, t.finishProposal(refRole, altRole)
 }
 
+// takePair reads the alleles from columns such as A1 and A2. A GWAS table does not say which is the reference.
+func (t *table) takePair() {
+	pair := t.columns[unorderedRole]
+	if len(pair) == 2 && t.lacksRefAndAlt() {
+		t.ref, t.alt = pair[0], pair[1]
+		t.isUnordered, t.firstAlt = true, -1
+	}
+}
+
 // finishProposal completes a table of positions. It returns an error if the place or the alleles have rival columns.
 func (t *table) finishProposal(alleles ...role) error {
-	t.hasSamples = t.haveSamples()
-
 	// In ANNOVAR and VCF, the first columns are the variant, whatever follows them.
 	if standardTitles.MatchString(strings.Join(t.Cells(), " ")) {
 		return nil

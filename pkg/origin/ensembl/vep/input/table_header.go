@@ -18,25 +18,14 @@ import (
 // readComment looks for titles in a comment above the rows. It returns the line to pass on.
 func (r *tableReader) readComment(line ensembl.Line) ensembl.Line {
 	r.comment = withoutCommentMark(line.Text)
-	isVCF := vcfTitles.MatchString(line.Text)
 	if key := declaredDetail.FindStringSubmatch(line.Text); key != nil {
 		r.declared = lists.AppendNew(r.declared, key[1])
 	}
 
-	if r.choice != nil {
-		// The chosen cells have no samples, so the output must not name any.
-		if isVCF {
-			line.Text = ""
-		}
-		return line
+	if isColumnLine(line.Text) {
+		return r.readColumnLine(line)
 	}
-
-	// The records of VCF need no rewriting. Their titles are needed only to repeat them.
-	if isVCF {
-		r.listed = mostLinesAbove + 1
-		if r.Titles != nil {
-			r.layout = findTitles(r.comment)
-		}
+	if r.choice != nil {
 		return line
 	}
 
@@ -45,9 +34,16 @@ func (r *tableReader) readComment(line ensembl.Line) ensembl.Line {
 		return line
 	}
 
-	if t := findTitles(r.comment); t != nil {
-		t.line = line.Number
-		r.titles, r.inComment = t, true
+	t := findTitles(r.comment)
+	if t == nil {
+		return line
+	}
+	t.line = line.Number
+	r.titles, r.inComment = t, true
+
+	// This is a VCF file that was saved as CSV.
+	if t.haveSamples() {
+		return r.restoreHeader(line)
 	}
 	return line
 }

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/origin/ensembl"
 	"mirrornet/pkg/origin/ensembl/shared/spelling"
+	"mirrornet/pkg/origin/ensembl/vep/varfile"
 	"mirrornet/pkg/protocol/idlist"
 	"mirrornet/pkg/util/textfile"
 )
@@ -153,9 +154,20 @@ func (r *tableReader) isRow(line ensembl.Line) bool {
 
 // remarkOnColumns names the columns that were read. It comes last, because any row may be the first to fill one.
 func (r *tableReader) remarkOnColumns() {
-	if r.latest != nil {
-		r.Remark("The table was read as " + r.spell(r.latest.choice()))
-		r.latest = nil
+	t := r.latest
+	if t == nil {
+		return
+	}
+	r.latest = nil
+
+	// The column has only the place of INFO.
+	if !t.has(infoRole) && !t.hasInfo {
+		t.info = -1
+	}
+	r.Remark("The table was read as " + r.spell(t.choice()))
+
+	if names := t.leftOut(); len(names) > 0 && r.Titles == nil {
+		r.Remark("These columns are left out: " + strings.Join(names, ", ") + ". --format appended keeps them.")
 	}
 }
 
@@ -187,9 +199,8 @@ func (r *tableReader) reportColumns() {
 	}
 
 	// A list and a VCF file leave nothing to choose.
-	if row.Len() > 1 && !vcfTitles.MatchString(r.comment) {
-		r.Offer(r.offer(t, row) + "\nIf one column holds whole variants, write " + r.spell("variant=?") +
-			". Add gene=? for a change such as c.100del")
+	if row.Len() > 1 && !varfile.AreTitles(varfile.SplitTitles(r.comment)) {
+		r.Offer(r.offer(t, row) + r.offerOtherForm(t))
 	}
 
 	if r.Titles != nil {

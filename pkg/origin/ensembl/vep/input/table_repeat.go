@@ -1,11 +1,14 @@
 package input
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"mirrornet/pkg/origin/ensembl"
+	"mirrornet/pkg/origin/ensembl/vep/varfile"
 	"mirrornet/pkg/protocol/idlist"
+	"mirrornet/pkg/util/textfile"
 )
 
 // This file gives the cells with which the output repeats the user's table.
@@ -27,7 +30,7 @@ func (r *tableReader) reportTitles(t *table, first idlist.Row) {
 	// t has only the first columns of a cohort, so the samples are taken from names.
 	if t.isOfVCF() {
 		r.records = newRecords(names, r.declared)
-		r.records.IsAsTitled = r.choice == nil
+		r.records.ShowsSite = r.choice == nil && len(t.Cells()) >= columns
 		names = append(names, r.records.titles()...)
 	}
 
@@ -43,7 +46,7 @@ func (t *table) isOfVCF() bool {
 	if t.shift != 0 || (t.isChosen && isElsewhere) {
 		return false
 	}
-	return vcfTitles.MatchString(strings.Join(t.Cells(), " ")) && roleOf(t.Cell(columns-1)) == infoRole
+	return varfile.AreTitles(t.Cells())
 }
 
 // withUserCells adds the cells that the output repeats.
@@ -53,18 +56,46 @@ func (r *tableReader) withUserCells(line ensembl.Line) (ensembl.Line, error) {
 		return line, ensembl.BadRequest("Line %d belongs to a second table. Give each table its own file", line.Number)
 	}
 
-	cells := withWidth(idlist.PaddedCells(r.row, r.first.separator), r.width)
+	cells := withWidth(idlist.PaddedCells(cmp.Or(line.Whole, r.row), r.first.separator), r.width)
 	line.Row, line.Guarded = r.Cells.OfUser(cells)
 	if r.records == nil {
 		return line, nil
 	}
 	line.Cells = cells
 
-	// Chosen columns may leave out the ID, without which the line would be no record.
-	if r.choice != nil && line.Fault == "" && strings.Count(line.Text, "\t") == altColumn-1 {
-		line.Text = strings.Join(slices.Insert(strings.Split(line.Text, "\t"), 2, "."), "\t")
+	// A row without a position may hold an ID. Any other gets its error.
+	hasSite := isNumber(wholeNumber(cleanCell(cells[1]))) && strings.TrimSpace(cells[altColumn]) != ""
+	if !hasSite || line.Fault != "" || textfile.IsComment(line.Text) {
+		return line, nil
+	}
+	line.IsRecord = true
+
+	// Most lines are such a record already. One that the table has written may have its END from another column.
+	site := siteOfRecord(cells)
+	if strings.HasPrefix(line.Text, site) && strings.Count(line.Text, "\t") >= columns-1 {
+		return line, nil
+	}
+
+	// The repeated cells have QUAL and FILTER. INFO is not cleaned, because it can be long.
+	record := site + ".\t.\t" + cmp.Or(strings.TrimSpace(at(cells, columns-1)), ".")
+	if line.Cut {
+		line.Whole = record
+	} else {
+		line.Text = record
 	}
 	return line, nil
+}
+
+// siteOfRecord returns the columns CHROM to ALT as VCF has them, whatever R or a spreadsheet has made of them. Each
+// ends in a tab. The variant so comes from the very cells by which the genotypes count.
+func siteOfRecord(cells []string) (site string) {
+	id := strings.ReplaceAll(cleanCell(cells[2]), " ", "_")
+	ref, alt := allele(cleanCell(cells[altColumn-1])), allele(cleanCell(cells[altColumn]))
+
+	for _, field := range []string{cleanCell(cells[0]), wholeNumber(cleanCell(cells[1])), id, ref, alt} {
+		site += cmp.Or(field, ".") + "\t"
+	}
+	return site
 }
 
 // withWidth returns exactly width cells. Further cells join the last.

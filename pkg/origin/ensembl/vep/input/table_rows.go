@@ -1,7 +1,6 @@
 package input
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -127,10 +126,8 @@ func (t *table) rewrite(text string, row idlist.Row) (string, error) {
 	}
 
 	fields, err := t.fields(row)
-	if len(fields) == columns && t.hasSamples {
-		for column := columns; column < len(t.Cells()); column++ {
-			fields = append(fields, cmp.Or(t.cell(row, column), "."))
-		}
+	if err == nil && t.records != nil {
+		fields = t.appendSamples(fields, row)
 	}
 	return strings.Join(fields, "\t"), err
 }
@@ -181,7 +178,7 @@ func (t *table) hasVCFColumns() bool {
 	if t.Len() == 5 {
 		return true
 	}
-	return t.column(infoRole) == columns-1 && t.end < 0
+	return [...]int{t.qual, t.filter, t.column(infoRole)} == [...]int{5, 6, 7} && t.end < 0
 }
 
 // isRecord reports whether a row has the columns of VCF, and no value that R has changed. It then keeps its samples.
@@ -197,7 +194,7 @@ func (t *table) isRecord(text string, row idlist.Row) bool {
 
 	// Samples are copied to the output, so they must be valid VCF already.
 	isPlain := t.separator == '\t' && !row.IsQuoted
-	if t.hasSamples && !isPlain {
+	if t.records != nil && !isPlain {
 		return false
 	}
 

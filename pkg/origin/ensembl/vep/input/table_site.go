@@ -137,6 +137,11 @@ func (t *table) orderedFields(row idlist.Row, s rowSite) ([]string, error) {
 		info = strings.TrimSuffix("END="+s.end+";"+strings.Trim(info, "."), ";")
 		return t.recordFields(row, s, info), nil
 	}
+
+	// Below VCF's header, each line is taken for a record.
+	if t.records != nil {
+		return t.recordFields(row, s, info), nil
+	}
 	if s.end != "" {
 		return s.rangeFields()
 	}
@@ -169,6 +174,7 @@ func (t *table) orderedFields(row idlist.Row, s rowSite) ([]string, error) {
 func (t *table) infoOf(row idlist.Row) string {
 	info := t.cell(row, t.info)
 	if t.has(infoRole) || strings.Contains(info, "=") {
+		t.hasInfo = true
 		return info
 	}
 	return ""

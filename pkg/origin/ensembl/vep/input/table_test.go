@@ -59,7 +59,7 @@ func variantsWith(options TableOptions, text string) (variants []string, err err
 			variants = append(variants, "!")
 		case isMarked(line.Text) && strings.Contains(line.Text, "\n"):
 			variants = append(variants, "a comment of several lines")
-		case !isBlank(line.Text) && (line.Text[0] != '#' || vcfTitles.MatchString(line.Text)):
+		case !isBlank(line.Text) && (line.Text[0] != '#' || isColumnLine(line.Text)):
 			variants = append(variants, strings.ReplaceAll(line.Text, "\t", " "))
 		}
 	}
@@ -125,6 +125,19 @@ func TestTitledTables(t *testing.T) {
 		tableCase{Name: "sentence with an ID", Text: "case variant note\na rs1 x\n# rs2", Want: "rs1"},
 		tableCase{Name: "commented out", Text: "chr,pos,ref,alt\n#7,99,T,C\n7,100,T,C\n\"#7\",98,T,C", Want: "7 100 T C"},
 		tableCase{Name: "phrase without titles", Text: "not a variant\nrs1", Want: "not a variant|rs1"},
+		tableCase{Name: "inserted column",
+			Text: "#CHROM POS ID REF ALT Who QUAL FILTER INFO FORMAT S\n7 100 . T C Ann 9 q . GT 0/1",
+			Want: "#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT S|7 100 . T C 9 q . GT 0/1"},
+		tableCase{Name: "deleted columns", Text: "#CHROM POS ID REF ALT FORMAT S T\n7 100 . T C GT 0/1 NA",
+			Want: "#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT S T|7 100 . T C . . . GT 0/1 ."},
+		tableCase{Name: "exchanged columns", Text: "CHROM,POS,ID,REF,ALT,FILTER,QUAL,INFO\n7,100,.,T,C,q,9,.",
+			Want: "7 100 . T C 9 q ."},
+		tableCase{Name: "end after ALT", Text: "#CHROM POS ID REF ALT END\n7 100 . T C 100\n7 100 . T <DEL> 900",
+			Want: "#CHROM POS ID REF ALT|7 100 . T C . . .|7 100 . T <DEL> . . END=900"},
+		tableCase{Name: "cohort as CSV",
+			Text: "#CHROM,POS,ID,REF,ALT,FORMAT" + strings.Repeat(",S", 1200) + "\n7,100,.,T,C,GT" + strings.Repeat(",1", 1200),
+			Want: "#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT" + strings.Repeat(" S", 1200) +
+				"|7 100 . T C . . . GT" + strings.Repeat(" 1", 1200)},
 		tableCase{Name: "VCF without #", Text: "CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\tFORMAT\tAnn\n" + record,
 			Want: "#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT Ann|" + strings.ReplaceAll(record, "\t", " ")},
 	) {
@@ -149,6 +162,23 @@ func TestColumnsFilledLateAreReadAndNamed(t *testing.T) {
 	const choice = "'gene=gene,transcript=tx,variant=hgvsp,variant=change'"
 	if last := got[len(got)-1]; last != "NM_1.2 c.4G>A p.V2I" || !strings.Contains(remarks, choice) {
 		t.Errorf("the last row is %q, with the remarks %q", last, remarks)
+	}
+}
+
+func TestWhatTheCommandIsTold(t *testing.T) {
+	for text, want := range map[string]string{
+		"#CHROM POS ID REF ALT QUALITY FILTER Note FORMAT S\n7 100 . T C 9 q seen GT 0/1": "left out: QUALITY, Note.",
+		"#CHROM POS ID REF ALT QUALITY FILTER More FORMAT S\n7 100 . T C 9 q DP=3 GT 0/1": "left out: QUALITY.",
+		"SNP,CHR,BP,A1,A2,P\nrs1,7,100,T,C,0.1":                                           "'chr=CHR,pos=BP,a1=A1,a2=A2'",
+		"SNP,A1,A2,P\nrs1,T,C,0.1":                                                        "'variant=?'",
+	} {
+		var told string
+		tell := func(s string) { told += s }
+
+		_, err := variantsWith(TableOptions{Remark: tell, Offer: tell}, text)
+		if err != nil || !strings.Contains(told, want) {
+			t.Errorf("%q: got %q, %v; want %s", text, told, err, want)
+		}
 	}
 }
 

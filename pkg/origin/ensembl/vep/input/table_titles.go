@@ -59,7 +59,6 @@ var (
 	geneTitle       = regexp.MustCompile(`(?i)` + vocabulary.Gene)
 	transcriptTitle = regexp.MustCompile(`(?i)` + vocabulary.Transcript)
 
-	vcfTitles = regexp.MustCompile(`(?i)^#?CHROM\s+POS\s+ID\s+REF\s+ALT(?:\s|$)`)
 	// wholeVariant matches an ID, an HGVS name, and a position with its alleles.
 	wholeVariant = regexp.MustCompile(`(?i)^(?:rs|CA|COS[MV]|[en]sv)\d+$|:[cgmnpr]\.|` +
 		`[-_: ]\d+[-_: ]?[ACGTN]*[-_:>/][ACGTN]+$|:\d+:[\w-]+:\S*$`)
@@ -100,6 +99,7 @@ type titles struct {
 
 	lacksRowNames bool               // the first rows show that a further cell is a remark
 	claims        map[int]titleClaim // by column; only readClaims sets it
+	records       *recordColumns     // nil unless the output has VCF's header in place of these titles
 }
 
 // titlesAt returns the roles that a line names between some separators.
@@ -276,11 +276,6 @@ func (t *titles) named(title string) int {
 func (t *titles) isRepeated(column int) bool {
 	isSame := func(cell string) bool { return strings.EqualFold(cell, t.Cell(column)) }
 	return t.named(t.Cell(column)) < column || slices.ContainsFunc(t.Cells()[column+1:], isSame)
-}
-
-// haveSamples reports whether the titles are those of a VCF file with genotypes.
-func (t *titles) haveSamples() bool {
-	return strings.EqualFold(t.Cell(columns), "FORMAT") && vcfTitles.MatchString(strings.Join(t.Cells(), " "))
 }
 
 // column returns the first column of a role, or -1.

@@ -128,7 +128,7 @@ type Options struct {
 	EmptyField                                  func(name string)
 	// Filtered means that a filter removes consequences. A variant that keeps none has a row only for its warnings.
 	Filtered bool
-	// OneRow adds the consequence in the canonical transcript, which has no row of its own.
+	// OneRow adds the consequences in the canonical transcript and in other genes, which have no rows of their own.
 	OneRow bool
 
 	AnyPlugin     bool

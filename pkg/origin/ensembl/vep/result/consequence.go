@@ -16,7 +16,9 @@ type Consequence struct {
 	Terms  effect.Terms
 	Picked bool
 
-	InCanonical effect.Terms // those in the canonical transcript of the gene; set only for a row that stands alone
+	// These are set only for a row that stands alone.
+	InCanonical effect.Terms // those in the canonical transcript of the gene
+	OtherGenes  []string     // as in HDAC10:stop_gained
 
 	Transcript *annotation.Transcript
 	Regulatory *annotation.Regulatory

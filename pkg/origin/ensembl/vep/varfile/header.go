@@ -17,7 +17,7 @@ type Header struct {
 	meta    []string // the other lines before #CHROM
 	columns []string
 
-	filter int // see FilterColumn
+	hasFilter bool
 }
 
 // ReadHeader reads the comments that precede the line first. Without the line #CHROM, first tells the number of
@@ -58,21 +58,36 @@ func (h *Header) isOwnLine(line string) bool {
 	return slices.Contains([]string{"##VEP", "##VEP-command-line", "##VEP-warning"}, key)
 }
 
+// SplitTitles returns the titles in a line such as #CHROM. They stand between tabs, or else between spaces.
+func SplitTitles(line string) []string {
+	if names := strings.Split(line, "\t"); len(names) >= siteColumns {
+		return names
+	}
+	return strings.Fields(line)
+}
+
+// AreTitles reports whether some titles are those of VCF, each in its place. They may end after ALT, and any may
+// follow INFO.
+func AreTitles(names []string) bool {
+	for len(names) > 0 && strings.TrimSpace(names[len(names)-1]) == "" {
+		names = names[:len(names)-1]
+	}
+	own := min(len(names), fixedColumns)
+
+	return own >= siteColumns && slices.EqualFunc(names[:own], columnNames[:own], func(name, wanted string) bool {
+		return strings.EqualFold(strings.Trim(name, "# "), strings.TrimPrefix(wanted, "#"))
+	})
+}
+
 // readColumns reports whether line is the line #CHROM, and if so reads it.
 func (h *Header) readColumns(line string) bool {
-	names := strings.Split(line, "\t")
-	if len(names) < siteColumns {
-		names = strings.Fields(line)
-	}
-	if len(names) < siteColumns || !slices.EqualFunc(names[:siteColumns], columnNames[:siteColumns], strings.EqualFold) {
+	names := SplitTitles(line)
+	if !AreTitles(names) || !strings.EqualFold(names[0], columnNames[0]) {
 		return false
 	}
 
 	h.declared, h.columns = true, slices.Concat(columnNames, names[min(len(names), fixedColumns):])
-
-	// PLINK's tables begin like VCF, but go on with other columns, or leave out QUAL.
-	isFilter := func(name string) bool { return strings.EqualFold(strings.TrimSpace(name), filterTitle) }
-	h.filter = max(slices.IndexFunc(names[:min(len(names), fixedColumns)], isFilter), 0)
+	h.hasFilter = len(names) > filterColumn && strings.TrimSpace(names[filterColumn]) != ""
 	return true
 }
 
@@ -81,9 +96,7 @@ func (h *Header) nameColumns(first string) {
 	h.columns = slices.Clone(columnNames)
 
 	r, _ := h.Parse(first)
-	if r.isCall() {
-		h.filter = filterColumn
-	}
+	h.hasFilter = r.isCall()
 
 	samples := strings.Count(r.samples, "\t") - 1
 	if samples > 0 {
@@ -94,9 +107,9 @@ func (h *Header) nameColumns(first string) {
 	}
 }
 
-// FilterColumn returns the column that has the records' FILTER, or 0 if the input has none. A VCF file has one even
-// without its header, as after bcftools view -H.
-func (h *Header) FilterColumn() int { return h.filter }
+// HasFilter reports whether the records have a FILTER. A VCF file has one even without its header, as after
+// bcftools view -H.
+func (h *Header) HasFilter() bool { return h.hasFilter }
 
 // Contig is a sequence that a header declares.
 type Contig struct {

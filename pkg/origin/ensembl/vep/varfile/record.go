@@ -49,6 +49,12 @@ func (l Layout) replaces(key string) bool {
 // Declared reports whether the input has the line that names VCF's columns.
 func (l Layout) Declared() bool { return l.declared }
 
+// AsDeclared returns the layout for a line that is known to be a record.
+func (l Layout) AsDeclared() Layout {
+	l.declared = true
+	return l
+}
+
 // Record is a line of VCF without the INFO keys that annotation owns.
 type Record struct {
 	fixed   string // CHROM to INFO, with tabs

@@ -24,9 +24,8 @@ func IsOwnColumn(name string) bool {
 type TSV struct {
 	Cells
 	OmitsSite bool // the columns CHROM to ALT are left out
-	// Filter, unless it is 0, is the input's column that is repeated as FILTER. That follows the consequence, whose
-	// columns scripts take by their numbers.
-	Filter int
+	// HasFilter repeats the input's FILTER. That follows the consequence, whose columns scripts take by their numbers.
+	HasFilter bool
 }
 
 // AppendHeader appends the row that names the columns. fields names those of a consequence.
@@ -37,7 +36,7 @@ func (t TSV) AppendHeader(b []byte, fields []string) []byte {
 	}
 	titles = append(titles, fields...)
 
-	if t.Filter > 0 {
+	if t.HasFilter {
 		// A table of scores may have a FILTER too. Its PASS must not be taken for that of the call.
 		if i := slices.Index(titles, filterTitle); i >= 0 {
 			titles[i] = CSQ + "_" + filterTitle
@@ -60,8 +59,8 @@ func (t TSV) AppendRowStart(b []byte, line int, input string, site []string) []b
 // AppendRowEnd appends a tab, the cells after the consequence, and the end of the line. input is the record that the
 // row describes, or the zero value.
 func (t TSV) AppendRowEnd(b []byte, input Record, remarks Remarks) []byte {
-	if t.Filter > 0 {
-		b = t.appendAll(append(b, '\t'), input.column(t.Filter))
+	if t.HasFilter {
+		b = t.appendAll(append(b, '\t'), input.column(filterColumn))
 	}
 
 	codes, warnings := strings.Join(remarks.Codes, ","), strings.Join(remarks.Warnings, " | ")

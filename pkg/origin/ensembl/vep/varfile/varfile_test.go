@@ -80,7 +80,7 @@ func FuzzFile(f *testing.F) {
 			t.Errorf("the record is %q", record)
 		}
 
-		for _, tsv := range []TSV{{}, {Filter: filterColumn}, {OmitsSite: true}} {
+		for _, tsv := range []TSV{{}, {HasFilter: true}, {OmitsSite: true}} {
 			row := string(tsv.AppendRowEnd(tsv.AppendRowStart(nil, 1, line, r.Site()), r, Remarks{Error: line}))
 			if strings.Count(row, "\t") != strings.Count(string(tsv.AppendHeader(nil, []string{"x"})), "\t") {
 				t.Errorf("the row of %+v is %q", tsv, row)
@@ -169,7 +169,7 @@ func TestHeaderDropsAnEarlierAnnotation(t *testing.T) {
 }
 
 func TestOnlyTheCallHasTheTitleFILTER(t *testing.T) {
-	got := string(TSV{Filter: filterColumn, OmitsSite: true}.AppendHeader(nil, []string{"FILTER", "AF"}))
+	got := string(TSV{HasFilter: true, OmitsSite: true}.AppendHeader(nil, []string{"FILTER", "AF"}))
 	if want := "LINE\tINPUT\tCSQ_FILTER\tAF\tFILTER\tWARNING_CODES\tWARNINGS\tERROR\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
