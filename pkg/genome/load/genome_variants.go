@@ -239,6 +239,8 @@ func (g *genomeLoader) reportVariants(file vcfscan.File) {
 		g.note("%s: AF is served as the frequency in the source %s", path, s.Traits.Source)
 	case s.HasAF:
 		g.note("%s: AF is served as the frequency in %s", path, s.Project.Describe())
+	case s.Traits.Source != "" && s.Traits.Edition() == "":
+		g.note("%s: it has no field AF, so it adds nothing to %s_AF", path, s.Traits.Source)
 	}
 	if len(s.Unread) > 0 {
 		g.note("%s: the frequencies and clinical significance inside VEP's annotation (CSQ) are not served: %s", path,

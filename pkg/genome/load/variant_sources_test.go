@@ -81,6 +81,8 @@ func TestWhichFileIsOlder(t *testing.T) {
 				{name: "a.vcf", clinVar: december, older: keep}}},
 		{name: "a companion of ClinVar stays", want: []int{1, 2}, sources: "ClinVar " + january,
 			steps: []vcfLoad{{name: "c.vcf", clinVar: january}, {name: "c_papu.vcf", clinVar: january, older: replace}}},
+		{name: "a correction is no companion", want: []int{2}, sources: "ClinVar " + january,
+			steps: []vcfLoad{{name: "c_v1.vcf", clinVar: january}, {name: "c_v2.vcf", clinVar: january, older: replace}}},
 		{name: "a named excerpt is not ClinVar", want: []int{1, 3}, sources: "ClinVar " + january + ", panel " + december,
 			steps: []vcfLoad{{name: "a.vcf", clinVar: december, source: "panel"}, {name: "b.vcf", clinVar: december},
 				{name: "c.vcf", clinVar: january, older: replace}}},
@@ -271,8 +273,13 @@ func TestCopiesAreRenewedAfterTheProjectHasMoved(t *testing.T) {
 	l.db = l.dir + "/data/"
 	must(t, os.Rename(project, l.dir))
 
+	// The folder may as well be a copy, beside which a colleague has other files.
+	if _, err := l.add(vcfscan.RefuseOlder, "data/cases.vcf.gz"); err == nil {
+		t.Error("the file was replaced unasked")
+	}
+
 	l.mustAdd(vcfscan.ReplaceOlder, "data/cases.vcf.gz", "controls_2027.vcf.gz")
-	l.wantRecords(3, 4)
+	l.wantRecords(4, 5)
 }
 
 func TestTheFilesOfOneCommandCountTogether(t *testing.T) {

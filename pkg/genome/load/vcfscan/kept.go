@@ -62,6 +62,11 @@ func (idx *Index) extend(ctx context.Context, c Config, p *Plan, newIDs map[int6
 			p.Replaced(f.Name(), c.Label(f.outdatedBy))
 		}
 
+		// The user may have given the wrong file.
+		if f.successor != "" && c.Source != "" && f.Traits.Source != "" && f.Traits.Source != c.Source {
+			c.Note("%s was loaded as the source %s, and now belongs to %s", f.Name(), f.Traits.Source, c.Source)
+		}
+
 		switch {
 		case f.successor != "":
 			err = idx.addFile(ctx, c, f.successor, cmp.Or(c.Source, p.inheritedSource(f.successor)))

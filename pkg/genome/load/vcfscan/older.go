@@ -114,9 +114,10 @@ func (n *newFile) predates(f *loadedFile) bool {
 	return n.areDated(f) && n.traits.ClinVarDate().Before(f.Traits.ClinVarDate())
 }
 
-// renews reports whether the new file replaces a loaded one unasked, because it has the same path or URL.
+// renews reports whether the new file replaces a loaded one unasked, because it has the same path or URL. The
+// same path beside another data folder does not suffice, because that may be a copy which a colleague uses.
 func (n *newFile) renews(f *loadedFile) bool {
-	isAtSamePath := f.place.is(n.place) && f.Name() == n.name()
+	isAtSamePath := f.place.absolute == n.place.absolute && f.Name() == n.name()
 	return isAtSamePath && !n.hasQuery && !n.isOfOtherSource(f) && !n.predates(f)
 }
 
@@ -144,11 +145,11 @@ func (p *Plan) kinOf(ctx context.Context, c Config, n *newFile, older Older) (k 
 		switch {
 		case n.isOfOtherSource(f), n.predates(f):
 
-		// A file of the same date is a companion, such as clinvar_papu.vcf.gz.
-		case n.isDatedLike(f) && n.traits.ClinVarDate().Equal(f.Traits.ClinVarDate()):
-
-		case n.isDatedLike(f):
+		case n.isDatedLike(f) && n.traits.ClinVarDate().After(f.Traits.ClinVarDate()):
 			k.addOlder(f, "it is a later ClinVar")
+
+		// A file of the same date is a companion, such as clinvar_papu.vcf.gz, unless its path marks it as a correction.
+		case n.isDatedLike(f) && !f.series.is(n.series):
 
 		// A source may have a file for each chromosome, and get them by one command each.
 		case n.traits.Source != "" && f.Traits.Source != "":
@@ -157,7 +158,7 @@ func (p *Plan) kinOf(ctx context.Context, c Config, n *newFile, older Older) (k 
 		case f.series.is(n.series) && f.Name() == n.name() && n.hasQuery:
 			k.addOlder(f, "their URLs have the same host and path")
 		case f.series.is(n.series):
-			k.addOlder(f, "their paths differ only by what looks like a date or a version")
+			k.addOlder(f, "their paths differ at most by what looks like a date or a version")
 
 		default:
 			k.unknown = append(k.unknown, f)

@@ -55,7 +55,7 @@ type Config struct {
 
 	// URLs has the paths of Ensembl's files as keys. The user cannot correct those, so their odd records are skipped.
 	URLs map[string]string
-	Note func(format string, args ...any) // gets the count of such records; it is needed only with URLs
+	Note func(format string, args ...any) // gets the count of such records, and the renamed sources
 }
 
 // Label returns the name of a file for messages: its path, or its URL without secrets.

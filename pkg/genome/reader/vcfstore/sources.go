@@ -45,20 +45,29 @@ func CheckSource(name string) error {
 
 // findPopulations gives each file the populations of its fields. The first spelling of a source's name counts.
 func findPopulations(files []File) {
-	named := map[string]map[string]*Population{vcffreq.Cohort: fieldsOfCohort(vcffreq.Cohort)}
+	bySource := map[string]map[string]*Population{"": fieldsOfCohort(""), vcffreq.Cohort: fieldsOfCohort(vcffreq.Cohort)}
 
 	for i := range files {
 		f := &files[i]
-		f.populations = fields[f.project]
-		if f.project != Cohort || f.traits.Source == "" {
+		if f.project != Cohort {
+			f.populations = fields[f.project]
 			continue
 		}
 
 		key := strings.ToLower(f.traits.Source)
-		if named[key] == nil {
-			named[key] = fieldsOfCohort(f.traits.Source)
+		if bySource[key] == nil {
+			bySource[key] = fieldsOfCohort(f.traits.Source)
 		}
-		f.populations = named[key]
+		f.populations = bySource[key]
+	}
+
+	// The group AFR of the source ukb would pass for the source ukb_afr. Only /variation can tell them apart.
+	for _, byKey := range bySource {
+		for _, p := range byKey {
+			if p.IsCohort && !p.TellsCommon && bySource[strings.ToLower(p.InVEP)] != nil {
+				p.InVEP = ""
+			}
+		}
 	}
 }
 
