@@ -91,8 +91,8 @@ type GenomeConfig struct {
 // done, c.DB is unchanged. Processes that have c.DB open keep reading the old data.
 //
 // Of an earlier genome of the species, the chains and the homologies stay. So do its variants; if their sequences
-// have changed, the load fails. Only the VCF files that came with the earlier genes give way to those of c. The report's
-// notes name what else differs. [Add] keeps everything.
+// have changed, the load fails. Only the VCF files that came with the earlier genes give way to those of c. The
+// report's notes name what else differs. [Add] keeps everything.
 func Genome(ctx context.Context, c GenomeConfig) (report GenomeReport, err error) {
 	if err := c.check(); err != nil {
 		return report, err

@@ -16,7 +16,8 @@ import (
 )
 
 // The variants from VCF files outlast a new core database of their species, because the files may be gone. This file
-// fits their database to the new one, if the load has no VCF files itself. kept_variants_check.go decides whether it can.
+// fits their database to the new one, if the load has no VCF files itself. kept_variants_check.go decides whether it
+// can.
 
 const keptVariantsNote = "kept the variants of %s, which came from --variants %s"
 
@@ -107,8 +108,10 @@ func (c *change) keepVariantsOf(ctx context.Context, old, core manifest.Database
 	return nil
 }
 
-// amendCopy changes a copy of one of the folder's files, because readers may have that open. It returns the copy's path.
-func (c *change) amendCopy(ctx context.Context, file string, write func(context.Context, *sqlite) error) (string, error) {
+// amendCopy changes a copy of one of the folder's files, because readers may have that open. It returns the copy's
+// path.
+func (c *change) amendCopy(ctx context.Context, file string,
+	write func(context.Context, *sqlite) error) (string, error) {
 	p := &partial{dir: c.path(c.ownScratch, filepath.Base(file))}
 
 	if err := copyToNew(p.path(fileName), file); err != nil {

@@ -10,8 +10,9 @@ import (
 	"mirrornet/pkg/protocol/manifest"
 )
 
-// FilesInPlace returns the VCF files that a manifest reads in place, and that have the user's header. One with a Sign may
-// reveal samples. Versions up to 0.10.0 loaded such files so, and loading them again copies them without the samples.
+// FilesInPlace returns the VCF files that a manifest reads in place, and that have the user's header. One with a Sign
+// may reveal samples. Versions up to 0.10.0 loaded such files so, and loading them again copies them without the
+// samples.
 func FilesInPlace(ctx context.Context, w *folder.Writer, m *manifest.Manifest) (files []advice.VariantFile, err error) {
 	for _, d := range m.Databases {
 		for _, vcf := range d.VariantFiles() {

@@ -19,7 +19,8 @@ type stagedSegment struct {
 }
 
 // writeSegments writes the new segments of an index, and returns all.
-func (g *genomeLoader) writeSegments(ctx context.Context, e genomedb.Entry, index *vcfscan.Index) ([]stagedSegment, error) {
+func (g *genomeLoader) writeSegments(ctx context.Context, e genomedb.Entry,
+	index *vcfscan.Index) ([]stagedSegment, error) {
 	staged := make([]stagedSegment, len(index.Segments))
 
 	for i, s := range index.Segments {
@@ -67,7 +68,8 @@ func (c *change) addSegments(ctx context.Context, s stagedFile) (files []manifes
 }
 
 // fitSegments returns the segments of a database for new genes. Only one whose sequences get other IDs is written anew.
-func (c *change) fitSegments(ctx context.Context, old manifest.Database, fit variantFit) (files []manifest.File, err error) {
+func (c *change) fitSegments(ctx context.Context, old manifest.Database,
+	fit variantFit) (files []manifest.File, err error) {
 	for i, file := range old.Segments {
 		if fit.renumbered[i+1] {
 			fit.file = c.writer.Path(file)

@@ -33,8 +33,8 @@ func (c *Client) Version(ctx context.Context, at *url.URL) (v Validator, err err
 	return v, err
 }
 
-// FetchVersion downloads a file to local, unless an earlier call has left the site's current version there. report is as
-// for [Client.FetchVerified].
+// FetchVersion downloads a file to local, unless an earlier call has left the site's current version there. report is
+// as for [Client.FetchVerified].
 func (c *Client) FetchVersion(ctx context.Context, at *url.URL, local string, current Validator,
 	report func(doing string, onDisk int64)) error {
 	note := local + ".version.json"

@@ -24,8 +24,8 @@ type RecordHead struct {
 // Survey calls visit for each record that Get would find. The head and its strings are valid only during that call.
 //
 // Survey reads only the start of each file, so it misses most damage to a body. It counts as no use of a record, and
-// holds up no other call. Unlike Get, it waits for a slow disk, and reports a failing one. It always takes a record's own
-// file, also in a read-only tier.
+// holds up no other call. Unlike Get, it waits for a slow disk, and reports a failing one. It always takes a record's
+// own file, also in a read-only tier.
 func (d *Store) Survey(ctx context.Context, visit func(RecordHead)) error {
 	buffer := make([]byte, diskBlock)
 	visitRecord := func(name fileName) error {

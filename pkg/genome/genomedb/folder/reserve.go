@@ -80,7 +80,9 @@ func (w *Writer) addsDatabase(m *manifest.Manifest) bool {
 	}
 
 	isNew := func(f manifest.File) bool { return !listed[f] }
-	return slices.ContainsFunc(m.Databases, func(d manifest.Database) bool { return slices.ContainsFunc(d.Files(), isNew) })
+	return slices.ContainsFunc(m.Databases, func(d manifest.Database) bool {
+		return slices.ContainsFunc(d.Files(), isNew)
+	})
 }
 
 // withReserve runs a step. If the disk is full, it frees the reserve and repeats the step.

@@ -43,7 +43,8 @@ func (c Config) copiesBgzip() bool {
 }
 
 // bareHeader is the first block of a copy.
-var bareHeader = bgzip.AppendStored(nil, []byte("##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n"))
+var bareHeader = bgzip.AppendStored(nil,
+	[]byte("##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n"))
 
 // IsBareCopy reports whether a file is a copy without the user's header.
 func IsBareCopy(path string) (bool, error) {

@@ -13,8 +13,8 @@ import (
 // This file decides which rows go into the main file of a folder's variation database, and which into segments.
 //
 //  1. The files of one command get a new segment if they are large together. Otherwise they go into the main file.
-//  2. A segment that loses no file stays, and is not read. The remaining files of any other segment form a group, and so
-//     do those of the main file. Each group is placed as in rule 1.
+//  2. A segment that loses no file stays, and is not read. The remaining files of any other segment form a group, and
+//     so do those of the main file. Each group is placed as in rule 1.
 //  3. The command's segment takes in the other segments, the smallest first, while each has at most twice its chunks so
 //     far. Each segment costs a lookup by name one query, and 24 commands for 24 chromosomes thus leave few.
 //

@@ -18,7 +18,8 @@ import (
 const placeSchema = `CREATE TABLE vcf_place_1 (digest text NOT NULL);
 CREATE TABLE vcf_series_1 (digest text NOT NULL);`
 
-// nearbySchema has the same digests for the paths relative to the data folder. It exists only if the folder owns a file.
+// nearbySchema has the same digests for the paths relative to the data folder. It exists only if the folder owns a
+// file.
 const nearbySchema = `CREATE TABLE vcf_nearby_place_1 (digest text NOT NULL);
 CREATE TABLE vcf_nearby_series_1 (digest text NOT NULL);`
 

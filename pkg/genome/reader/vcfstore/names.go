@@ -94,8 +94,8 @@ const enoughChunks = 2 * maxPlaces
 
 var errEnoughChunks = errors.New("a name has enough chunks")
 
-// readChunksOfKeys adds the chunks of the first n keys with one query. These are all, unless a name is in so many chunks
-// that it will be refused. The query ends there, because that name may be in millions.
+// readChunksOfKeys adds the chunks of the first n keys with one query. These are all, unless a name is in so many
+// chunks that it will be refused. The query ends there, because that name may be in millions.
 func (s segment) readChunksOfKeys(ctx context.Context, keys []int64, chunks [][]int64) (n int, err error) {
 	// The rows come in the order of the keys, and then in that of the chunks.
 	const query = `SELECT k.key, n.name_key FROM json_each(?) k CROSS JOIN {vcf_name} n

@@ -130,7 +130,8 @@ func (l *listing) addKnownVariants(ctx context.Context, dir string) {
 		return
 	}
 
-	registry, err := genomedb.OpenPart(ctx, dir, func(_, kind string) bool { return kind == "core" || kind == "variation" })
+	needed := func(_, kind string) bool { return kind == "core" || kind == "variation" }
+	registry, err := genomedb.OpenPart(ctx, dir, needed)
 	if err != nil {
 		return
 	}

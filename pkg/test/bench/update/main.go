@@ -46,7 +46,8 @@ func run() error {
 		return err
 	}
 
-	fmt.Printf("%-10s %14s %10s %18s %12s\n", "program", "first load, s", "update, s", "publish and pull, s", "traffic, MB")
+	fmt.Printf("%-10s %14s %10s %18s %12s\n",
+		"program", "first load, s", "update, s", "publish and pull, s", "traffic, MB")
 	own, err := measure("this", *program, dir)
 	if err != nil || *peer == "" {
 		return err
@@ -70,7 +71,8 @@ func writeInputs(dir string) error {
 		bases[i] = "ACG"[random.IntN(3)]
 	}
 
-	genome := "1\tx\tgene\t1\t4\t.\t+\t.\tID=g1\n1\tx\texon\t1\t4\t.\t+\t.\tParent=g1\n##FASTA\n>1\n" + string(bases) + "\n"
+	genome := "1\tx\tgene\t1\t4\t.\t+\t.\tID=g1\n1\tx\texon\t1\t4\t.\t+\t.\tParent=g1\n" +
+		"##FASTA\n>1\n" + string(bases) + "\n"
 	const clinVar = "##source=ClinVar\n##fileDate="
 	every := max(1, *records / *small)
 
