@@ -109,6 +109,8 @@ func TestEachCommandIsInGroup(t *testing.T) {
 	}
 }
 
+var developersFlags = []string{"fast-path", "limits-take-turns", "cache-warm-bandwidth"}
+
 func TestServeListsEachFlagInOneGroup(t *testing.T) {
 	parallelWithoutDetector(t)
 	grouped, _, _ := strings.Cut(printed(t, "serve", "--help-all"), "\nOther flags:")
@@ -121,7 +123,7 @@ func TestServeListsEachFlagInOneGroup(t *testing.T) {
 
 		listed := regexp.MustCompile(`\n  (-\w,|   ) --` + flag.Name + ` `)
 		if got := len(listed.FindAllString(grouped, -1)); got != want {
-			t.Errorf("--%s is in %d groups, want %d; see serveGroups", flag.Name, got, want)
+			t.Errorf("--%s is in %d groups, want %d", flag.Name, got, want)
 		}
 	})
 }

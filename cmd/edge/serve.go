@@ -16,41 +16,6 @@ import (
 	"mirrornet/pkg/util/observe"
 )
 
-// serveGroups orders the help by what the operator wants to do, the usual things first.
-var serveGroups = []flaggroup.Group{
-	{Title: "Serve an API", Flags: "config origins listen-http catalogue state"},
-	{Title: "Size the cache", Flags: "cache-memory cache-disk cache-disk-size cache-memcached"},
-	{Title: "Mirror a download site",
-		Flags: "files cache-files-size cache-files-connections cache-files-site-connections"},
-	{Title: "Monitor and control",
-		Flags: "admin-listen admin-token-file admin-guard-reads access-log access-log-file access-log-format debug"},
-	{Title: "Serve HTTPS",
-		Flags: "listen-https-listen listen-https-cert-file listen-https-key-file listen-https-acme-email " +
-			"listen-http3 listen-http3-port"},
-	{Title: "Limit the rate of clients",
-		Flags: "limits-per-second limits-per-hour limits-count limits-exempt origin-key-file"},
-	{Title: "Run behind a load balancer", Flags: "trusted-proxies listen-proxy-protocol"},
-	{Title: "Be a node of a network",
-		Flags: "node region regions gossip-listen gossip-join gossip-key-file advertise replicas datasets"},
-	{Title: "Locate clients", Flags: "geo-update geo-database geo-asn-database"},
-	{Title: "Answer DNS queries", Flags: "listen-dns-listen addresses listen-dns-names listen-dns-ttl listen-dns-limit"},
-	{Title: "Choose a certificate authority",
-		Flags: "listen-https-acme-directory listen-https-acme-ca-file listen-https-acme-eab-key-id " +
-			"listen-https-acme-eab-key-file listen-https-acme-profile"},
-	{Title: "Secure and tune the network",
-		Flags: "gossip-advertise gossip-allow gossip-label gossip-leave-at-stop invite-listen advertise-ca-file " +
-			"operator-key-file operator-public-key-file listen-bbr"},
-	{Title: "Tune the cache", Flags: "cache-max-object cache-ignore-query cache-purge-from cache-spill cache-shield " +
-		"cache-shield-detour cache-warm-time cache-refuse-incomplete-files"},
-	{Title: "Set timeouts",
-		Flags: "timeouts-connect timeouts-answer timeouts-unsafe-answer timeouts-body timeouts-send timeouts-takeover"},
-	{Title: "Send traces", Flags: "tracing-endpoint tracing-sample-ratio tracing-headers-file tracing-trusted"},
-}
-
-// developersFlags exist to measure one mechanism, or to rule it out as the cause of a fault. The help omits them, and
-// the man page has them.
-var developersFlags = []string{"fast-path", "limits-take-turns", "cache-warm-bandwidth"}
-
 func serveCommand() *cobra.Command {
 	c := &cobra.Command{Use: "serve", Short: "Run a node", Args: cli.NoArgs, PreRun: settings.UseLocalFile,
 		Long: `With only --origins, a single edge serves port 8080. If all its sources are on
@@ -84,10 +49,7 @@ SIGUSR2 hands the sockets to a new process; see edge restart.`,
 
 	read := settings.AddFlags(c)
 	debug := c.Flags().Bool("debug", false, "log debug messages")
-	for _, name := range developersFlags {
-		cli.MarkForDevelopers(c.Flag(name))
-	}
-	flaggroup.Set(c, serveGroups)
+	settings.ArrangeHelp(c)
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 2,
 		Flags: "config origins listen-http cache-memory cache-disk cache-memcached files cache-files-size " +
 			"admin-listen access-log gossip-advertise"})

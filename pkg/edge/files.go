@@ -22,9 +22,9 @@ import (
 const MaxFileConnections = 8
 
 const (
-	// defaultSiteConnections stays below the 25 connections from which EBI refuses an address. The difference is for
+	// DefaultSiteConnections stays below the 25 connections from which EBI refuses an address. The difference is for
 	// validations and health checks.
-	defaultSiteConnections = 20
+	DefaultSiteConnections = 20
 	// fileKeyPrefix and its target are the key of a file.
 	fileKeyPrefix = "file "
 )
@@ -58,7 +58,7 @@ var errOnlyReads = &failure{status: http.StatusMethodNotAllowed, allow: "GET, HE
 func (e *Edge) newFileMirror() fileMirror {
 	connections := min(cmp.Or(e.deps.Files.Connections, MaxFileConnections), MaxFileConnections)
 
-	places := cmp.Or(e.deps.Files.SiteConnections, defaultSiteConnections)
+	places := cmp.Or(e.deps.Files.SiteConnections, DefaultSiteConnections)
 	if places < 0 {
 		places = math.MaxInt
 	}

@@ -131,22 +131,38 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// check sets the defaults and validates c.
+// A ConfigError is a fault of a [Config].
+type ConfigError struct {
+	Setting string // the path in edge.yaml
+	Err     error
+}
+
+func (e ConfigError) Error() string { return "gossip: " + e.Err.Error() }
+
+func configError(setting, format string, args ...any) error {
+	return ConfigError{setting, fmt.Errorf(format, args...)}
+}
+
+// ErrUnencrypted is the cause of the error for a Config that needs keys.
+var ErrUnencrypted = errors.New("gossip would go unencrypted, and anybody could join")
+
+// check sets the defaults and validates c. It joins a [ConfigError] for each fault.
 func (c *Config) check() error {
 	c.setDefaults()
 
 	var errs []error
-	fail := func(format string, a ...any) { errs = append(errs, fmt.Errorf("gossip: "+format, a...)) }
+	fail := func(setting, format string, a ...any) { errs = append(errs, configError(setting, format, a...)) }
 
 	if !statements.ValidNode(c.Node) {
-		fail("node name %q: write 1 to %d letters, digits, dots, hyphens and underscores, such as asia-1", c.Node, maxName)
+		fail("node", "node name %q: write 1 to %d letters, digits, dots, hyphens and underscores, such as asia-1",
+			c.Node, maxName)
 	}
 	if !c.Region.Valid() {
-		fail("region %q: write the name of a file in regions/, without .yaml", c.Region)
+		fail("region", "region %q: write the name of a file in regions/, without .yaml", c.Region)
 	}
 	if c.Advertise != "" {
 		if err := checkAdvertise(c.Advertise); err != nil {
-			fail("advertise: %w", err)
+			fail("advertise", "advertise: %w", err)
 		}
 	}
 
@@ -155,42 +171,41 @@ func (c *Config) check() error {
 		Revision: strings.Repeat("x", maxRevision), Digest: strings.Repeat("0", digestLen),
 	}.encode()
 	if over := len(longest) - maxMeta; over > 0 {
-		fail("advertise URL of %d bytes: write at most %d, since gossip announces it in one small message",
+		fail("advertise", "advertise URL of %d bytes: write at most %d, since gossip announces it in one small message",
 			len(c.Advertise), len(c.Advertise)-over)
 	}
 
 	if len(c.Label) > maxLabel {
-		fail("label of %d bytes: write at most %d", len(c.Label), maxLabel)
+		fail("gossip.label", "label of %d bytes: write at most %d", len(c.Label), maxLabel)
 	}
 	for _, p := range c.Allowed {
 		if !p.IsValid() {
-			fail("allowed: %v is not a network; write one as 198.51.100.0/24", p)
+			fail("gossip.allow", "allowed: %v is not a network; write one as 198.51.100.0/24", p)
 		}
 	}
 	for _, s := range c.Join {
 		if _, _, err := splitJoin(s); err != nil {
-			fail("join %q: %w", s, err)
+			fail("gossip.join", "join %q: %w", s, err)
 		}
 	}
 
 	for _, f := range []struct {
-		name string
-		addr netip.Addr
-	}{{"listen", c.Listen.Addr()}, {"advertise address", c.AdvertiseAddr.Addr()}} {
+		setting, name string
+		addr          netip.Addr
+	}{{"gossip.listen", "listen", c.Listen.Addr()}, {"gossip.advertise", "advertise address", c.AdvertiseAddr.Addr()}} {
 		switch {
 		case f.addr.Zone() != "": // memberlist would listen on all addresses
-			fail("%s %v: gossip cannot use an address with a zone; write another one of this machine", f.name, f.addr)
+			fail(f.setting, "%s %v: gossip cannot use an address with a zone; write another one of this machine",
+				f.name, f.addr)
 		case f.addr.IsMulticast(), f.addr == netip.AddrFrom4([4]byte{255, 255, 255, 255}):
-			fail("%s %v is not a unicast address; write an address of this machine", f.name, f.addr)
+			fail(f.setting, "%s %v is not a unicast address; write an address of this machine", f.name, f.addr)
 		}
 	}
 
 	if len(c.Keys) == 0 {
 		for _, a := range []netip.Addr{c.Listen.Addr(), c.AdvertiseAddr.Addr()} {
 			if a.IsValid() && !a.Unmap().IsLoopback() {
-				fail("no keys, and %v is not a loopback address: gossip would go unencrypted, and anybody could join. "+
-					"Write a key (openssl rand -base64 32) into a file, the same for all nodes, and name it as gossip.key_file; "+
-					"or listen on 127.0.0.1", a)
+				fail("gossip", "no keys, and %v is not a loopback address: %w", a, ErrUnencrypted)
 				break
 			}
 		}
@@ -214,14 +229,14 @@ func (c *Config) advertised() (netip.AddrPort, error) {
 		a = chooseAddr(addrs, v4only)
 		if !a.IsValid() {
 			return netip.AddrPort{},
-				fmt.Errorf("gossip: listens on %v, and this machine has no address that others could use: "+
+				configError("gossip.listen", "listens on %v, and this machine has no address that others could use: "+
 					"set the address to advertise", c.Listen)
 		}
 	}
 	if len(c.Allowed) > 0 {
 		if !slices.ContainsFunc(c.Allowed, func(p netip.Prefix) bool { n := ipNet(p); return n.Contains(a.AsSlice()) }) {
-			return netip.AddrPort{}, fmt.Errorf("gossip: allowed networks %v do not hold this node's own address %v: add it",
-				c.Allowed, a)
+			return netip.AddrPort{}, configError("gossip.allow",
+				"allowed networks %v do not hold this node's own address %v: add it", c.Allowed, a)
 		}
 	}
 	return netip.AddrPortFrom(a, c.AdvertiseAddr.Port()), nil

@@ -3,7 +3,6 @@ package gossip
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/hashicorp/memberlist"
@@ -14,7 +13,7 @@ func checkKeys(keys [][]byte) ([][]byte, error) {
 	own := make([][]byte, 0, len(keys))
 	for i, k := range keys {
 		if err := memberlist.ValidateKey(k); err != nil {
-			return nil, fmt.Errorf("gossip: key %d has %d bytes; a key has 16, 24 or 32", i+1, len(k))
+			return nil, configError("gossip", "key %d has %d bytes; a key has 16, 24 or 32", i+1, len(k))
 		}
 		own = append(own, bytes.Clone(k))
 	}

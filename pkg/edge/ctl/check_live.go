@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/netip"
 	"os"
@@ -172,15 +173,15 @@ func (cl *client) settingsResult() livecheck.Result {
 		return r
 	}
 
-	problems, _ := errors.AsType[cli.Problems](err)
-	problems = slices.DeleteFunc(problems, func(text string) bool { return strings.Contains(text, "permission denied") })
+	problems, _ := errors.AsType[settings.Errors](err)
+	problems = slices.DeleteFunc(problems, func(e settings.Error) bool { return errors.Is(e, fs.ErrPermission) })
 	if len(problems) == 0 {
 		r.State, r.Detail = livecheck.Skipped, "your user may not read all files"
 		return r
 	}
 
 	r.State = livecheck.Failed
-	r.Detail, _, _ = strings.Cut(problems[0], "\n")
+	r.Detail, _, _ = strings.Cut(problems[0].Error(), "\n")
 	r.Advice = "Correct this before the next restart. edge check lists all errors."
 	return r
 }

@@ -14,7 +14,6 @@ import (
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/edge/admin/admintoken"
 	"mirrornet/pkg/edge/settings"
-	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/shellquote"
 )
 
@@ -61,8 +60,8 @@ func (cl *client) configuredToken() (string, error) {
 		cfg, err = settings.Read("", os.LookupEnv, flags)
 	}
 
-	problems, _ := errors.AsType[cli.Problems](err)
-	problems = slices.DeleteFunc(problems, func(s string) bool { return !strings.Contains(s, "admin.token_file: ") })
+	problems, _ := errors.AsType[settings.Errors](err)
+	problems = slices.DeleteFunc(problems, func(e settings.Error) bool { return e.Path != "admin.token_file" })
 	if len(problems) > 0 {
 		return "", problems
 	}

@@ -15,7 +15,6 @@ import (
 
 	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/protocol/region"
-	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/geo"
 )
 
@@ -196,12 +195,10 @@ func (s *setup) checkSetting(flag string) error {
 	flags[flag] = s.values[flag]
 
 	_, _, err := checkSettings("", flags)
-	problems, _ := errors.AsType[cli.Problems](err)
+	problems, _ := errors.AsType[settings.Errors](err)
 	for _, p := range problems {
-		field, text, _ := strings.Cut(p, ": ")
-		field, _, _ = strings.Cut(field, "[")
-		if settings.Flag(field) == flag {
-			return errors.New(text)
+		if settings.Flag(p.Path) == flag {
+			return errors.New(p.Text())
 		}
 	}
 	return nil

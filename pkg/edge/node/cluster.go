@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"log/slog"
 	"slices"
 
@@ -60,7 +59,7 @@ func openCluster(c settings.Config, logger *slog.Logger, set *sockets.Set, resta
 		OnStatement: listener.onStatement,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("gossip.listen: %w", c.ExplainGossipListen(err))
+		return nil, c.GossipListenError(err)
 	}
 
 	members := roster.Config{Node: c.Node, Gossip: cl.gossip, State: c.State, Logger: logger, OnChange: cl.onChange}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/util/observe"
@@ -12,7 +13,8 @@ import (
 // datasetProblems compares this node's settings with the datasets in force. A revision changes them without an edge
 // check on this machine.
 func (r *reporter) datasetProblems() []problem.Problem {
-	return slices.Concat(r.node.reloader.current().DatasetProblems(r.node.maps.Map()), r.datasetCertificateProblems())
+	return slices.Concat(r.node.reloader.current().DatasetProblems(r.node.maps.Map(), settings.Keys),
+		r.datasetCertificateProblems())
 }
 
 // datasetCertificateProblems lists the datasets' hostnames that a certificate from files lacks. With ACME, the node

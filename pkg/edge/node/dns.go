@@ -2,11 +2,11 @@ package node
 
 import (
 	"errors"
-	"fmt"
 	"syscall"
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/route/dns"
@@ -27,13 +27,13 @@ func openDNS(n *node) (*dns.Server, error) {
 		Dataset:    func(name region.DatasetName) dns.Network { return dnsDataset(n.edge, name) }})
 	switch {
 	case errors.Is(err, syscall.EACCES):
-		return nil,
-			fmt.Errorf("listen.dns.listen: %w; ports below 1024 require root or the capability CAP_NET_BIND_SERVICE", err)
+		return nil, settings.Errorf("listen.dns.listen",
+			"%v; ports below 1024 require root or the capability CAP_NET_BIND_SERVICE", err)
 	case errors.Is(err, syscall.EADDRINUSE):
-		return nil, fmt.Errorf("listen.dns.listen: %w; if a local resolver uses the port, "+
+		return nil, settings.Errorf("listen.dns.listen", "%v; if a local resolver uses the port, "+
 			"write this node's address instead of 0.0.0.0", err)
 	case err != nil:
-		return nil, fmt.Errorf("listen.dns.listen: %w", err)
+		return nil, settings.Errorf("listen.dns.listen", "%v", err)
 	}
 	s.Publish(n.metrics)
 	n.nameServer.Store(s)

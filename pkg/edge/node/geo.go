@@ -80,7 +80,8 @@ func (g *geoDatabases) prepareReload(settings.Config) (change, error) {
 
 // problems returns what is wrong with the GeoIP databases in use and with their updates.
 func (g *geoDatabases) problems() []problem.Problem {
-	return append(g.config.DatabaseProblems(g.locator, time.Now()), g.updateStatus().Problems()...)
+	list := g.config.DatabaseProblems(g.locator, time.Now(), settings.Keys)
+	return append(list, g.updateStatus().Problems("geo.update")...)
 }
 
 // updateStatus returns the zero Status if updates are off.
@@ -94,7 +95,7 @@ func (g *geoDatabases) updateStatus() geoupdate.Status {
 func (g *geoDatabases) registerMetrics(m *observe.Metrics) {
 	m.Gauge("mirrornet_geo_warnings",
 		"Number of warnings about missing or outdated GeoIP databases; /readyz?verbose lists them.", nil,
-		func() float64 { return float64(len(g.config.DatabaseProblems(g.locator, time.Now()))) })
+		func() float64 { return float64(len(g.config.DatabaseProblems(g.locator, time.Now(), settings.Keys))) })
 
 	if g.config.GeoDatabase != "" {
 		registerDatabaseMetrics(m, "place", g.locator.Info)

@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
@@ -11,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/route/dns"
 	"mirrornet/pkg/transport/fastpath"
 	"mirrornet/pkg/transport/fastpath/h2"
@@ -42,20 +42,20 @@ func (l *listeners) open(n *node) (err error) {
 	l.connections.Limit(sockets.Limits{Proxied: len(c.ProxyProtocol) > 0, Logger: n.logger})
 
 	if l.http, err = l.openPublic(n, c.HTTP); err != nil {
-		return fmt.Errorf("listen.http: %w", err)
+		return settings.Errorf("listen.http", "%v", err)
 	}
 	withLinks := fastPathConfig(n)
 	withLinks.Link = link.Server(n.keys.linkKeys)
 	if l.fastPath, err = fastpath.Wrap(l.http.socket, l.http.server, withLinks); err != nil {
-		return fmt.Errorf("listen.http: %w", err)
+		return settings.Errorf("listen.http", "%v", err)
 	}
 
 	if n.cert != nil {
 		if l.https, err = l.openPublic(n, c.HTTPS); err != nil {
-			return fmt.Errorf("listen.https.listen: %w", err)
+			return settings.Errorf("listen.https.listen", "%v", err)
 		}
 		if err := l.configureTLS(n); err != nil {
-			return fmt.Errorf("listen.https: %w", err)
+			return settings.Errorf("listen.https", "%v", err)
 		}
 		if l.http3, err = openHTTP3(n, l.https); err != nil {
 			return err
@@ -71,7 +71,7 @@ func (l *listeners) open(n *node) (err error) {
 	if c.Admin != "" {
 		socket, err := n.sockets.Listen(c.Admin)
 		if err != nil {
-			return fmt.Errorf("admin.listen: %w", err)
+			return settings.Errorf("admin.listen", "%v", err)
 		}
 		l.admin = l.track(sockets.QuickACK(socket), adminServer(n))
 	}

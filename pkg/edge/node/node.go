@@ -19,7 +19,6 @@ import (
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/sockets"
 	"mirrornet/pkg/transport/stuckclient"
-	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/observe"
 )
 
@@ -67,7 +66,7 @@ type node struct {
 	stopTracing func()
 }
 
-// newNode creates the parts of a node. A configuration error is of type [cli.Problems].
+// newNode creates the parts of a node. A configuration error is of type [settings.Errors].
 //
 // Each constructor takes the parts that it needs, so the compiler checks their order. A part reaches a later one only
 // through n, which stays empty until all parts exist: see events.go.
@@ -204,5 +203,5 @@ func settingError(field string, err error) error {
 	if err == nil {
 		return nil
 	}
-	return cli.Problems{field + ": " + err.Error()}
+	return settings.Errors{settings.Errorf(field, "%v", err)}
 }

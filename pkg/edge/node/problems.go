@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/edge/problems"
+	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/util/observe"
 )
@@ -40,7 +41,7 @@ func (r *reporter) ownProblems() []problem.Problem {
 	list := slices.Concat(n.geo.problems(), n.reloader.problems(), n.cert.problems(), n.edge.Problems(),
 		n.revisions.Problems(), n.cache.problems(), r.fileProblems(report), n.cluster.problems(report),
 		n.keys.problems(), n.rotation.problems(), r.datasetProblems(), originProblems(report), r.unlocatedProblems(),
-		report.EntranceProblems(), n.config.CityProblems(n.geo.locator, n.maps.Map()), r.tokenProblems(),
+		report.EntranceProblems(), n.config.CityProblems(n.geo.locator, n.maps.Map(), settings.Keys), r.tokenProblems(),
 		unpublishedProblems(report))
 
 	for i := range list {

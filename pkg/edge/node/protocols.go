@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"io/fs"
 	"net"
 	"net/http"
@@ -18,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/edge/settings"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/transport/fetch"
 	"mirrornet/pkg/transport/h3"
@@ -43,7 +43,7 @@ func openHTTP3(n *node, https *httpListener) (*http3Listener, error) {
 	_, port, _ := net.SplitHostPort(https.socket.Addr().String())
 	socket, err := n.sockets.ListenPacket(net.JoinHostPort(host, port))
 	if err != nil && n.config.HTTP3.Required {
-		return nil, fmt.Errorf("listen.http3: %w", err)
+		return nil, settings.Errorf("listen.http3", "%v", err)
 	} else if err != nil {
 		n.logger.Warn("HTTP/3 is off, because its UDP port is unavailable; free the port or set listen.http3 to false",
 			"error", err)

@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,7 +11,7 @@ import (
 
 func (doc *document) accessLog(c *Config, report reportFunc) {
 	c.AccessLogFile = doc.AccessLogFile
-	c.AccessLogFormat = cmp.Or(observe.Format(strings.ToLower(doc.AccessLogFormat)), observe.JSON)
+	c.AccessLogFormat = observe.Format(strings.ToLower(doc.AccessLogFormat))
 	if !c.AccessLogFormat.Valid() {
 		report("access_log_format", "%q is not a log format; write json or combined", doc.AccessLogFormat)
 	}

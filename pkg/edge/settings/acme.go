@@ -37,12 +37,18 @@ type ACME struct {
 // Enabled reports whether the node obtains certificates by itself.
 func (a ACME) Enabled() bool { return a.Directory != "" }
 
+// setACMEListener opens the usual port for a node that obtains certificates.
+func (doc *document) setACMEListener() {
+	if https := &doc.Listen.HTTPS; https.ACME != (acmeSettings{}) {
+		https.Listen = cmp.Or(https.Listen, "0.0.0.0:443")
+	}
+}
+
 func (doc *document) acme(c *Config, report reportFunc) {
 	a := doc.Listen.HTTPS.ACME
 	if a == (acmeSettings{}) {
 		return
 	}
-	doc.Listen.HTTPS.Listen = cmp.Or(doc.Listen.HTTPS.Listen, "0.0.0.0:443")
 	c.ACME = ACME{
 		Directory: cmp.Or(a.Directory, letsEncrypt),
 		Email:     a.Email,
@@ -64,20 +70,20 @@ func (doc *document) acme(c *Config, report reportFunc) {
 		}
 	}
 	if doc.standalone() {
-		report("regions", "is required with listen.https.acme, because the region files name the hostnames; "+
-			"write them with edge init")
+		report("regions", "is required with %s, because the region files name the hostnames; "+
+			"write them with edge init", named("listen.https.acme"))
 	}
 	if doc.State == "" {
-		report("state", "is required with listen.https.acme, to keep certificates across restarts; "+
-			"write a folder like ./state")
+		report("state", "is required with %s, to keep certificates across restarts; "+
+			"write a folder like ./state", named("listen.https.acme"))
 	}
 	if doc.Gossip.Listen == "" && doc.Listen.DNS.Listen == "" {
-		report("listen.dns.listen", "is required with listen.https.acme on a standalone node, because hostnames are "+
-			"validated through DNS; write an address like 0.0.0.0:53")
+		report("listen.dns.listen", "is required with %s on a standalone node, because hostnames are "+
+			"validated through DNS; write an address like 0.0.0.0:53", named("listen.https.acme"))
 	}
 	if doc.Gossip.Listen != "" && doc.Gossip.KeyFile == "" {
-		report("gossip.key_file", "is required with listen.https.acme, because nodes share private keys; "+
-			"make one with: openssl rand -base64 32 > gossip.key")
+		report("gossip.key_file", "is required with %s, because nodes share private keys; "+
+			"make one with: openssl rand -base64 32 > gossip.key", named("listen.https.acme"))
 	}
 }
 
@@ -86,13 +92,13 @@ func (a acmeSettings) macKey(report reportFunc) string {
 	const field = "listen.https.acme.eab_key_file"
 	if a.EABKeyFile == "" {
 		if a.EABKeyID != "" {
-			report(field, "is required with listen.https.acme.eab_key_id; "+
-				"write the path of a file with the authority's HMAC key")
+			report(field, "is required with %s; "+
+				"write the path of a file with the authority's HMAC key", named("listen.https.acme.eab_key_id"))
 		}
 		return ""
 	}
 	if a.EABKeyID == "" {
-		report("listen.https.acme.eab_key_id", "is required with %s; write the key ID from the authority", field)
+		report("listen.https.acme.eab_key_id", "is required with %s; write the key ID from the authority", named(field))
 	}
 	text, err := textfile.Read(a.EABKeyFile)
 	if err != nil {
@@ -136,19 +142,20 @@ func (c Config) acmeWarnings(m *region.Map) (list []string) {
 	if !c.ACME.Enabled() {
 		return nil
 	}
-	const field = "listen.https.acme: "
+	const field = "listen.https.acme"
 	names := c.CertificateNames(m)
 	if len(names) == 0 {
-		return []string{field + "no certificate will be ordered, because no region has a public hostname; " +
-			"write one as url in a region file"}
+		return []string{c.warning(field, "no certificate will be ordered, because no region has a public hostname; "+
+			"write one as url in a region file")}
 	}
 	if c.DNS.Listen == "" {
-		list = append(list, field+"this node has no name server, so orders succeed only while a node with listen.dns runs")
+		list = append(list, c.warning(field,
+			"this node has no name server, so orders succeed only while a node with %s runs", named("listen.dns")))
 	}
 	for _, base := range append(c.ownURLs(m), c.Advertise) {
 		if c.CertFile == "" && strings.HasPrefix(base, "https:") && !slices.Contains(names, publicName(base)) {
-			list = append(list, field+base+" gets no certificate, because its host is not a public regional or "+
-				"canonical name; add one as listen.https.cert_file")
+			list = append(list, c.warning(field, "%s gets no certificate, because its host is not a public regional or "+
+				"canonical name; add one as %s", base, named("listen.https.cert_file")))
 		}
 	}
 	return list

@@ -9,24 +9,23 @@ import (
 )
 
 // cacheDisk parses cache.disk and cache.disk_size into c.
-func (doc *document) cacheDisk(c *Config, report reportFunc) {
-	text := doc.Cache.DiskSize
-	if doc.Cache.Disk != "" {
-		c.Disk, c.DiskSize = doc.Cache.Disk, disk.DefaultBytes
-	}
-	if text == "" {
+func (doc *document) cacheDisk(c *Config, hasOwnSize bool, report reportFunc) {
+	c.Disk = doc.Cache.Disk
+	if c.Disk == "" && !hasOwnSize {
 		return
 	}
 
+	text := doc.Cache.DiskSize
 	size, err := parseSize(text)
 	switch {
 	case err != nil:
-		report("cache.disk_size", "%q is not a size; write one like 500MiB, 10GiB or 2TiB", text)
+		report("cache.disk_size", "%q is not a size; write %s",
+			text, ungroupedOr(text, "one like 500MiB, 10GiB or 2TiB"))
 	case size < disk.MinBytes:
-		report("cache.disk_size", "%q is too small; write at least %dMiB, or remove cache.disk to turn the tier off",
-			text, disk.MinBytes>>20)
+		report("cache.disk_size", "%q is too small; write at least %dMiB, or remove %s to turn the tier off",
+			text, disk.MinBytes>>20, named("cache.disk"))
 	case c.Disk == "":
-		report("cache.disk_size", "requires cache.disk; name a folder like /var/cache/mirrornet/edge")
+		report("cache.disk_size", "requires %s; name a folder like /var/cache/mirrornet/edge", named("cache.disk"))
 	default:
 		c.DiskSize = size
 	}

@@ -15,7 +15,8 @@ func TestCacheDisk(t *testing.T) {
 
 		var config Config
 		refused := false
-		s.cacheDisk(&config, func(string, string, ...any) { refused = true })
+		s.fillEmpty()
+		s.cacheDisk(&config, c.size != "", func(string, string, ...any) { refused = true })
 
 		if refused != (c.want == 0) || (!refused && config.DiskSize != c.want) {
 			t.Errorf("%+v: %d bytes, refused: %v", c, config.DiskSize, refused)

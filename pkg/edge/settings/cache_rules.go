@@ -17,21 +17,24 @@ func (doc *document) cacheRules(c *Config, report reportFunc) {
 
 		switch {
 		case err != nil || c.MaxObject < 1<<10:
-			report("cache.max_object", "%q is not a size of at least 1KiB; write one like 4MiB", text)
+			report("cache.max_object", "%q is not a size of at least 1KiB; write %s",
+				text, ungroupedOr(text, "one like 4MiB"))
 		case c.MaxObject > store.MaxBody && doc.Cache.Disk == "":
-			report("cache.max_object", "%q needs a disk tier; set cache.disk, or write at most %dMiB", text, store.MaxBody>>20)
+			report("cache.max_object", "%q needs a disk tier; set %s, or write at most %dMiB",
+				text, named("cache.disk"), store.MaxBody>>20)
 		}
 	}
-	if text := doc.Cache.Spill; text != "" {
-		size, err := parseSize(text)
-		if err != nil {
-			report("cache.spill", "%v", err)
-		}
-		c.Spill = cmp.Or(size, -1)
+
+	spill, err := parseSize(doc.Cache.Spill)
+	if err != nil {
+		report("cache.spill", "%v", err)
 	}
+	c.Spill = cmp.Or(spill, -1)
+
 	c.PurgeFrom = parsePrefixes("cache.purge_from", doc.Cache.PurgeFrom, report)
 	if len(c.PurgeFrom) > 0 && c.Catalogue != edge.None {
-		report("cache.purge_from", "requires catalogue: none; remove it and use edge purge, or POST /purge on admin.listen")
+		report("cache.purge_from", "requires %s; remove it and use edge purge, or POST /purge on %s",
+			setTo("catalogue", "none"), named("admin.listen"))
 	}
 
 	c.RefuseIncompleteFiles = doc.Cache.RefuseIncompleteFiles

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"mirrornet/pkg/cache/store/memcached"
 	"mirrornet/pkg/gossip"
@@ -15,7 +14,6 @@ import (
 	"mirrornet/pkg/route/drain"
 	"mirrornet/pkg/route/geoip"
 	"mirrornet/pkg/transport/fetch"
-	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/keyfile"
 )
 
@@ -23,7 +21,7 @@ import (
 // running node may hold their ports.
 func Check(read func() (Config, error)) (Config, *region.Map, error) {
 	c, err := read()
-	var problems cli.Problems
+	var problems Errors
 	if err != nil && !errors.As(err, &problems) {
 		return c, nil, err
 	}
@@ -37,16 +35,16 @@ func Check(read func() (Config, error)) (Config, *region.Map, error) {
 
 // checkFiles validates the files, folders and server addresses in c. It skips empty values, which are either unset or
 // already reported.
-func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
+func (c Config) checkFiles() (m *region.Map, problems Errors) {
 	report := func(field string, err error) {
 		if err != nil {
-			problems = append(problems, c.nameSource(field+": "+err.Error()))
+			problems = append(problems, c.withSource(Errorf(field, "%v", err), ""))
 		}
 	}
 
 	m, err := c.LoadRegions()
 	if err != nil {
-		problems = append(problems, err.Error())
+		problems = append(problems, Errorf("", "%v", err))
 	} else if _, ok := m.Region(c.Region); !ok && c.Region.Valid() {
 		problems = append(problems, MissingRegion(c, m)...)
 	}
@@ -79,29 +77,33 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 	protected := len(keys) > 0 || c.Gossip.Addr().IsLoopback()
 	if c.Gossip.IsValid() && named && protected {
 		err := gossip.Check(gossip.Config{Node: c.Node, Region: c.Region, Advertise: c.Advertise, Listen: c.Gossip,
-			Join: c.Join, Keys: keys,
-			Label: c.Label, AdvertiseAddr: c.GossipAdvertise, Allowed: c.Allow})
-		if err != nil {
-			for line := range strings.Lines(err.Error()) {
-				problems = append(problems, c.nameSource(gossipField(strings.TrimSuffix(line, "\n"))))
-			}
+			Join: c.Join, Keys: keys, Label: c.Label, AdvertiseAddr: c.GossipAdvertise, Allowed: c.Allow})
+		for _, e := range gossipErrors(err) {
+			problems = append(problems, c.withSource(e, ""))
 		}
 	}
 
 	return m, problems
 }
 
-// gossipField prefixes an error from package gossip with the setting that caused it.
-func gossipField(text string) string {
-	text = strings.TrimPrefix(text, "gossip: ")
-	for _, f := range [][2]string{{"node name", "node"}, {"join", "gossip.join"}, {"listen", "gossip.listen"},
-		{"advertise address", "gossip.advertise"}, {"advertise", "advertise"}, {"label", "gossip.label"},
-		{"allowed", "gossip.allow"}} {
-		if strings.HasPrefix(text, f[0]) {
-			return f[1] + ": " + text
+// gossipErrors attributes the result of [gossip.Check] to the settings.
+func gossipErrors(err error) (list Errors) {
+	switch err := err.(type) {
+	case nil:
+		return nil
+	case interface{ Unwrap() []error }:
+		for _, one := range err.Unwrap() {
+			list = append(list, gossipErrors(one)...)
 		}
+		return list
+	case gossip.ConfigError:
+		if errors.Is(err.Err, gossip.ErrUnencrypted) {
+			return Errors{Errorf(err.Setting, "%v. Write a key (openssl rand -base64 32) into a file, the same for all "+
+				"nodes, and name it as %s; or listen on 127.0.0.1", err.Err, named("gossip.key_file"))}
+		}
+		return Errors{Errorf(err.Setting, "%v", err.Err)}
 	}
-	return "gossip: " + text
+	return ofFiles(err.Error())
 }
 
 // checkState validates the state folder and the drains and blocks stored in it. The folder need not exist yet.
@@ -141,24 +143,9 @@ func checkFolder(dir string) error {
 	}
 }
 
-// nameSource replaces the setting's path at the start of problem with the name of its environment variable or its key
-// in network.yaml, if the value came from there.
-func (c Config) nameSource(problem string) string {
-	field, text, _ := strings.Cut(problem, ": ")
-	path, _, _ := strings.Cut(field, "[")
-	if strings.HasPrefix(path, "datasets.") { // one variable holds the whole section
-		path = "datasets"
-	}
-
-	if name, ok := c.sources[path]; ok {
-		return name + ": " + text
-	}
-	return problem
-}
-
 // MissingRegion returns the error for a node whose own region has no file.
-func MissingRegion(c Config, m *region.Map) cli.Problems {
-	return cli.Problems{fmt.Sprintf("region: no file describes %s; write %s/%s.yaml%s",
+func MissingRegion(c Config, m *region.Map) Errors {
+	return Errors{Errorf("region", "no file describes %s; write %s/%s.yaml%s",
 		c.Region, c.Regions, c.Region, UnreadFiles(m))}
 }
 

@@ -1,8 +1,7 @@
 // Package settings reads an edge's configuration from network.yaml's defaults, edge.yaml, the environment and flags.
 //
 // [Read] parses the values, [Check] also validates the files that they name, and [Config.Warnings] finds likely
-// mistakes. To add a setting, extend document.go, Config, parse.go, and serveGroups in
-// cmd/edge/serve.go.
+// mistakes. table.go declares each setting, and CONTRIBUTING.md says what else a new one needs.
 package settings
 
 import (
@@ -41,7 +40,7 @@ type Config struct {
 	Catalogue       edge.Mode
 	Memory          int64 // bytes; 0 disables the memory tier
 	MaxObject       int64 // bytes; 0 means the default
-	Spill           int64 // bytes; 0 means the default, and -1 none
+	Spill           int64 // bytes; -1 means none
 	IgnoreQuery     []string
 	ShieldDetour    time.Duration // 0 disables shielding
 	WarmTime        time.Duration // 0 disables warm starts
@@ -82,12 +81,12 @@ type Config struct {
 	OperatorKeyFile       string // the private key; a node never reads it
 	OperatorPublicKeyFile string
 
-	File      string // path of edge.yaml, if any
-	flagsOnly bool   // the command has a flag for each setting, and read no file
-	own       *ownSettings
-	network   region.Defaults   // all of them, also those that the node does not take
-	sources   map[string]string // maps a setting's path to the variable or the key of network.yaml that set it
-	values    map[string]string // each setting as written, by path
+	File    string // path of edge.yaml, if any
+	naming  Naming // Flags if the command has a flag for each setting, and read no file
+	own     *ownSettings
+	network region.Defaults   // all of them, also those that the node does not take
+	sources map[string]string // maps a setting's path to the variable or the key of network.yaml that set it
+	values  map[string]string // each setting as written, by path
 
 	ownReplicas int // how many of the last Origins come from the setting replicas
 
@@ -99,7 +98,7 @@ type Config struct {
 // Read merges the built-in defaults, those of network.yaml, the file, the environment and the flags, in rising order of
 // precedence. The file name may be empty. flags maps flag names to their values.
 //
-// An error is of type [cli.Problems]. Even then the Config holds the valid settings, so that checks can continue.
+// An error is of type [Errors]. Even then the Config holds the valid settings, so that checks can continue.
 func Read(file string, lookupEnv func(string) (string, bool), flags map[string]string) (Config, error) {
 	own, err := readOwn(file, lookupEnv, flags)
 	if err != nil {

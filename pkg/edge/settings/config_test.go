@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"net/netip"
@@ -56,7 +57,7 @@ func TestFiles(t *testing.T) {
 				}
 				golden(t, stem+".txt", c.text())
 			case strings.HasSuffix(stem, ".bad"):
-				if _, ok := err.(cli.Problems); !ok {
+				if _, ok := errors.AsType[cli.Problems](err); !ok {
 					t.Fatalf("%v, want a list of problems", err)
 				}
 				for line := range strings.Lines(err.Error()) {
@@ -290,8 +291,8 @@ func FuzzRead(f *testing.F) {
 		if len(problems) > 0 {
 			return
 		}
-		c, problems := s.parse(everySetting)
-		if len(problems) == 0 && (c.Node == "" || !c.Region.Valid() || len(c.Origins) == 0 ||
+		c, faults := s.parse(everySetting)
+		if len(faults) == 0 && (c.Node == "" || !c.Region.Valid() || len(c.Origins) == 0 ||
 			c.Memory == 0 && len(c.Memcached) == 0) {
 			t.Errorf("accepted: %s", c.text())
 		}
@@ -354,7 +355,7 @@ func TestSettingsAreDocumented(t *testing.T) {
 		if section, _, ok := strings.CutLast(f.path, "."); ok && !strings.Contains(string(page), "`"+section+"`") {
 			t.Errorf("docs/settings.md does not name the section of %s", f.path)
 		}
-		if strings.Contains(reloaded, "`"+f.path+"`") != Reloadable(f.path) {
+		if strings.Contains(reloaded, "`"+f.path+"`") != f.is(reloads) {
 			t.Errorf("the list of reloaded settings in docs/settings.md is wrong for %s", f.path)
 		}
 	}

@@ -57,7 +57,7 @@ func (doc *document) datasets(c *Config, report reportFunc) {
 		case name == region.DefaultDataset:
 			report("datasets", "the default dataset has the setting origins; write its origins there")
 		case origin == "":
-			report(ownOriginsField(name), "is required; write at least one URL, like [http://127.0.0.1:8001]")
+			report(ownOriginsField(name), "is required; write at least one URL, like %s", listOf("http://127.0.0.1:8001"))
 		default:
 			texts[name] = append(texts[name], origin)
 		}
@@ -86,21 +86,21 @@ func (c Config) originsOf(d region.Dataset) (field string, origins []region.Orig
 
 // DatasetProblems returns the likely mistakes in how this node's settings meet the datasets and replicas of m. They
 // are no errors, because the region files change apart from edge.yaml.
-func (c Config) DatasetProblems(m *region.Map) (list []problem.Problem) {
+func (c Config) DatasetProblems(m *region.Map, n Naming) (list []problem.Problem) {
 	for _, name := range slices.Sorted(maps.Keys(c.DatasetOrigins)) {
 		_, declared := m.Dataset(name)
 		if !declared {
-			list = append(list, doubt("datasets."+string(name),
+			list = append(list, n.doubt("datasets."+string(name),
 				"network.yaml declares no such dataset, so these origins are not used").Advise("declare it, or correct the name"))
 		}
 
-		list = append(list, publicServerProblems(ownOriginsField(name), c.DatasetOrigins[name])...)
+		list = append(list, n.publicServerProblems(ownOriginsField(name), c.DatasetOrigins[name])...)
 	}
 
 	replicas := c.replicas(m)
 	for _, o := range replicas {
 		for _, text := range c.timeoutProblems(o) {
-			list = append(list, doubt(replicasField(c.Region), "%s", text))
+			list = append(list, n.doubt(replicasField(c.Region), "%s", text))
 		}
 	}
 
@@ -113,18 +113,18 @@ func (c Config) DatasetProblems(m *region.Map) (list []problem.Problem) {
 		field, origins := c.originsOf(d)
 		for _, o := range origins {
 			for _, text := range c.timeoutProblems(o) {
-				list = append(list, doubt(field, "%s", text))
+				list = append(list, n.doubt(field, "%s", text))
 			}
 
 			other := users[serverOf(o)]
 			if other != "" && other != d.Name {
-				list = append(list, doubt(field, "%s is also an origin of dataset %s, so the data of both changes together",
+				list = append(list, n.doubt(field, "%s is also an origin of dataset %s, so the data of both changes together",
 					o.URL, other).Advise("give each dataset its own origins"))
 			}
 			users[serverOf(o)] = d.Name
 		}
 	}
-	return append(list, c.fileProblems(m)...)
+	return append(list, c.fileProblems(m, n)...)
 }
 
 // serverOf returns what decides an origin's data. Virtual hosts at one address are different origins.

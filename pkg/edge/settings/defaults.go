@@ -87,7 +87,7 @@ func (own *ownSettings) fill(doc *document, network networkLayer, sources map[st
 
 	for _, s := range doc.all() {
 		items, isDefault := network.defaults[s.path]
-		if !isDefault || !own.listensFor(s.path) || own.shadow(s.path) != "" {
+		if !isDefault || !s.is(shared) || !own.listensFor(s.path) || own.shadow(s.path) != "" {
 			continue
 		}
 

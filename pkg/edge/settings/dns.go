@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"net/netip"
@@ -18,17 +19,6 @@ type dnsSettings struct {
 	Names  []string `yaml:"names"`
 	TTL    string   `yaml:"ttl"`
 	Limit  string   `yaml:"limit"`
-}
-
-func (d *dnsSettings) all() []setting {
-	return []setting{
-		{"listen.dns.listen", &d.Listen, anAddress, "address of the DNS listener (UDP and TCP); empty disables it"},
-		{"listen.dns.names", &d.Names, someNames,
-			"hostnames of the network's DNS servers; default the regions' hostnames"},
-		{"listen.dns.ttl", &d.TTL, aDuration, "TTL of DNS responses; default 20s"},
-		{"listen.dns.limit", &d.Limit, aNumber,
-			"UDP responses per second to one /24 or /56 network; default 500, 0 is unlimited"},
-	}
 }
 
 // DNS is the parsed listen.dns section.
@@ -60,24 +50,17 @@ func (doc *document) dns(c *Config, report reportFunc) {
 			len(doc.Addresses), edge.MaxAddresses)
 	}
 
-	c.DNS = DNS{Listen: d.Listen, Names: d.Names, TTL: 20 * time.Second, Limit: 500}
-	var err error
-	if d.TTL != "" {
-		c.DNS.TTL, err = ParseDuration(d.TTL)
-		inRange := c.DNS.TTL >= time.Second && c.DNS.TTL <= 24*time.Hour
-		if err != nil || !inRange || c.DNS.TTL%time.Second != 0 {
-			report("listen.dns.ttl", "%q is not a duration in whole seconds up to a day; write one like 20s", d.TTL)
-		}
+	ttl, err := ParseDuration(d.TTL)
+	if err != nil || ttl < time.Second || ttl > 24*time.Hour || ttl%time.Second != 0 {
+		report("listen.dns.ttl", "%q is not a duration in whole seconds up to a day; write %s",
+			d.TTL, ungroupedOr(d.TTL, "one like 20s"))
 	}
-
-	if d.Limit != "" {
-		c.DNS.Limit, err = strconv.Atoi(d.Limit)
-		if err != nil || c.DNS.Limit < 0 || c.DNS.Limit > 1_000_000 {
-			report("listen.dns.limit", "%q is not a number up to 1000000; write one like 500, or 0 for no limit", d.Limit)
-		} else if c.DNS.Limit == 0 {
-			c.DNS.Limit = -1
-		}
+	limit, err := strconv.Atoi(d.Limit)
+	if err != nil || limit < 0 || limit > 1_000_000 {
+		report("listen.dns.limit", "%q is not a number up to 1000000; write %s",
+			d.Limit, ungroupedOr(d.Limit, "one like 500, or 0 for no limit"))
 	}
+	c.DNS = DNS{Listen: d.Listen, Names: d.Names, TTL: ttl, Limit: cmp.Or(limit, -1)}
 
 	for i, n := range d.Names {
 		if len(n) > 253 || !serverName().MatchString(n) {
@@ -87,7 +70,7 @@ func (doc *document) dns(c *Config, report reportFunc) {
 
 	if d.Listen == "" {
 		if len(d.Names) > 0 {
-			report("listen.dns.listen", "is required with listen.dns.names; write an address like 0.0.0.0:53")
+			report("listen.dns.listen", "is required with %s; write an address like 0.0.0.0:53", named("listen.dns.names"))
 		}
 		return
 	}
@@ -96,8 +79,8 @@ func (doc *document) dns(c *Config, report reportFunc) {
 		report("listen.dns.listen", "%q is not an address with a port; write one like 0.0.0.0:53", d.Listen)
 	}
 	if len(doc.Addresses) == 0 {
-		report("addresses", "is required with listen.dns.listen, or no DNS answer would lead to this node; "+
-			"write its public addresses, like [198.51.100.7]")
+		report("addresses", "is required with %s, or no DNS answer would lead to this node; "+
+			"write its public addresses, like %s", named("listen.dns.listen"), listOf("198.51.100.7"))
 	}
 }
 

@@ -1,12 +1,11 @@
 package settings
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"unicode"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/util/textfile"
 )
 
@@ -102,8 +101,24 @@ type setting struct {
 	path  string
 	value any // *string, *[]string or *bool
 	kind  kind
-	help  string
+	// preset is the default, as an operator would write it. It is empty if there is none, or if it depends on something.
+	preset string
+	traits trait
+	help   string // {} stands for the preset
 }
+
+// A trait says how a node treats a setting.
+type trait uint8
+
+const (
+	restarts      trait = 1 << iota // a change needs a restart
+	reloads                         // a reload applies a change
+	shared                          // network.yaml may give it to all nodes; package region must list it too
+	neverEmpty                      // an empty value is an error, and does not stand for the default
+	forDevelopers                   // it measures one mechanism, or rules it out as a cause; only the man page has it
+)
+
+func (s setting) is(t trait) bool { return s.traits&t != 0 }
 
 // A kind says what a setting's value is. The help shows it after the flag.
 type kind string
@@ -128,131 +143,40 @@ const (
 
 func (k kind) isPath() bool { return k == aFile || k == aFolder }
 
-// builtIn returns the document of an empty edge.yaml.
-func builtIn() document {
-	doc := document{Catalogue: string(edge.Auto), FastPath: true}
-	doc.Listen.BBR = true
-	doc.Cache.Memory = "256MiB"
-	doc.Cache.RefuseIncompleteFiles = true
-	doc.Cache.Shield = true
-	doc.Gossip.Label = "mirrornet"
-	doc.Limits.TakeTurns = true
+// builtIn returns the document of an empty edge.yaml. Its empty values get their defaults from fillEmpty.
+func builtIn() (doc document) {
+	for _, s := range doc.all() {
+		if s.kind == aSwitch || s.is(neverEmpty) {
+			_ = s.set(s.preset) // a switch without a preset stays off
+		}
+	}
 	return doc
 }
 
-func (doc *document) all() []setting {
-	return append([]setting{
-		{"node", &doc.Node, aName, "name of this node, unique in the network"},
-		{"region", &doc.Region, aName, "region that this node belongs to"},
-		{"regions", &doc.Regions, aFolder, "folder of the region files"},
-		{"state", &doc.State, aFolder,
-			"folder that keeps the known nodes, the endpoint catalogue and drains across restarts"},
-		{"listen.http", &doc.Listen.HTTP, anAddress, "address of the public HTTP listener"},
-		{"listen.https.listen", &doc.Listen.HTTPS.Listen, anAddress,
-			"address of the public HTTPS listener; empty disables it"},
-		{"listen.https.cert_file", &doc.Listen.HTTPS.CertFile, aFile,
-			"PEM file with the certificate and its chain, reloaded when it changes"},
-		{"listen.https.key_file", &doc.Listen.HTTPS.KeyFile, aFile, "PEM file with the certificate's private key"},
-		{"listen.https.acme.email", &doc.Listen.HTTPS.ACME.Email, anAddress,
-			"contact address for the certificate authority; enables automatic certificates and accepts its terms"},
-		{"listen.https.acme.directory", &doc.Listen.HTTPS.ACME.Directory, aURL,
-			"ACME directory URL; default Let's Encrypt"},
-		{"listen.https.acme.ca_file", &doc.Listen.HTTPS.ACME.CAFile, aFile,
-			"PEM file with extra certificate authorities for HTTPS to the ACME directory"},
-		{"listen.https.acme.eab_key_id", &doc.Listen.HTTPS.ACME.EABKeyID, aName, "key ID for external account binding"},
-		{"listen.https.acme.eab_key_file", &doc.Listen.HTTPS.ACME.EABKeyFile, aFile,
-			"file with the HMAC key for external account binding"},
-		{"listen.https.acme.profile", &doc.Listen.HTTPS.ACME.Profile, aName, "certificate profile, such as shortlived"},
-		{"listen.http3", &doc.Listen.HTTP3, aChoice, "serve HTTP/3 on the HTTPS port: auto (default), true or false"},
-		{"listen.http3_port", &doc.Listen.HTTP3Port, aNumber,
-			"public UDP port of HTTP/3; default the public HTTPS port"},
-		{"listen.proxy_protocol", &doc.Listen.ProxyProtocol, someNetworks,
-			"networks whose PROXY protocol header is trusted"},
-		{"listen.bbr", &doc.Listen.BBR, aSwitch, "send long responses with BBR, if the host has that congestion control"},
-		{"admin.listen", &doc.Admin.Listen, anAddress,
-			"address of the admin listener, which takes commands and serves Prometheus metrics at /metrics; default " +
-				DefaultAdmin + " for a single edge on the default port without --config, otherwise off"},
-		{"admin.token_file", &doc.Admin.TokenFile, aFile,
-			"file with the admin token; default: one that the node makes, and that its commands find"},
-		{"admin.guard_reads", &doc.Admin.GuardReads, aSwitch,
-			"require the admin token for reads too, except /livez and /readyz"},
-		{"advertise", &doc.Advertise, aURL,
-			"URL at which other edges reach this node; for https, they must trust its certificate"},
-		{"advertise_ca_file", &doc.AdvertiseCAFile, aFile,
-			"PEM file with extra certificate authorities for HTTPS to edges and origins"},
-		{"addresses", &doc.Addresses, someAddresses, "public IP addresses of this node, for DNS and redirects"},
-		{"origins", (*[]string)(&doc.Origins), someURLs,
-			"URLs of the origins, in order of preference; options may follow a URL: " +
-				"#host=H, #path_prefix=/P, #health_path=/P and #timeout=5s"},
-		{"replicas", (*[]string)(&doc.Replicas), someURLs,
-			"URLs of this node's own replicas, which follow the origins, with the same options"},
-		{"datasets", (*[]string)(&doc.Datasets), someURLs,
-			"this node's own origins for datasets of network.yaml, each as NAME=URL, with the options of origins"},
-		{"files", &doc.Files, someURLs,
-			"download site for a single edge to serve at /, or with --origins at /datasets/ftp/; NAME=URL adds a site"},
-		{"origin_key_file", &doc.OriginKeyFile, aFile,
-			"file with the keys of origin serve --edge-key-file; lets origins limit each client instead of this node"},
-		{"catalogue", &doc.Catalogue, aChoice,
-			"auto (default) derives cache keys from the origin's endpoint catalogue; none caches any HTTP API"},
-		{"cache.memory", &doc.Cache.Memory, aSize, "size of the in-memory cache; default 256MiB, 0 disables it"},
-		{"cache.memcached", &doc.Cache.Memcached, someAddresses,
-			"memcached servers, each host:port or a Unix socket path"},
-		{"cache.disk", &doc.Cache.Disk, aFolder, "folder for a cache on disk, which survives restarts"},
-		{"cache.disk_size", &doc.Cache.DiskSize, aSize, "size of the cache on disk; default 10GiB"},
-		{"cache.files_size", &doc.Cache.FilesSize, aSize,
-			"further disk space for the files of mirrored sites; default the size of the cache on disk"},
-		{"cache.files_connections", &doc.Cache.FilesConnections, aNumber,
-			"connections to a mirrored site that one download reads from; default 8"},
-		{"cache.files_site_connections", &doc.Cache.FilesSiteConnections, aNumber,
-			"connections to a mirrored site for all downloads together; default 20, 0 lifts the limit"},
-		{"cache.max_object", &doc.Cache.MaxObject, aSize,
-			"largest body to store; default half of the disk tier, or 16MiB"},
-		{"cache.spill", &doc.Cache.Spill, aSize, "disk space for the responses of slow clients; default 16GiB"},
-		{"cache.ignore_query", &doc.Cache.IgnoreQuery, someNames,
-			"query parameters to remove from requests, like fbclid,utm_*"},
-		{"cache.purge_from", &doc.Cache.PurgeFrom, someNetworks,
-			"networks that may send PURGE requests, with catalogue none"},
-		{"cache.refuse_incomplete_files", &doc.Cache.RefuseIncompleteFiles, aSwitch,
-			"in an outage, refuse to open a file of which only parts are stored"},
-		{"cache.shield", &doc.Cache.Shield, aSwitch, "send misses through the region nearest to the origin"},
-		{"cache.shield_detour", &doc.Cache.ShieldDetour, aDuration,
-			"delay that the shield may add to a miss; default 400ms"},
-		{"cache.warm_time", &doc.Cache.WarmTime, aDuration,
-			"time to copy other nodes' entries at start; default 10s, 0 disables it"},
-		{"cache.warm_bandwidth", &doc.Cache.WarmBandwidth, aSize, "bytes per second for copying entries; default 16MiB"},
-		{"geo.database", &doc.Geo.Database, aFile, "GeoIP City or Country database, for locating clients"},
-		{"geo.update", &doc.Geo.Update, aChoice,
-			"source of GeoIP downloads, which supersede geo.database: dbip, dbip-country or a URL"},
-		{"geo.asn_database", &doc.Geo.ASNDatabase, aFile, "GeoIP ASN database, for asns rules in region files"},
-		{"gossip.listen", &doc.Gossip.Listen, anAddress,
-			"address of the gossip listener; empty runs the node standalone"},
-		{"gossip.advertise", &doc.Gossip.Advertise, anAddress,
-			"gossip address that other nodes connect to; behind NAT, the public one; default: that of its listener"},
-		{"gossip.join", &doc.Gossip.Join, someAddresses,
-			"gossip addresses of other nodes; a DNS name expands to all its addresses"},
-		{"gossip.key_file", &doc.Gossip.KeyFile, aFile,
-			"file with gossip keys, one per line; required unless gossip is on loopback"},
-		{"gossip.label", &doc.Gossip.Label, aName, "name of the network, the same on all nodes; default mirrornet"},
-		{"gossip.allow", &doc.Gossip.Allow, someNetworks,
-			"networks to accept gossip from, including this node's; default all"},
-		{"invite.listen", &doc.Invite.Listen, anAddress,
-			"address of the TLS listener for edge join; default port 7947 on the gossip address"},
-		{"gossip.leave_at_stop", &doc.Gossip.LeaveAtStop, aSwitch,
-			"leave the network for good at a graceful stop; for nodes that an autoscaler removes"},
-		{"trusted_proxies", &doc.TrustedProxies, someNetworks, "networks whose X-Forwarded-For header is trusted"},
-		{"tracing.endpoint", &doc.Tracing.Endpoint, aURL,
-			"URL of an OTLP/HTTP receiver for traces; empty disables tracing"},
-		{"tracing.sample_ratio", &doc.Tracing.SampleRatio, aNumber,
-			"share of requests to trace, from 0 to 1; default 0.01"},
-		{"tracing.headers_file", &doc.Tracing.HeadersFile, aFile, "file with headers for the receiver, one per line"},
-		{"tracing.trusted", &doc.Tracing.Trusted, someNetworks, "networks of clients whose traces are continued"},
-		{"fast_path", &doc.FastPath, aSwitch, "serve plain GET and HEAD requests with less work"},
-		{"access_log", &doc.AccessLog, aSwitch, "log every request but successful health checks"},
-		{"access_log_file", &doc.AccessLogFile, aFile,
-			"file of the access log, reopened on SIGHUP; needs --access-log; default standard output"},
-		{"access_log_format", &doc.AccessLogFormat, aChoice,
-			"format of the access log: json (default) or combined, as nginx writes it"},
-	}, slices.Concat(doc.Operator.all(), doc.Limits.all(), doc.Timeouts.all(), doc.Listen.DNS.all())...)
+// fillEmpty gives the empty values their defaults.
+func (doc *document) fillEmpty() {
+	for _, s := range doc.all() {
+		if text, isText := s.value.(*string); isText && !s.is(neverEmpty) {
+			*text = cmp.Or(*text, s.preset)
+		}
+	}
+}
+
+func (doc *document) all() (list []setting) {
+	for _, g := range doc.groups() {
+		list = append(list, g.settings...)
+	}
+	return list
+}
+
+// declared returns the setting at a path, or the zero value.
+func declared(path string) setting {
+	for _, s := range new(document).all() {
+		if s.path == path {
+			return s
+		}
+	}
+	return setting{}
 }
 
 var toHyphens = strings.NewReplacer(".", "-", "_", "-")

@@ -72,42 +72,41 @@ func (doc *document) cacheFiles(c *Config, report reportFunc) {
 		size, err := parseSize(text)
 		switch {
 		case err != nil || size < disk.MinBytes:
-			report("cache.files_size", "%q is not a size of at least %dMiB; write one like 500GiB", text, disk.MinBytes>>20)
+			report("cache.files_size", "%q is not a size of at least %dMiB; write %s",
+				text, disk.MinBytes>>20, ungroupedOr(text, "one like 500GiB"))
 		case c.Disk == "":
-			report("cache.files_size", "requires cache.disk; name a folder like /var/cache/mirrornet/edge")
+			report("cache.files_size", "requires %s; name a folder like /var/cache/mirrornet/edge", named("cache.disk"))
 		}
 		c.Files.Size = size
 	}
 
-	if text := doc.Cache.FilesConnections; text != "" {
-		n, err := strconv.Atoi(text)
-		if err != nil || n < 1 || n > edge.MaxFileConnections {
-			report("cache.files_connections", "%q; write a number from 1 to %d", text, edge.MaxFileConnections)
-		}
-		c.Files.Connections = n
+	n, err := strconv.Atoi(doc.Cache.FilesConnections)
+	if err != nil || n < 1 || n > edge.MaxFileConnections {
+		report("cache.files_connections", "%q; write a number from 1 to %d", doc.Cache.FilesConnections,
+			edge.MaxFileConnections)
 	}
+	c.Files.Connections = n
 
-	if text := doc.Cache.FilesSiteConnections; text != "" {
-		n, err := strconv.Atoi(text)
-		if err != nil || n < 0 {
-			report("cache.files_site_connections", "%q; write a number like 20, or 0 for no limit", text)
-		}
-
-		const noLimit = -1
-		c.Files.SiteConnections = cmp.Or(n, noLimit)
+	n, err = strconv.Atoi(doc.Cache.FilesSiteConnections)
+	if err != nil || n < 0 {
+		report("cache.files_site_connections", "%q; write a number like 20, or 0 for no limit",
+			doc.Cache.FilesSiteConnections)
 	}
+	const noLimit = -1
+	c.Files.SiteConnections = cmp.Or(n, noLimit)
 }
 
 func (c Config) mirrorsFiles(m *region.Map) bool {
 	return c.Files.Default || slices.ContainsFunc(m.Datasets(), func(d region.Dataset) bool { return d.Files })
 }
 
-func (c Config) fileProblems(m *region.Map) []problem.Problem {
+func (c Config) fileProblems(m *region.Map, n Naming) []problem.Problem {
 	if c.Disk != "" || !c.mirrorsFiles(m) {
 		return nil
 	}
-	return []problem.Problem{doubt("cache.disk", "not set, so the files of mirrored sites pass through and none is kept").
-		Advise("name a folder like /var/cache/mirrornet/edge")}
+	return []problem.Problem{
+		n.doubt("cache.disk", "not set, so the files of mirrored sites pass through and none is kept").
+			Advise("name a folder like /var/cache/mirrornet/edge")}
 }
 
 // FilesNote tells how much disk a node with mirrored sites takes. A newline precedes each line.

@@ -4,13 +4,16 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/cli/duration"
+	"mirrornet/pkg/util/cli/flaggroup"
 )
 
 // AddFlags adds --config and one flag per setting to c. Call the returned function after the flags are parsed to read
@@ -30,9 +33,29 @@ func AddFlags(c *cobra.Command) func() (Config, error) {
 		c.Flags().Visit(func(f *pflag.Flag) { given[f.Name] = f.Value.String() })
 
 		config, err := Read(*file, os.LookupEnv, given)
-		config.flagsOnly = *file == ""
+		if *file == "" {
+			config.naming = Flags
+		}
 		return config, err
 	}
+}
+
+// ArrangeHelp sorts the flags of edge serve into their groups. c has those of [AddFlags], and --debug.
+func ArrangeHelp(c *cobra.Command) {
+	before, after := map[string]string{servingTitle: "config"}, map[string]string{monitoringTitle: "debug"}
+
+	var groups []flaggroup.Group
+	for _, g := range new(document).groups() {
+		flags := before[g.title]
+		for _, s := range g.settings {
+			flags += " " + s.flag()
+			if s.is(forDevelopers) {
+				cli.MarkForDevelopers(c.Flag(s.flag()))
+			}
+		}
+		groups = append(groups, flaggroup.Group{Title: g.title, Flags: flags + " " + after[g.title]})
+	}
+	flaggroup.Set(c, groups)
 }
 
 // PathOfFlag returns the setting of a flag, such as limits.per_hour for limits-per-hour. ok is false for another flag.
@@ -56,7 +79,7 @@ type settingFlag struct {
 var settingFlags = sync.OnceValue(func() (flags []settingFlag) {
 	doc := builtIn()
 	for _, s := range doc.all() {
-		flag := pflag.Flag{Name: s.flag(), Usage: s.help + " (" + s.env() + ")"}
+		flag := pflag.Flag{Name: s.flag(), Usage: strings.Replace(s.help, "{}", s.preset, 1) + " (" + s.env() + ")"}
 		if on, isSwitch := s.value.(*bool); isSwitch {
 			flag.NoOptDefVal = "true"
 			flag.DefValue = strconv.FormatBool(*on)

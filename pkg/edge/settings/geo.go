@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"errors"
 	"path/filepath"
 	"time"
 
@@ -16,6 +17,10 @@ const downloadedDatabase = "geoip.mmdb"
 // geo parses geo.update. With updates, Config.GeoDatabase is the place of the download.
 func (doc *document) geo(c *Config, report reportFunc) {
 	source, err := geoupdate.ParseSource(doc.Geo.Update)
+	if errors.Is(err, geoupdate.ErrNeedsAccount) {
+		report("geo.update", "%v; run geoipupdate and name its file as %s", err, named("geo.database"))
+		return
+	}
 	if err != nil {
 		report("geo.update", "%v", err)
 		return
@@ -31,7 +36,8 @@ func (doc *document) geo(c *Config, report reportFunc) {
 		c.GeoInitial, c.GeoDatabase = c.GeoDatabase, filepath.Join(doc.State, downloadedDatabase)
 	}
 	if c.GeoDatabase == "" {
-		report("geo.update", "needs a place for the database; write a folder as state, or a file as geo.database")
+		report("geo.update", "needs a place for the database; write a folder as %s, or a file as %s",
+			named("state"), named("geo.database"))
 	}
 }
 
@@ -42,7 +48,7 @@ func (c Config) GeoIP() geoip.Config {
 }
 
 // DatabaseProblems warns about missing or outdated GeoIP databases.
-func (c Config) DatabaseProblems(l *geoip.Locator, now time.Time) (list []problem.Problem) {
+func (c Config) DatabaseProblems(l *geoip.Locator, now time.Time, n Naming) (list []problem.Problem) {
 	if c.Regions == "" { // a single edge has no choice of region
 		return nil
 	}
@@ -51,17 +57,17 @@ func (c Config) DatabaseProblems(l *geoip.Locator, now time.Time) (list []proble
 	p, found := places.Problem(now)
 	switch {
 	case c.GeoUpdate.Enabled() && places.Path == "":
-		list = append(list, c.awaitedDatabase(places).Of("geo.update"))
+		list = append(list, c.awaitedDatabase(places).Of(named("geo.update")[n]))
 	case places.Path == "":
-		list = append(list, p.Advise("%s, or write geo: {update: dbip} in edge.yaml", p.Advice).Of("geo.database"))
+		list = append(list, p.Advise("%s, or write geo: {update: dbip} in edge.yaml", p.Advice).Of(named("geo.database")[n]))
 	case found:
-		list = append(list, p.Of("geo.database"))
+		list = append(list, p.Of(named("geo.database")[n]))
 	}
 
 	asns := l.ASNInfo()
 	p, found = asns.Problem(now)
 	if found && asns.Path != "" { // the ASN database is optional
-		list = append(list, p.Of("geo.asn_database"))
+		list = append(list, p.Of(named("geo.asn_database")[n]))
 	}
 
 	return list
@@ -85,15 +91,15 @@ func (c Config) GeoWarnings(m *region.Map, now time.Time) []string {
 		return nil // Check reports this error
 	}
 
-	list := problem.Sentences(append(c.DatabaseProblems(l, now), c.CityProblems(l, m)...))
+	list := problem.Sentences(append(c.DatabaseProblems(l, now, c.naming), c.CityProblems(l, m, c.naming)...))
 	if !c.GeoUpdate.Enabled() {
-		return c.nameFlagsInAll(list)
+		return list
 	}
 
 	if err := writable(filepath.Dir(c.GeoDatabase)); err != nil {
-		list = append(list, "geo.update: "+err.Error()+"; the node must be able to write the database's folder")
+		list = append(list, c.warning("geo.update", "%v; the node must be able to write the database's folder", err))
 	}
 
-	failures := geoupdate.ReadStatus(c.GeoUpdate, c.GeoDatabase).Problems()
-	return c.nameFlagsInAll(append(list, problem.Sentences(failures)...))
+	failures := geoupdate.ReadStatus(c.GeoUpdate, c.GeoDatabase).Problems(named("geo.update")[c.naming])
+	return append(list, problem.Sentences(failures)...)
 }

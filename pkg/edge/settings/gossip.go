@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"fmt"
 	"net"
 	"net/netip"
 	"strings"
@@ -23,8 +22,8 @@ func (doc *document) gossip(c *Config, report reportFunc) {
 	if c.Gossip, err = netip.ParseAddrPort(g.Listen); err != nil {
 		report("gossip.listen", "%q is not an address with a port; write one like 0.0.0.0:7946", g.Listen)
 	} else if !c.Gossip.Addr().IsLoopback() && g.KeyFile == "" {
-		report("gossip.key_file", "is required since gossip.listen %s is not loopback; make one with: "+
-			"head -c 32 /dev/urandom | base64 > gossip.key", g.Listen)
+		report("gossip.key_file", "is required since %s %s is not loopback; make one with: "+
+			"head -c 32 /dev/urandom | base64 > gossip.key", named("gossip.listen"), g.Listen)
 	}
 	if g.Advertise == "" {
 		return
@@ -41,8 +40,8 @@ func (c Config) gossipWarnings() []string {
 		return nil
 	}
 	if !c.Gossip.IsValid() {
-		return []string{"gossip.join: not used, since gossip.listen is not set and this node runs standalone; " +
-			"write one like 0.0.0.0:7946"}
+		return []string{c.warning("gossip.join", "not used, since %s is not set and this node runs standalone; "+
+			"write one like 0.0.0.0:7946", named("gossip.listen"))}
 	}
 	at, field := c.GossipAdvertise, "gossip.advertise"
 	if !at.IsValid() {
@@ -62,8 +61,8 @@ func (c Config) gossipWarnings() []string {
 		local := loopback(host) || strings.HasSuffix(host, ".localhost") || ip.IsUnspecified()
 		if !local {
 			return []string{
-				fmt.Sprintf("%s: %s is loopback, so %s in gossip.join cannot reach this node from another machine; "+
-					"write a reachable address", field, at, to),
+				c.warning(field, "%s is loopback, so %s in %s cannot reach this node from another machine; "+
+					"write a reachable address", at, to, named("gossip.join")),
 			}
 		}
 	}

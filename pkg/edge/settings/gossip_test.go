@@ -3,7 +3,10 @@ package settings
 import (
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
+
+	"mirrornet/pkg/gossip"
 )
 
 func TestGossipWarnings(t *testing.T) {
@@ -35,15 +38,17 @@ func TestGossipWarnings(t *testing.T) {
 	}
 }
 
-// Errors from package gossip name the setting that caused them.
-func TestGossipField(t *testing.T) {
-	for problem, want := range map[string]string{
-		"gossip: listen ::1%lo: x":              "gossip.listen: listen ::1%lo: x",
-		"gossip: advertise address 224.0.0.1 x": "gossip.advertise: advertise address 224.0.0.1 x",
-		"gossip: advertise URL of 600 bytes":    "advertise: advertise URL of 600 bytes",
-	} {
-		if got := gossipField(problem); got != want {
-			t.Errorf("%q: %q, want %q", problem, got, want)
-		}
+func TestGossipErrorsNameTheirSettings(t *testing.T) {
+	err := gossip.Check(gossip.Config{Node: "a/b", Region: "asia", Advertise: "http://" + strings.Repeat("a", 600),
+		Join: []string{"a:b:c"}, Listen: netip.MustParseAddrPort("[::1%lo]:1"),
+		AdvertiseAddr: netip.MustParseAddrPort("224.0.0.1:1")})
+
+	var got []string
+	for _, e := range gossipErrors(err) {
+		got = append(got, e.Path)
+	}
+	want := []string{"node", "advertise", "gossip.join", "gossip.listen", "gossip.advertise", "gossip"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got errors of %q, want %q: %v", got, want, err)
 	}
 }

@@ -32,11 +32,13 @@ func (doc *document) https(c *Config, report reportFunc) {
 		case (c.ACME.Enabled() || doc.networkUnknown) && h.CertFile == "" && h.KeyFile == "":
 		case h.CertFile == "":
 			report("listen.https.cert_file",
-				"is required with listen.https.listen, unless the node has listen.https.acme.email; "+
-					"write the path of a PEM file with the certificate and its chain")
+				"is required with %s, unless the node has %s; "+
+					"write the path of a PEM file with the certificate and its chain",
+				named("listen.https.listen"), named("listen.https.acme.email"))
 		case h.KeyFile == "":
 			report("listen.https.key_file",
-				"is required with listen.https.listen; write the path of a PEM file with the certificate's key")
+				"is required with %s; write the path of a PEM file with the certificate's key",
+				named("listen.https.listen"))
 		default:
 			if _, err := LoadCertificate(h.CertFile, h.KeyFile); err != nil {
 				report("listen.https.cert_file", "%v", err)

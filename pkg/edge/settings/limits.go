@@ -16,26 +16,16 @@ type limitSettings struct {
 	TakeTurns bool     `yaml:"take_turns"`
 }
 
-func (l *limitSettings) all() []setting {
-	return []setting{
-		{"limits.per_second", &l.PerSecond, aNumber, "requests of one client in a second; default unlimited"},
-		{"limits.per_hour", &l.PerHour, aNumber, "requests of one client in an hour; default unlimited"},
-		{"limits.count", &l.Count, aChoice, "requests that count against these limits: all (default) or misses"},
-		{"limits.exempt", &l.Exempt, someNetworks, "networks of clients that have no limit"},
-		{"limits.take_turns", &l.TakeTurns, aSwitch, "let clients take turns when misses must queue"},
-	}
-}
-
 func (l *limitSettings) parse(report reportFunc) edge.Limits {
 	limits := edge.Limits{
-		PerSecond: parseRequests("limits.per_second", l.PerSecond, 15, report),
-		PerHour:   parseRequests("limits.per_hour", l.PerHour, 55000, report),
+		PerSecond: parseRequests("limits.per_second", l.PerSecond, "15", report),
+		PerHour:   parseRequests("limits.per_hour", l.PerHour, "55000", report),
 		Exempt:    parsePrefixes("limits.exempt", l.Exempt, report),
 		NoTurns:   !l.TakeTurns,
 	}
 
 	switch strings.ToLower(l.Count) {
-	case "", "all":
+	case "all":
 	case "misses":
 		limits.MissesOnly = true
 	default:
@@ -45,14 +35,15 @@ func (l *limitSettings) parse(report reportFunc) edge.Limits {
 	return limits
 }
 
-func parseRequests(field, text string, example int, report reportFunc) int {
+func parseRequests(field, text, example string, report reportFunc) int {
 	if text == "" {
 		return 0
 	}
 
 	requests, err := strconv.Atoi(text)
 	if err != nil || requests < 0 {
-		report(field, "%q is not a number of requests; write one like %d, or 0 for no limit", text, example)
+		report(field, "%q is not a number of requests; write %s", text,
+			ungroupedOr(text, "one like "+example+", or 0 for no limit"))
 		return 0
 	}
 

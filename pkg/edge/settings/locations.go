@@ -23,10 +23,10 @@ const (
 func RegionWarnings(m *region.Map) []string {
 	list := slices.Concat(misplaced(m), atOnePoint(m), detours(m))
 	for _, d := range m.Datasets() {
-		list = append(list, problem.Sentences(publicServerProblems(declaredOriginsField(d.Name), d.Origins))...)
+		list = append(list, problem.Sentences(Keys.publicServerProblems(declaredOriginsField(d.Name), d.Origins))...)
 	}
 	for _, r := range m.Regions() {
-		list = append(list, problem.Sentences(publicServerProblems(replicasField(r.Name), r.Replicas))...)
+		list = append(list, problem.Sentences(Keys.publicServerProblems(replicasField(r.Name), r.Replicas))...)
 	}
 	return list
 }

@@ -17,26 +17,28 @@ func ExplainListen(err error) error {
 	if !errors.Is(err, syscall.EADDRNOTAVAIL) {
 		return err
 	}
-	return fmt.Errorf("%w; this machine lacks that address, so behind NAT write 0.0.0.0 in its place", err)
+
+	const remedy = "this machine lacks that address, so behind NAT write 0.0.0.0 in its place"
+	if e, ofSetting := err.(Error); ofSetting {
+		e.text = wordf("%s; %s", e.text, remedy)
+		return e
+	}
+	return fmt.Errorf("%w; %s", err, remedy)
 }
 
-// ExplainGossipListen is [ExplainListen] for gossip.listen.
-func (c Config) ExplainGossipListen(err error) error {
+// GossipListenError returns the error of the gossip listener. Like [ExplainListen], it adds the remedy.
+func (c Config) GossipListenError(err error) error {
 	if !errors.Is(err, syscall.EADDRNOTAVAIL) {
-		return err
+		return Errorf("gossip.listen", "%v", err)
 	}
-	return fmt.Errorf("%w; this machine lacks that address, so %s", err, c.gossipBehindNAT())
+	return Errorf("gossip.listen", "%v; this machine lacks that address, so %s", err, c.gossipBehindNAT())
 }
 
-func (c Config) gossipBehindNAT() string {
-	advice := fmt.Sprintf("behind NAT set gossip.listen to %s and gossip.advertise to %s",
-		AllInterfaces(c.Gossip), c.Gossip)
-
-	// [Config.NameFlagsIn] replaces the names.
-	if c.flagsOnly {
-		return advice
-	}
-	return advice + " (the flags --gossip-listen and --gossip-advertise)"
+func (c Config) gossipBehindNAT() wording {
+	advice := wordf("behind NAT set %s to %s and %s to %s",
+		named("gossip.listen"), AllInterfaces(c.Gossip), named("gossip.advertise"), c.Gossip)
+	advice[Keys] += " (the flags --gossip-listen and --gossip-advertise)"
+	return advice
 }
 
 // AllInterfaces returns the address that listens on the same port of all interfaces.

@@ -26,14 +26,14 @@ func TestWhichListenersTheMachineLacks(t *testing.T) {
 }
 
 func TestOnlyAMissingAddressIsBlamedOnNAT(t *testing.T) {
-	for _, flagsOnly := range []bool{false, true} {
-		c := Config{Gossip: netip.MustParseAddrPort("192.0.2.10:7946"), flagsOnly: flagsOnly}
+	for _, naming := range []Naming{Keys, Flags} {
+		c := Config{Gossip: netip.MustParseAddrPort("192.0.2.10:7946"), naming: naming}
 
-		err := c.NameFlagsIn(c.ExplainGossipListen(syscall.EADDRNOTAVAIL))
+		err := c.NameFlagsIn(c.GossipListenError(syscall.EADDRNOTAVAIL))
 		if !errors.Is(err, syscall.EADDRNOTAVAIL) || strings.Count(err.Error(), "--gossip-advertise") != 1 {
 			t.Errorf("got %v, want the cause, and the flag once", err)
 		}
-		if c.ExplainGossipListen(syscall.EADDRINUSE) != syscall.EADDRINUSE {
+		if strings.Contains(c.GossipListenError(syscall.EADDRINUSE).Error(), "NAT") {
 			t.Error("a port that is in use gets the advice on NAT")
 		}
 	}

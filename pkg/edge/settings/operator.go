@@ -13,15 +13,6 @@ type operatorSettings struct {
 	PublicKeyFile string `yaml:"public_key_file"`
 }
 
-func (o *operatorSettings) all() []setting {
-	return []setting{
-		{"operator.key_file", &o.KeyFile, aFile,
-			"file with the operator's private key, which only commands read; default operator.key beside edge.yaml"},
-		{"operator.public_key_file", &o.PublicKeyFile, aFile,
-			"file with the public keys that verify revisions; default operator.pub beside edge.yaml"},
-	}
-}
-
 // setDefaults selects the key files that lie beside the settings file.
 func (o *operatorSettings) setDefaults(settingsFile string) {
 	if settingsFile == "" {

@@ -68,9 +68,9 @@ func (doc *document) origins(c *Config, report reportFunc) {
 	case len(doc.Origins) > 0, hasSource, doc.networkUnknown:
 	case doc.Regions != "":
 		report("origins", "is required, because network.yaml has none under defaults; "+
-			"write at least one URL, like [http://127.0.0.1:8000]")
+			"write at least one URL, like %s", listOf("http://127.0.0.1:8000"))
 	default:
-		report("origins", "is required; write at least one URL, like [http://127.0.0.1:8000]")
+		report("origins", "is required; write at least one URL, like %s", listOf("http://127.0.0.1:8000"))
 	}
 
 	for _, o := range c.parseOrigins("origins", doc.Origins, report) {
@@ -95,12 +95,14 @@ func (c Config) parseOrigins(path string, texts []string, report reportFunc) (li
 	for i, text := range texts {
 		origin, err := region.ParseOrigin(text)
 
-		problems := c.timeoutProblems(origin)
+		field := fmt.Sprintf("%s[%d]", path, i)
 		if err != nil {
-			problems = append(strings.Split(err.Error(), "\n"), problems...)
+			for line := range strings.SplitSeq(err.Error(), "\n") {
+				report(field, "%s", line)
+			}
 		}
-		for _, problem := range problems {
-			report(fmt.Sprintf("%s[%d]", path, i), "%s", problem)
+		for _, problem := range c.timeoutProblems(origin) {
+			report(field, "%s", problem)
 		}
 
 		if origin.URL != nil {
@@ -111,11 +113,11 @@ func (c Config) parseOrigins(path string, texts []string, report reportFunc) (li
 }
 
 // timeoutProblems describes each timeout of the node that is shorter than the origin's.
-func (c Config) timeoutProblems(o region.Origin) (problems []string) {
+func (c Config) timeoutProblems(o region.Origin) (problems []wording) {
 	check := func(setting string, limit time.Duration) {
 		if o.Timeout > limit {
-			problems = append(problems, fmt.Sprintf("timeout %[1]s exceeds %[2]s (%[3]s), which limits all origins; "+
-				"write at most %[3]s, or set %[2]s to %[1]s", words.Setting(o.Timeout), setting, words.Setting(limit)))
+			problems = append(problems, wordf("timeout %[1]s exceeds %[2]s (%[3]s), which limits all origins; "+
+				"write at most %[3]s, or set %[2]s to %[1]s", words.Setting(o.Timeout), named(setting), words.Setting(limit)))
 		}
 	}
 

@@ -29,7 +29,7 @@ func readOwn(file string, lookupEnv func(string) (string, bool), flags map[strin
 	if file != "" {
 		data, err := os.ReadFile(file)
 		if err != nil {
-			return nil, cli.Problems{fmt.Sprintf("%v; name an existing file with --config", err)}
+			return nil, Errors{Errorf("", "%v; name an existing file with --config", err)}
 		}
 		own.problems = own.doc.read(file, data, own.isSet)
 	}
@@ -87,21 +87,17 @@ func (own *ownSettings) config(network networkLayer, matters func(path string) b
 	c.own = own
 	c.network = network.defaults
 	c.sources = sources
-	c.values = doc.values()
 
 	// A setting that could not be read would be reported as missing too.
 	if len(unread) > 0 {
-		return c, unread
+		return c, ofFiles(unread...)
 	}
 	if len(problems) == 0 {
 		return c, nil
 	}
 
 	for i, problem := range problems {
-		problems[i] = c.nameSource(problem)
-		if problems[i] == problem && own.file != "" {
-			problems[i] = own.file + ": " + problem
-		}
+		problems[i] = c.withSource(problem, own.file)
 	}
 	return c, problems
 }

@@ -9,14 +9,17 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/admin/admintoken"
 	"mirrornet/pkg/protocol/region"
-	"mirrornet/pkg/util/cli"
 )
 
 // A reportFunc records a problem with a field.
 type reportFunc func(field, format string, args ...any)
 
 // parse converts doc to a Config and returns the problems of the settings that matter. doc must be clean.
-func (doc *document) parse(matters func(path string) bool) (Config, cli.Problems) {
+func (doc *document) parse(matters func(path string) bool) (Config, Errors) {
+	doc.setACMEListener()
+	written := *doc
+	doc.fillEmpty()
+
 	c := Config{
 		Node:          doc.Node,
 		Region:        region.Name(doc.Region),
@@ -38,11 +41,15 @@ func (doc *document) parse(matters func(path string) bool) (Config, cli.Problems
 
 		OperatorKeyFile:       doc.Operator.KeyFile,
 		OperatorPublicKeyFile: doc.Operator.PublicKeyFile,
+
+		values:          written.values(),
+		answerSet:       written.Timeouts.Answer != "",
+		unsafeAnswerSet: written.Timeouts.UnsafeAnswer != "",
 	}
-	var problems cli.Problems
+	var problems Errors
 	report := func(field, format string, args ...any) {
-		if path, _, _ := strings.Cut(field, "["); matters(path) {
-			problems = append(problems, adviseUngrouped(field+": "+fmt.Sprintf(format, args...)))
+		if e := Errorf(field, format, args...); matters(e.Path) {
+			problems = append(problems, e)
 		}
 	}
 	for _, f := range []struct{ path, value, example string }{{"node", doc.Node, "asia-1"},
@@ -60,7 +67,7 @@ func (doc *document) parse(matters func(path string) bool) (Config, cli.Problems
 	doc.https(&c, report)
 	doc.dns(&c, report)
 	doc.protocols(&c, report)
-	doc.timeouts(&c, report)
+	c.Timeouts = doc.Timeouts.parse(report)
 	c.Limits = doc.Limits.parse(report)
 	c.Tracing = doc.Tracing.parse(report)
 	if doc.Region != "" && !c.Region.Valid() {
@@ -70,7 +77,7 @@ func (doc *document) parse(matters func(path string) bool) (Config, cli.Problems
 	doc.origins(&c, report)
 	doc.datasets(&c, report)
 	doc.geo(&c, report)
-	doc.cacheDisk(&c, report)
+	doc.cacheDisk(&c, written.Cache.DiskSize != "", report)
 	doc.cacheFiles(&c, report)
 	doc.cache(&c, report)
 	doc.cacheRules(&c, report)
@@ -82,7 +89,7 @@ func (doc *document) parse(matters func(path string) bool) (Config, cli.Problems
 	doc.admin(&c, report)
 	doc.accessLog(&c, report)
 	for _, clash := range doc.clashes() {
-		report(clash.field, "%s is taken by %s; give each listener a port of its own", clash.address, clash.other)
+		report(clash.field, "%s is taken by %s; give each listener a port of its own", clash.address, named(clash.other))
 	}
 	return c, problems
 }
@@ -92,7 +99,8 @@ func (doc *document) cache(c *Config, report reportFunc) {
 	if c.Memory, err = parseSize(doc.Cache.Memory); err != nil {
 		report("cache.memory", "%v", err)
 	} else if c.Memory == 0 && len(c.Memcached) == 0 && c.Disk == "" {
-		report("cache.memory", "0 without cache.memcached or cache.disk leaves no cache; give one of them")
+		report("cache.memory", "0 without %s or %s leaves no cache; give one of them",
+			named("cache.memcached"), named("cache.disk"))
 	}
 	c.Memcached = nil
 	for i, server := range doc.Cache.Memcached {
@@ -113,8 +121,8 @@ func (doc *document) advertise(c *Config, report reportFunc) {
 		if ip, err := netip.ParseAddr(host); err == nil && !ip.IsUnspecified() {
 			c.Advertise = "http://" + doc.Listen.HTTP
 		} else if c.Gossip.IsValid() {
-			report("advertise", "is required when listen.http names no single address; "+
-				"write the URL at which other edges reach this node, like http://198.51.100.7:8080")
+			report("advertise", "is required when %s names no single address; "+
+				"write the URL at which other edges reach this node, like http://198.51.100.7:8080", named("listen.http"))
 		}
 	}
 }

@@ -18,14 +18,15 @@ func (doc *document) protocols(c *Config, report reportFunc) {
 	case !ok:
 		report("listen.http3", "%q is not known; write auto, true or false", doc.Listen.HTTP3)
 	case on && c.HTTPS == "":
-		report("listen.http3", "requires HTTPS; set listen.https.listen, or write auto")
+		report("listen.http3", "requires HTTPS; set %s, or write auto", named("listen.https.listen"))
 	default:
 		c.HTTP3.Off, c.HTTP3.Required = !on, on
 	}
 	if text := doc.Listen.HTTP3Port; text != "" {
 		port, err := strconv.ParseUint(text, 10, 16)
 		if err != nil || port == 0 {
-			report("listen.http3_port", "%q is not a port; write a number from 1 to 65535, like 443", text)
+			report("listen.http3_port", "%q is not a port; write %s",
+				text, ungroupedOr(text, "a number from 1 to 65535, like 443"))
 		}
 		c.HTTP3.Port = int(port)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"mirrornet/pkg/edge/admin/admintoken"
-	"mirrornet/pkg/util/cli"
 )
 
 // readFlags reads the minimal file with flags in the form "name=value name=value".
@@ -111,11 +110,11 @@ func TestSettingsThatNeedOthers(t *testing.T) {
 		acme + "listen-https-acme-eab-key-id=1":        "listen.https.acme.eab_key_file",
 	} {
 		_, err := readFlags(flags)
-		problems, _ := err.(cli.Problems)
+		problems, _ := err.(Errors)
 
 		var fields []string
 		for _, problem := range problems {
-			fields = append(fields, strings.Split(problem, ": ")[1])
+			fields = append(fields, problem.Path)
 		}
 		if strings.Join(fields, " ") != want {
 			t.Errorf("%s: %v; want a problem with %q", flags, err, want)

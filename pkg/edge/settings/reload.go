@@ -6,20 +6,7 @@ import (
 	"os"
 	"reflect"
 	"slices"
-	"strings"
 )
-
-// reloadable lists the settings and sections that a running node can apply. All others need a restart.
-var reloadable = []string{
-	"access_log", "access_log_file", "access_log_format",
-	"origins", "replicas", "datasets", "timeouts", "trusted_proxies", "limits", "listen.dns.limit", "operator",
-	"cache.memory", "cache.max_object", "cache.ignore_query", "cache.purge_from", "cache.refuse_incomplete_files",
-}
-
-// Reloadable reports whether a running node can apply a change of the setting.
-func Reloadable(path string) bool {
-	return slices.ContainsFunc(reloadable, func(p string) bool { return path == p || strings.HasPrefix(path, p+".") })
-}
 
 // Reread reads edge.yaml again, with the same flags, variables and defaults of the network. It returns c if there is no
 // file, or if the file is a pipe, which can be read only once.
@@ -43,7 +30,7 @@ func (c Config) Changes(next Config) (reload, restart []string) {
 			path == "cache.memory" && (c.Memory == 0) != (next.Memory == 0): // it would add or remove a tier
 			restart = append(restart, path)
 		case c.values[path] == next.values[path]:
-		case Reloadable(path):
+		case declared(path).is(reloads):
 			reload = append(reload, path)
 		default:
 			restart = append(restart, path)

@@ -3,8 +3,6 @@ package settings
 import (
 	"cmp"
 	"time"
-
-	"mirrornet/pkg/transport/fetch"
 )
 
 // timeoutSettings is the timeouts section as written.
@@ -15,22 +13,6 @@ type timeoutSettings struct {
 	Body         string `yaml:"body"`
 	Send         string `yaml:"send"`
 	Takeover     string `yaml:"takeover"`
-}
-
-func (t *timeoutSettings) all() []setting {
-	return []setting{
-		{"timeouts.connect", &t.Connect, aDuration, "timeout for connecting to an origin or another edge; default 3s"},
-		{"timeouts.answer", &t.Answer, aDuration,
-			"timeout for the response header of a GET, HEAD or read-only POST, across all origins; " +
-				"default 30s, or a mirror's own timeout"},
-		{"timeouts.unsafe_answer", &t.UnsafeAnswer, aDuration,
-			"timeout for the response header of any other request; default 60s, or a mirror's own timeout"},
-		{"timeouts.body", &t.Body, aDuration,
-			"timeout between reads of a cacheable response body, or a request body of up to 4 MiB; default 30s"},
-		{"timeouts.send", &t.Send, aDuration, "time after which a client that reads nothing is dropped; default 60s"},
-		{"timeouts.takeover", &t.Takeover, aDuration,
-			"how long the leading origin may be down before a standby with older or other data replaces it; default never"},
-	}
 }
 
 // Timeouts is the parsed timeouts section.
@@ -48,21 +30,27 @@ func (c Config) AnswerTimeouts() (answer, unsafe time.Duration) {
 	return 0, 0
 }
 
-func (doc *document) timeouts(c *Config, report reportFunc) {
-	c.answerSet, c.unsafeAnswerSet = doc.Timeouts.Answer != "", doc.Timeouts.UnsafeAnswer != ""
-	c.Timeouts = Timeouts{Connect: fetch.ConnectTimeout, Answer: 30 * time.Second, UnsafeAnswer: 60 * time.Second,
-		Body: 30 * time.Second, Send: time.Minute}
-	for i, d := range []*time.Duration{&c.Timeouts.Connect, &c.Timeouts.Answer, &c.Timeouts.UnsafeAnswer,
-		&c.Timeouts.Body, &c.Timeouts.Send, &c.Timeouts.Takeover} {
-		f := doc.Timeouts.all()[i]
-		text := *f.value.(*string)
-		if text == "" {
-			continue
-		}
-		if given, err := ParseDuration(text); err != nil || given < 100*time.Millisecond || given > 24*time.Hour {
-			report(f.path, "%q is not a duration between 100ms and 24h; write one like %s", text, cmp.Or(*d, 10*time.Minute))
-		} else {
-			*d = given
-		}
+func (t timeoutSettings) parse(report reportFunc) Timeouts {
+	return Timeouts{
+		Connect:      parseTimeout("timeouts.connect", t.Connect, report),
+		Answer:       parseTimeout("timeouts.answer", t.Answer, report),
+		UnsafeAnswer: parseTimeout("timeouts.unsafe_answer", t.UnsafeAnswer, report),
+		Body:         parseTimeout("timeouts.body", t.Body, report),
+		Send:         parseTimeout("timeouts.send", t.Send, report),
+		Takeover:     parseTimeout("timeouts.takeover", t.Takeover, report),
 	}
+}
+
+// parseTimeout returns the default for an invalid text, so that the origins' timeouts can still be checked.
+func parseTimeout(path, text string, report reportFunc) time.Duration {
+	given, err := ParseDuration(text)
+	inRange := err == nil && given >= 100*time.Millisecond && given <= 24*time.Hour
+	if inRange || text == "" {
+		return given
+	}
+
+	preset, _ := ParseDuration(declared(path).preset) // 0 if there is none
+	example := "one like " + cmp.Or(preset, 10*time.Minute).String()
+	report(path, "%q is not a duration between 100ms and 24h; write %s", text, ungroupedOr(text, example))
+	return preset
 }

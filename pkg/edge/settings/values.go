@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -53,7 +52,7 @@ func parsePrefix(s string) (netip.Prefix, error) {
 func parseSize(s string) (int64, error) {
 	size, ok := bytesize.Parse(s)
 	if !ok {
-		return 0, fmt.Errorf("%q is not a size; write one like 256MiB, 2GiB or 0", s)
+		return 0, fmt.Errorf("%q is not a size; write %s", s, ungroupedOr(s, "one like 256MiB, 2GiB or 0"))
 	}
 	if size > bytesize.Max {
 		return 0, fmt.Errorf("%q is too large a size; write one like 256MiB", s)
@@ -74,18 +73,10 @@ func parsePrefixes(field string, texts []string, report reportFunc) (list []neti
 	return list
 }
 
-var badNumber = regexp.MustCompile(`^(.*?("[^"]+") is not a (?:number|size|duration|port)[^;]*); write `)
-
-// adviseUngrouped replaces the advice in a problem if it is about a number with thousands separators.
-func adviseUngrouped(problem string) string {
-	match := badNumber.FindStringSubmatch(problem)
-	if match == nil {
-		return problem
+// ungroupedOr says what to write in place of an invalid number: the same without thousands separators, or else example.
+func ungroupedOr(text, example string) string {
+	if plain := textfile.Ungrouped(text); plain != "" {
+		return plain + ", without separators"
 	}
-
-	value, _ := strconv.Unquote(match[2]) // the empty text is no number
-	if plain := textfile.Ungrouped(value); plain != "" {
-		return fmt.Sprintf("%s; write %s, without separators", match[1], plain)
-	}
-	return problem
+	return example
 }

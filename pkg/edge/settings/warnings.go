@@ -22,35 +22,41 @@ import (
 func (c Config) Warnings(m *region.Map, environ []string, now time.Time) []string {
 	list := unknownVariables(environ)
 	if c.AccessLogFile != "" && !c.AccessLog {
-		list = append(list, "access_log_file: no request is logged while the access log is off; write access_log: true")
+		list = append(list, c.warning("access_log_file", "no request is logged while the access log is off; write %s",
+			setTo("access_log", "true")))
 	}
 	if err := writable(c.State); err != nil {
-		list = append(list, fmt.Sprintf("state: %v; drains and the last catalogue cannot be kept there", err))
+		list = append(list, c.warning("state", "%v; drains and the last catalogue cannot be kept there", err))
 	}
 	list = append(append(list, c.gossipWarnings()...), RegionWarnings(m)...)
 	if host, _, _ := net.SplitHostPort(c.Admin); !c.GuardReads && c.Admin != "" && !loopback(host) {
-		list = append(list, "admin.guard_reads: not set, so anyone who reaches admin.listen "+c.Admin+
-			" reads addresses, metrics and profiles without the token; write admin.guard_reads: true")
+		list = append(list, c.warning("admin.guard_reads", "not set, so anyone who reaches %s %s reads addresses, "+
+			"metrics and profiles without the token; write %s",
+			named("admin.listen"), c.Admin, setTo("admin.guard_reads", "true")))
 	}
 	list = append(list, c.acmeWarnings(m)...)
-	list = append(list, problem.Sentences(publicServerProblems("origins", c.defaultOrigins()))...)
-	list = append(list, problem.Sentences(c.DatasetProblems(m))...)
-	return c.nameFlagsInAll(append(list, c.certificateWarnings(m, now)...))
+	list = append(list, problem.Sentences(c.naming.publicServerProblems("origins", c.defaultOrigins()))...)
+	list = append(list, problem.Sentences(c.DatasetProblems(m, c.naming))...)
+	return append(list, c.certificateWarnings(m, now)...)
+}
+
+func (c Config) warning(field, format string, args ...any) string {
+	return Errorf(field, format, args...).in(c.naming)
 }
 
 // doubt returns the problem of a setting that is valid, but probably a mistake.
-func doubt(field, format string, args ...any) problem.Problem {
-	return problem.New(problem.SettingDoubtful, "", format, args...).Of(field)
+func (n Naming) doubt(field, format string, args ...any) problem.Problem {
+	return problem.New(problem.SettingDoubtful, field, "%s", Errorf(field, format, args...).in(n))
 }
 
 // publicServerProblems recognises Ensembl's own servers by name, because a check of the settings sends no requests.
-func publicServerProblems(field string, origins []region.Origin) (list []problem.Problem) {
+func (n Naming) publicServerProblems(field string, origins []region.Origin) (list []problem.Problem) {
 	for _, origin := range origins {
 		if !strings.HasSuffix("."+strings.ToLower(origin.URL.Hostname()), ".rest.ensembl.org") {
 			continue
 		}
 
-		list = append(list, doubt(field, "%s sends neither an endpoint catalogue nor Cache-Control, so an edge caches "+
+		list = append(list, n.doubt(field, "%s sends neither an endpoint catalogue nor Cache-Control, so an edge caches "+
 			"nothing from it", origin.URL).Advise(`run "origin serve --upstream %s --cache-dir DIR" and list that`, origin.URL))
 	}
 
@@ -115,7 +121,7 @@ func (c Config) certificateWarnings(m *region.Map, now time.Time) (list []string
 		return nil // Read reports this error
 	}
 
-	const field = "listen.https.cert_file: "
+	field := named("listen.https.cert_file")[c.naming] + ": "
 	if pair.Damage != nil {
 		list = append(list, field+pair.Damage.Error())
 	}

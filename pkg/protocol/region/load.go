@@ -50,7 +50,7 @@ func parse(dir string, files []file) (*Map, error) {
 		switch {
 		case f.path == dir:
 			return nil, Problems{{File: dir, Line: 1, Col: 1, What: "cannot be read: " + reason(f.err),
-				Advice: "name a folder of region files"}}
+				Advice: "name a folder of region files", denied: os.IsPermission(f.err)}}
 		case f.nested:
 			set.notes = append(set.notes, f.nestedNote(dir))
 		case !isYAML(extension):
@@ -62,7 +62,7 @@ func parse(dir string, files []file) (*Map, error) {
 				Advice: "keep one of the two files"}}
 		case f.err != nil:
 			more = Problems{{File: f.path, Line: 1, Col: 1, What: "cannot be read: " + reason(f.err),
-				Advice: "fix or remove it"}}
+				Advice: "fix or remove it", denied: os.IsPermission(f.err)}}
 			// Record the unreadable file, so that it is not reported as missing too.
 			if isNetwork {
 				set.network = parsed[Network]{file: f.path}

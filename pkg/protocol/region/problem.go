@@ -3,6 +3,7 @@ package region
 import (
 	"cmp"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 )
@@ -14,6 +15,8 @@ type Problem struct {
 	Col    int    `json:"col"`  // from 1
 	What   string `json:"what"`
 	Advice string `json:"advice"` // what to write instead
+
+	denied bool // the user may not read the file
 }
 
 func (p Problem) String() string {
@@ -29,6 +32,11 @@ func (ps Problems) Error() string {
 		lines[i] = p.String()
 	}
 	return strings.Join(lines, "\n")
+}
+
+// Is reports a file that the user may not read as [fs.ErrPermission].
+func (ps Problems) Is(target error) bool {
+	return target == fs.ErrPermission && slices.ContainsFunc(ps, func(p Problem) bool { return p.denied })
 }
 
 func (ps Problems) sort() {

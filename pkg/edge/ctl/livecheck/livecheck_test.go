@@ -176,7 +176,7 @@ func TestKnownCauseOfAFailedJoinIsTheAdvice(t *testing.T) {
 
 func TestFailedDownloadGetsAdvice(t *testing.T) {
 	c := newChecker()
-	c.Node.NodeProblems = geoupdate.Status{Source: "dbip", Failures: 1, Error: "no route"}.Problems()
+	c.Node.NodeProblems = geoupdate.Status{Source: "dbip", Failures: 1, Error: "no route"}.Problems("geo.update")
 	expect(t, c.checkGeoIP(t.Context())[0], Warning, "check geo.update")
 }
 

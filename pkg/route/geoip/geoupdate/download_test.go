@@ -131,7 +131,7 @@ func TestFailuresKeepTheDatabase(t *testing.T) {
 			p.update(t.Context(), false)
 			p.expect(t, "JP", 1)
 
-			warning := strings.Join(problem.Sentences(ReadStatus(p.cfg.Source, file).Problems()), "")
+			warning := strings.Join(problem.Sentences(ReadStatus(p.cfg.Source, file).Problems("geo.update")), "")
 			if !strings.Contains(warning, test.want) {
 				t.Errorf("the warning lacks %q: %s", test.want, warning)
 			}

@@ -22,15 +22,15 @@ type Status struct {
 	Error     string    `json:"error,omitempty"`
 }
 
-// Problems describes the last try if it failed.
-func (s Status) Problems() []problem.Problem {
+// Problems describes the last try if it failed. setting is the name of geo.update for the reader.
+func (s Status) Problems(setting string) []problem.Problem {
 	if s.Failures == 0 {
 		return nil
 	}
 
 	failed := problem.New(problem.GeoIPUpdateFails, "", "the download from %s failed: %s", s.Source, s.Error).
 		Advise("the node tries again at %s, or on a reload", s.Next.UTC().Format(time.RFC3339))
-	return []problem.Problem{failed.Of("geo.update")}
+	return []problem.Problem{failed.Of(setting)}
 }
 
 // progress is kept beside the database, so that the schedule outlives a process.

@@ -34,6 +34,9 @@ type Source struct {
 	template string // the URL; it may hold credentials, {year} and {month}
 }
 
+// ErrNeedsAccount refuses a source that only its own tool can download from.
+var ErrNeedsAccount = errors.New("MaxMind needs an account")
+
 // ParseSource parses the setting geo.update. Its errors never repeat a URL.
 func ParseSource(text string) (Source, error) {
 	word := strings.Replace(strings.ToLower(text), "db-ip", "dbip", 1)
@@ -43,7 +46,7 @@ func ParseSource(text string) (Source, error) {
 	case DBIPCity, DBIPCountry:
 		return Source{name: word, template: namedSources[word]}, nil
 	case "maxmind", "geolite", "geolite2":
-		return Source{}, errors.New("MaxMind needs an account; run geoipupdate and name its file as geo.database")
+		return Source{}, ErrNeedsAccount
 	}
 
 	if plainWord.MatchString(text) {

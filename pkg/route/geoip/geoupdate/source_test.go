@@ -15,7 +15,7 @@ func TestParseSource(t *testing.T) {
 			"https://u:secret@a.test:8443/1999/02?secret", ""},
 		{"https://a.test/@scope/a.mmdb", "https://a.test", "https://a.test/@scope/a.mmdb", ""},
 		{text: "true", problem: `"true" is not a source`},
-		{text: "maxmind", problem: "geoipupdate"},
+		{text: "maxmind", problem: "needs an account"},
 		{text: "a.test/secret", problem: "not an http or https URL"},
 		{text: "ftp://u:secret@a.test/", problem: "not an http or https URL"},
 		{text: "https://u:secret%@a.test/", problem: "not an http or https URL"},

@@ -56,7 +56,7 @@ func TestErrorThatNamesFlagsKeepsItsCause(t *testing.T) {
 	}
 
 	const want = "--listen-http: permission denied"
-	got := c.NameFlagsIn(fmt.Errorf("listen.http: %w", os.ErrPermission))
+	got := c.NameFlagsIn(Errorf("listen.http", "%v", os.ErrPermission))
 	if got.Error() != want || !errors.Is(got, os.ErrPermission) {
 		t.Errorf("got %q, want %q with its cause", got, want)
 	}
