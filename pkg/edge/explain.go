@@ -231,7 +231,7 @@ func (e *Edge) answer(explainer Explainer, q url.Values, navigation bool) *statu
 		return nil
 	default:
 		if client, err = netip.ParseAddr(a.Addr); err != nil {
-			err = errAddr
+			err, a.AddrIs = errAddr, notAnAddress
 		}
 		client = client.Unmap()
 		place = e.deps.Locator.Locate(client)
@@ -279,4 +279,6 @@ func asksForNavigation(r *http.Request) bool {
 	return q.Has("navigate") && !slices.Contains([]string{"0", "false", "no"}, q.Get("navigate"))
 }
 
-var errAddr = errors.New("addr is not an IP address; write one like 203.0.113.9 or 2001:db8::1")
+const notAnAddress = "not an IP address; write one like 203.0.113.9 or 2001:db8::1"
+
+var errAddr = errors.New("addr is " + notAnAddress)

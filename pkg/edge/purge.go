@@ -70,6 +70,7 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (rollout.Receipt, err
 	parts.of(ds).Tags = e.planner.resolvePurgeTags(ctx, ds, r.Tags, &warnings)
 
 	receipt := e.deps.Purges.PurgeTogether(ctx, parts.list()...)
+	receipt.Doubts = warnings.doubts
 	receipt.Warnings = append(warnings.list(), parts.leftOutWarnings(r.Prefixes)...)
 	e.judgeMirrorPurge(&receipt, r, parts.withItems())
 	return receipt, nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/protocol/apispec"
+	"mirrornet/pkg/protocol/rollout"
 	"mirrornet/pkg/util/words"
 )
 
@@ -16,7 +17,7 @@ const maxPurgeWarnings = 20
 
 // purgeWarnings collects the items of a purge that may match no response.
 type purgeWarnings struct {
-	texts   []string
+	doubts  []rollout.Doubt
 	omitted int
 }
 
@@ -26,18 +27,21 @@ func (w *purgeWarnings) add(list string, index int, problem string) {
 		return
 	}
 
-	if len(w.texts) < maxPurgeWarnings {
-		w.texts = append(w.texts, fmt.Sprintf("%s[%d]: %s", list, index, problem))
+	if len(w.doubts) < maxPurgeWarnings {
+		w.doubts = append(w.doubts, rollout.Doubt{Field: fmt.Sprintf("%s[%d]", list, index), Problem: problem})
 	} else {
 		w.omitted++
 	}
 }
 
-func (w *purgeWarnings) list() []string {
-	if w.omitted == 0 {
-		return w.texts
+func (w *purgeWarnings) list() (texts []string) {
+	for _, d := range w.doubts {
+		texts = append(texts, d.Field+": "+d.Problem)
 	}
-	return append(w.texts, fmt.Sprintf("%s may match nothing", words.Count(w.omitted, "more item")))
+	if w.omitted == 0 {
+		return texts
+	}
+	return append(texts, fmt.Sprintf("%s may match nothing", words.Count(w.omitted, "more item")))
 }
 
 // purgeIndex returns nil if no catalogue describes the API.

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"mirrornet/pkg/protocol/region"
@@ -153,7 +152,7 @@ func (r *Router) whyUnable(i int, class string) string {
 		s = r.states[i]
 	}
 	switch {
-	case s.region != nil && (s.region.State == region.Draining || s.region.State == region.Retired):
+	case s.isClosedByFile():
 		return string(s.region.State)
 	case s.Draining != "":
 		return "draining " + s.Draining
@@ -165,6 +164,11 @@ func (r *Router) whyUnable(i int, class string) string {
 		return "not able to serve " + class + " now"
 	}
 	return ""
+}
+
+// isClosedByFile reports whether the region's file keeps clients away.
+func (s *state) isClosedByFile() bool {
+	return s.region != nil && (s.region.State == region.Draining || s.region.State == region.Retired)
 }
 
 // An entry is one region of an Explanation.
@@ -316,7 +320,8 @@ func (c *chooser) whyExcluded(e *entry) string {
 	switch e.exclusion {
 	case excludedUnable:
 		why := c.r.whyUnable(int(e.index), "")
-		if e.Serving && !strings.HasPrefix(why, "draining ") {
+		tellsOfDrain := e.Draining != "" && !e.isClosedByFile()
+		if e.Serving && !tellsOfDrain {
 			why += ", so it takes no clients"
 		}
 		return why

@@ -25,6 +25,11 @@ func (rs *Routes) Purge(execute func(*http.Request, purge.Request) (rollout.Rece
 		if err == nil {
 			receipt, err = execute(r, request)
 		}
+		if invalid, ok := errors.AsType[*purge.RequestError](err); ok && invalid.Field != "" {
+			writeJSON(w, purge.Status(err),
+				map[string]string{"error": err.Error(), "field": invalid.Field, "problem": invalid.Problem})
+			return
+		}
 		if err != nil {
 			writeError(w, purge.Status(err), err)
 			return

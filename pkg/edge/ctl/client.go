@@ -90,11 +90,11 @@ func send(ctx context.Context, limit int64, method, admin, path, token string, b
 		strings.Contains(string(data), "Authorization: Bearer"):
 		return readTokenRefusal(admin, token != "", data)
 	case resp.StatusCode != http.StatusOK:
-		var failure struct{ Error string }
+		var failure struct{ Error, Field, Problem string }
 		if err := json.Unmarshal(data, &failure); err == nil && failure.Error != "" {
-			return responseError{admin, resp.StatusCode, failure.Error}
+			return responseError{admin, resp.StatusCode, failure.Error, failure.Field, failure.Problem}
 		}
-		return responseError{admin + path, resp.StatusCode, strings.TrimSpace(string(data))}
+		return responseError{from: admin + path, status: resp.StatusCode, message: strings.TrimSpace(string(data))}
 	}
 	if err := json.Unmarshal(data, v); err != nil {
 		return fmt.Errorf("%s%s did not return the expected JSON: %v; name a node's admin listener with --admin",
@@ -108,6 +108,8 @@ type responseError struct {
 	from    string
 	status  int
 	message string
+
+	field, problem string // the parts of message, if the node has refused one field of the request
 }
 
 func (e responseError) Error() string {

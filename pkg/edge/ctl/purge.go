@@ -70,8 +70,11 @@ An item that may match no response gets a warning on standard error.`,
 			return err
 		}
 
-		for _, warning := range receipt.Warnings {
-			fmt.Fprintln(c.ErrOrStderr(), "warning:", flags.locate(errors.New(warning)))
+		for i, warning := range receipt.Warnings {
+			if i < len(receipt.Doubts) {
+				warning = flags.place(receipt.Doubts[i].Field) + ": " + receipt.Doubts[i].Problem
+			}
+			fmt.Fprintln(c.ErrOrStderr(), "warning:", warning)
 		}
 
 		if receipt.Unlisted != "" {

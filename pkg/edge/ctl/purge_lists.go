@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
-	"strconv"
 	"strings"
 	"unicode"
 
@@ -141,21 +139,30 @@ func listItem(line string) string {
 	return item
 }
 
-var itemField = regexp.MustCompile(`(urls|tags|prefixes)\[(\d+)\]`)
-
-// locate replaces a JSON field in err, such as tags[2], with the flag or line that the user wrote. err may be nil.
-func (f *purgeFlags) locate(err error) error {
-	if text := fmt.Sprint(err); f.dataset != "" && strings.Contains(text, "dataset: ") {
-		return errors.New(strings.Replace(text, "dataset: ", "--dataset: ", 1))
+// place returns the flag or line that the user wrote for a JSON field, such as tags[2].
+func (f *purgeFlags) place(field string) string {
+	if field == "dataset" && f.dataset != "" {
+		return "--dataset"
 	}
 
-	if match := itemField.FindStringSubmatch(fmt.Sprint(err)); match != nil {
-		i, _ := strconv.Atoi(match[2])
-		for _, l := range f.lists() {
-			if l.field == match[1] && i < len(l.places) {
-				return errors.New(strings.Replace(err.Error(), match[0], l.places[i], 1))
+	for _, l := range f.lists() {
+		for i, place := range l.places {
+			if field == fmt.Sprintf("%s[%d]", l.field, i) {
+				return place
 			}
 		}
+	}
+	return field
+}
+
+// locate makes the refusal of a field name its place. err may be nil.
+func (f *purgeFlags) locate(err error) error {
+	if invalid, ok := errors.AsType[*purge.RequestError](err); ok {
+		return &purge.RequestError{Field: f.place(invalid.Field), Problem: invalid.Problem}
+	}
+	if refusal, ok := errors.AsType[responseError](err); ok && refusal.field != "" {
+		refusal.message = f.place(refusal.field) + ": " + refusal.problem
+		return refusal
 	}
 	return err
 }

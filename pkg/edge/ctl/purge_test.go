@@ -59,7 +59,8 @@ func TestPurgeWarningsNameTheLine(t *testing.T) {
 	routes := admin.New(reqguard.Guard{Token: sharedToken(t)})
 	routes.Purge(func(*http.Request, purge.Request) (rollout.Receipt, error) {
 		nodes := []rollout.NodeResult{{State: rollout.Confirmed}}
-		return rollout.Receipt{Nodes: nodes, Warnings: []string{"tags[1]: unknown"}}, nil
+		return rollout.Receipt{Nodes: nodes, Warnings: []string{"in other words", "tags[0]: only a text"},
+			Doubts: []rollout.Doubt{{Field: "tags[1]", Problem: "unknown"}}}, nil
 	})
 	node := httptest.NewServer(routes)
 	defer node.Close()
@@ -70,7 +71,8 @@ func TestPurgeWarningsNameTheLine(t *testing.T) {
 	c.SetOut(new(strings.Builder))
 	c.SetErr(stderr)
 
-	if err := executePatiently(c); err != nil || stderr.String() != "warning: standard input:3: unknown\n" {
+	const want = "warning: standard input:3: unknown\nwarning: tags[0]: only a text\n"
+	if err := executePatiently(c); err != nil || stderr.String() != want {
 		t.Errorf("%q, %v", stderr, err)
 	}
 }

@@ -39,7 +39,8 @@ func world() status.Visit {
 		status.Node{Name: "useast-1", Region: "useast", Membership: "dead", State: "unreachable", Revision: "r2"})
 	r.Nearest = map[string]region.Name{"JP": "asia", "AU": "asia", "GB": "europe", "DE": "europe", "FR": "europe"}
 	r.Events = []status.Event{{Seq: 8, Time: noon.Add(-10 * time.Second), Kind: status.State, Region: "useast",
-		To: "unreachable", Text: "useast is unreachable.", Detail: "10.0.0.9:7946"},
+		From: "serving",
+		To:   "unreachable", Text: "useast is unreachable.", Detail: "10.0.0.9:7946"},
 		{Seq: 7, Time: noon.Add(-3 * time.Minute), Kind: status.Joined, Node: "asia-2", Text: "asia-2 joined."}}
 	return v
 }

@@ -31,7 +31,7 @@ func TestRouteQuery(t *testing.T) {
 		"href"); link != "/network?addr=133.39.1.1&region=europe#region-detail" {
 		t.Errorf("the link %s drops the query", link)
 	}
-	v.Asked = &status.Asked{Addr: "x", Error: "addr is not an IP address"}
+	v.Asked = &status.Asked{Addr: "x", Error: "addr is wrong", AddrIs: "not an IP address"}
 	_, root = networkAt(t, "", v, nil)
 	if got := textOf(only(t, root, "p", "id", "ask-error")); got != "That is not an IP address" {
 		t.Errorf("%q", got)

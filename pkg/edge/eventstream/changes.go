@@ -105,14 +105,19 @@ func (c *changes) regions() {
 		r := &c.cur.Regions[i]
 		e := status.Event{Kind: status.State, Region: r.Name, To: r.Condition()}
 		before := regionOf(c.prev, r)
+		e.New = before == nil
+		if before != nil {
+			e.From = before.Condition()
+		}
+
 		switch {
-		case before == nil && r.Announced:
+		case e.New && r.Announced:
 			c.add(e, "%s is a new region, announced by its own nodes; it is %s", r.Name, r.State)
-		case before == nil:
+		case e.New:
 			c.add(e, "%s is a new region; it is %s", r.Name, r.State)
 		case before.Drained != r.Drained:
 			c.drainChanged(e, string(r.Name), r.Drained)
-		case before.Condition() == e.To: // nothing has changed
+		case e.From == e.To: // nothing has changed
 		case e.To == "serving" || r.Why == "":
 			c.add(e, "%s is %s", r.Name, e.To)
 		default:
@@ -201,9 +206,11 @@ func (c *changes) release(before, n *status.Node) {
 	e := status.Event{Kind: status.Release, Region: n.Region, Node: n.Name, To: now}
 	switch {
 	case old != now && old != "" && now != "":
+		e.From = old
 		c.add(e, "%s now serves release %s", n.Name, now)
 	case catalogueChanged:
-		c.add(e, "%s now uses endpoint catalogue %s", n.Name, c.cur.Catalogue.Hash)
+		e.Catalogue = c.cur.Catalogue.Hash
+		c.add(e, "%s now uses endpoint catalogue %s", n.Name, e.Catalogue)
 	}
 }
 

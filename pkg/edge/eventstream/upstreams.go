@@ -2,7 +2,6 @@ package eventstream
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -80,19 +79,14 @@ func (c *changes) upstreams() {
 		}
 		newest[s.Started] = s
 
-		server := "the mirrored server"
-		if s.dataset != "" {
-			server += " of " + string(s.dataset)
-		}
-		if slices.ContainsFunc(now, s.sharesDatasetWith) {
-			server += fmt.Sprintf(" behind origin %d of %s", s.origin, s.node)
-		}
-
-		e := status.Event{Kind: status.UpstreamState, Region: s.region, Node: s.node, Origin: s.origin, To: string(s.State)}
+		e := status.Event{Kind: status.UpstreamState, Region: s.region, Node: s.node, Origin: s.origin, To: string(s.State),
+			Mirror: &status.Mirror{Dataset: s.dataset, Several: slices.ContainsFunc(now, s.sharesDatasetWith)}}
+		server := e.MirroredServer()
 		switch {
 		case s.State == apispec.UpstreamOffline:
 			c.add(e, "%s is not contacted, because the mirror is offline", server)
 		case s.Reason != "":
+			e.Mirror.Reason = s.Reason
 			c.add(e, "%s is %s: %s", server, s.State, s.Reason)
 		default:
 			c.add(e, "%s is %s", server, s.State)

@@ -27,8 +27,16 @@ type Receipt struct {
 	// Warnings name the items that may match no response, in the form of a [RequestError]. They also tell what to do
 	// if a mirror's old answers may remain.
 	Warnings []string `json:"warnings,omitempty"`
+	// Doubts has the first of the Warnings as values: those about one item of the request.
+	Doubts []Doubt `json:"doubts,omitempty"`
 	// Unlisted tells why Nodes may lack members of the network. It is usually empty.
 	Unlisted string `json:"unlisted,omitempty"`
+}
+
+// A Doubt tells why an item of a request may match nothing.
+type Doubt struct {
+	Field   string `json:"field"` // such as tags[2]
+	Problem string `json:"problem"`
 }
 
 // NoteUnlisted records why the receipt may lack members, unless why is empty. The issuer then counts as unconfirmed,

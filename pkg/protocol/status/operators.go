@@ -42,7 +42,8 @@ type Announcement struct {
 type Asked struct {
 	Addr        string       `json:"addr,omitempty"` // as entered
 	Country     string       `json:"country,omitempty"`
-	Point       *Location    `json:"point,omitempty"` // nil if only an address or country was given
-	Error       string       `json:"error,omitempty"` // the API's message for an invalid address or point
+	Point       *Location    `json:"point,omitempty"`   // nil if only an address or country was given
+	Error       string       `json:"error,omitempty"`   // the API's message for an invalid address or point
+	AddrIs      string       `json:"addr_is,omitempty"` // what is wrong with Addr, if that causes the error
 	Explanation *Explanation `json:"explanation,omitempty"`
 }

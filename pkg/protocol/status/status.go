@@ -4,6 +4,7 @@
 package status
 
 import (
+	"fmt"
 	"time"
 
 	"mirrornet/pkg/protocol/apispec"
@@ -60,6 +61,31 @@ type Event struct {
 	To     string `json:"to,omitempty"`
 	Text   string `json:"text"`             // one sentence
 	Detail string `json:"detail,omitempty"` // only for operators
+
+	// Pages read these fields, and never Text. A node of 0.13.0 sends none of them.
+	From      string  `json:"from,omitempty"`      // the previous state of a region, or the previous release
+	New       bool    `json:"new,omitempty"`       // the region has joined the map
+	Catalogue string  `json:"catalogue,omitempty"` // the hash of a new catalogue of the same release
+	Mirror    *Mirror `json:"mirror,omitempty"`    // for UpstreamState
+}
+
+// Mirror tells which mirrored server an event is about.
+type Mirror struct {
+	Dataset region.DatasetName `json:"dataset,omitempty"` // empty for the default one
+	Several bool               `json:"several,omitempty"` // the dataset has other mirrors too
+	Reason  string             `json:"reason,omitempty"`  // for the new state
+}
+
+// MirroredServer names the server of an event that has a Mirror.
+func (e Event) MirroredServer() string {
+	server := "the mirrored server"
+	if e.Mirror.Dataset != "" {
+		server += " of " + string(e.Mirror.Dataset)
+	}
+	if e.Mirror.Several {
+		server += fmt.Sprintf(" behind origin %d of %s", e.Origin, e.Node)
+	}
+	return server
 }
 
 // EventKind is the type of an Event.

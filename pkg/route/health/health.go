@@ -94,6 +94,8 @@ type TargetStatus struct {
 	LastOK time.Time // last successful probe or client request, if any
 	Failed time.Time // last failed probe, if any
 	Err    string    // the last error, until a success clears it
+	// ErrStatus is the HTTP status that caused Err, or 0.
+	ErrStatus int `json:",omitempty"`
 	// RTT is the smoothed duration of successful probes, or 0 before the first.
 	RTT time.Duration
 	// LastRTT is the duration of the last successful probe, or 0 before the first.
@@ -468,7 +470,8 @@ func (t *target) status() TargetStatus {
 	m := &t.machine
 	return TargetStatus{
 		Target: t.Target, State: m.state, Since: m.since, LastOK: m.lastOK, Failed: m.lastFailedProbe, Err: m.err,
-		RTT: t.rtt, Release: t.release, Tag: t.tag, Catalogue: t.catalogue, Without: t.lost.Now(), NoOrigin: t.noOrigin,
+		ErrStatus: m.errStatus,
+		RTT:       t.rtt, Release: t.release, Tag: t.tag, Catalogue: t.catalogue, Without: t.lost.Now(), NoOrigin: t.noOrigin,
 		Back: m.progress.back, Slow: t.slowness.slow(), Latency: max(t.rtt, t.slowness.latency),
 		MayWork: t.Patience > 0 && m.state == Unreachable && t.connected && !t.hung,
 		Silent:  t.connected && t.timedOut && m.state == Unreachable, TimedOut: t.timedOut &&

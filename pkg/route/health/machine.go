@@ -45,6 +45,7 @@ type sample struct {
 	restarted bool   // a success from a new process
 	warming   bool   // the target drains only because it is starting
 	err       string // why it failed
+	status    int    // of the response that failed a probe
 }
 
 // rules are the settings of a machine.
@@ -61,10 +62,11 @@ type rules struct {
 type machine struct {
 	rules
 
-	state  State
-	since  time.Time // when state began
-	lastOK time.Time // last successful probe or request, if any
-	err    string    // last error, until a success clears it
+	state     State
+	since     time.Time // when state began
+	lastOK    time.Time // last successful probe or request, if any
+	err       string    // last error, until a success clears it
+	errStatus int       // see TargetStatus.ErrStatus
 
 	failedProbes      int // consecutive
 	failedRequests    int // consecutive
@@ -130,7 +132,7 @@ func (m *machine) step(s sample, now time.Time) (changed bool) {
 func (m *machine) probeFoundDrain(s sample, now time.Time) {
 	m.failedProbes = 0
 	m.failedRequests = 0
-	m.err = ""
+	m.err, m.errStatus = "", 0
 
 	if m.state != Draining {
 		m.enter(Draining, now)
@@ -195,7 +197,7 @@ func (m *machine) countSuccess(now time.Time) {
 
 	// Operators see the cause for as long as any failure counts.
 	if m.failures() == 0 {
-		m.err = ""
+		m.err, m.errStatus = "", 0
 	}
 
 	if m.state == Serving {
@@ -238,12 +240,12 @@ func (m *machine) startServing(now time.Time) {
 
 	m.hasServed = true
 	m.failedRequests = 0
-	m.err = ""
+	m.err, m.errStatus = "", 0
 	m.enter(Serving, now)
 }
 
 func (m *machine) probeFailed(s sample, now time.Time) {
-	m.err = s.err
+	m.err, m.errStatus = s.err, s.status
 	m.lastFailedProbe = now
 	m.failedProbes = min(m.failedProbes+1, m.failureLimit)
 
@@ -265,7 +267,7 @@ func (m *machine) probeFailed(s sample, now time.Time) {
 }
 
 func (m *machine) requestFailed(s sample, now time.Time) {
-	m.err = s.err
+	m.err, m.errStatus = s.err, s.status
 	m.lastFailedRequest = now
 
 	if m.connectOnly {

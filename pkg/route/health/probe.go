@@ -171,7 +171,7 @@ func (h *Health) probeTraced(ctx context.Context, c client, t Target, limit time
 		} else if t.Kind == Entrance {
 			err = errors.New(publicCause(err))
 		}
-		return result{outcome: failed, err: err.Error(), instead: instead, usedHead: r.usedHead,
+		return result{outcome: failed, err: err.Error(), status: r.status, instead: instead, usedHead: r.usedHead,
 			connected: conn.connected(), timedOut: r.timedOut, wrongName: r.wrongName, rateLimited: r.rateLimited,
 			noRoute: t.Kind == Entrance && h.lacksIPv6Route(t.URL)}
 	}
@@ -275,7 +275,7 @@ func (h *Health) get(ctx context.Context, c client, t Target, conn *connTrace) (
 		return resultOf(sample{outcome: drains, warming: ReadAnswer(body).Warming}, t, resp, body, took), nil
 	}
 
-	refused := result{rateLimited: t.Signed && resp.StatusCode == http.StatusTooManyRequests}
+	refused := result{status: resp.StatusCode, rateLimited: t.Signed && resp.StatusCode == http.StatusTooManyRequests}
 	return refused, errors.New(strings.TrimSpace(fmt.Sprintf("status %d %s", resp.StatusCode,
 		http.StatusText(resp.StatusCode))))
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -329,7 +330,7 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 			cmp.Or(group.causes[base], "for a site without health_path, check on the node's machine"))
 
 	case o.State != string(health.Serving):
-		r := failed("the node does not reach it: %s", cmp.Or(group.causes[base], c.probeError(base))).
+		r := failed("the node does not reach it: %s", cmp.Or(group.causes[base], c.failedProbe(base).Err)).
 			advise("%s", c.unreachableAdvice(base))
 		if group.serves() {
 			r.State = Warning
@@ -362,7 +363,7 @@ func (c *checker) unreachableAdvice(base string) string {
 	}
 
 	// An origin fails its probes with such a status while its database is down.
-	if strings.HasPrefix(c.probeError(base), "status 5") {
+	if c.failedProbe(base).ErrStatus >= http.StatusInternalServerError {
 		return "It responds, but cannot serve. Check its database, such as MariaDB, and read the origin's log. " +
 			"If the response is a proxy's, check the origin behind it."
 	}
@@ -389,13 +390,13 @@ func judgeFirstPull(pull apispec.Pull, group originGroup) Result {
 	return ok("%s; until then misses go the long way", progress)
 }
 
-// probeError returns the last error of the node's probes of an origin.
-func (c *checker) probeError(base string) string {
+// failedProbe returns the last failure of the node's probes of an origin.
+func (c *checker) failedProbe(base string) health.TargetStatus {
 	for _, t := range c.Node.Health {
 		probed := t.Target.URL == base || strings.HasPrefix(t.Target.URL, base+"/")
 		if t.Target.Kind == health.Origin && probed && t.Err != "" {
-			return t.Err
+			return t
 		}
 	}
-	return "its probes fail"
+	return health.TargetStatus{Err: "its probes fail"}
 }

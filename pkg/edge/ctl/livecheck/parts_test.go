@@ -104,14 +104,12 @@ func TestAdviceForAnUnreachableSite(t *testing.T) {
 func TestAdviceForAnOriginThatFailsItsProbes(t *testing.T) {
 	const base = "http://origin.example.test"
 
-	for cause, want := range map[string]string{
-		"status 503 Service Unavailable": "MariaDB",
-		"status 404 Not Found":           "correct origins",
-		"connection refused":             "Start the origin",
-		"timeout":                        "database hangs",
-	} {
+	const noResponse = 0
+	for code, want := range map[int]string{503: "MariaDB", 404: "correct origins", noResponse: "Start the origin"} {
 		c := newChecker()
-		c.Node.Health = []health.TargetStatus{{Target: health.Target{Kind: health.Origin, URL: base}, Err: cause}}
+		c.Node.Health = []health.TargetStatus{
+			{Target: health.Target{Kind: health.Origin, URL: base}, Err: "it fails", ErrStatus: code},
+		}
 		expect(t, c.judgeOrigin(originGroup{}, status.Origin{State: "unreachable"}, base), Failed, want)
 	}
 }

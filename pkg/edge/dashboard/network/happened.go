@@ -121,9 +121,11 @@ func (v *View) readEvents() {
 		case e.Kind == status.StoodStill:
 			text := "This server in " + v.Label(e.Region).Name + " stood still for " + e.To + "."
 			c.stories = append(c.stories, &story{Time: e.Time, Text: text})
+		case lacksFacts(e):
+			c.stories = append(c.stories, &story{Time: e.Time, Text: sentence(e.Text)})
 		case e.Kind == status.UpstreamState:
 			c.tell(v.upstreamStory(e))
-		case e.Kind == status.Release && strings.Contains(e.Text, " serves release "):
+		case e.Kind == status.Release && e.From != "":
 			s := story{Time: e.Time, state: e.To, Text: "Release " + e.To + " went live."}
 			if before := c.latest[subject{kind: e.Kind}]; before != nil {
 				s.Text = "Release " + e.To + " replaced release " + before.state + "."
@@ -156,6 +158,19 @@ func (v *View) readEvents() {
 	slices.Reverse(v.stories)
 }
 
+// lacksFacts reports whether e comes from a node that sends no fields for its story.
+func lacksFacts(e status.Event) bool {
+	switch e.Kind {
+	case status.UpstreamState:
+		return e.Mirror == nil
+	case status.Release:
+		return e.From == "" && e.Catalogue == ""
+	case status.State:
+		return e.Node == "" && e.To != "" && e.From == "" && !e.New
+	}
+	return false
+}
+
 func (v *View) regionStory(e status.Event) story {
 	name := v.Label(e.Region).Name
 	s := story{Time: e.Time, state: stateWord(e.To), byOperator: e.Kind == status.Drained}
@@ -163,7 +178,7 @@ func (v *View) regionStory(e status.Event) story {
 	switch {
 	case e.To == "" || e.To == string(region.Retired):
 		s.Text, s.state = name+" left the network.", string(region.Retired)
-	case strings.Contains(e.Text, " is a new region"):
+	case e.New:
 		s.Text, s.state = name+" joined the network.", working
 		s.isAwaited = slices.Contains(outStates, stateWord(e.To))
 	case s.state == down:
@@ -187,15 +202,13 @@ func (v *View) regionStory(e status.Event) story {
 }
 
 func (v *View) upstreamStory(e status.Event) (subject, story) {
-	server, rest, _ := strings.Cut(e.Text, " is ")
-	_, reason, _ := strings.Cut(rest, ": ")
-
+	server := e.MirroredServer()
 	name := display.Capital(server)
-	if server == "the mirrored server" && v.visit.Report.Dataset == "" {
+	if e.Mirror.Dataset == "" && !e.Mirror.Several && v.visit.Report.Dataset == "" {
 		name = display.MirroredServer(v.visit)
 	}
 
-	s := story{Time: e.Time, state: e.To, More: sentence(reason), Lasts: true}
+	s := story{Time: e.Time, state: e.To, More: sentence(e.Mirror.Reason), Lasts: true}
 	switch apispec.UpstreamState(e.To) {
 	case apispec.UpstreamDown:
 		s.Text = name + " went down."

@@ -33,7 +33,8 @@ func loseAsia(r *status.Report) {
 	r.Regions[0].State, r.Nodes[0].Membership, r.Nodes[0].Absent = "unreachable", "dead", true
 	r.Nearest["JP"], r.Nearest["IN"], r.Nearest["CN"] = "useast", "europe", "europe"
 	r.Moved = map[string]region.Name{"JP": "asia", "IN": "asia", "CN": "asia"}
-	r.Events = []status.Event{{Time: noon.Add(-25 * time.Minute), Kind: status.State, Region: "asia", To: "unreachable"}}
+	r.Events = []status.Event{{Time: noon.Add(-25 * time.Minute), Kind: status.State, Region: "asia",
+		From: "serving", To: "unreachable"}}
 }
 
 // lab makes the report that of one edge before a mirror, and returns the mirror's status.

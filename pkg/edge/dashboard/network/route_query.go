@@ -48,8 +48,8 @@ func (v *View) newRouteQuery(a *status.Asked) (q routeQuery) {
 	q.Explanation = a.Explanation
 	q.Point = a.Point
 
-	if rest, ok := strings.CutPrefix(q.Error, "addr is "); ok { // the form does not show the parameter's name
-		q.Error = "That is " + rest
+	if a.AddrIs != "" { // the form does not show the parameter's name
+		q.Error = "That is " + a.AddrIs
 	}
 
 	x := a.Explanation

@@ -244,7 +244,7 @@ func TestAnswer(t *testing.T) {
 			"addr=133.39.1.1":               {Addr: "133.39.1.1"},
 			"country=jp":                    {Country: "JP"},
 			"lat=35.7&lon=139.7&country=JP": {Country: "JP", Point: &status.Location{Lat: 35.7, Lon: 139.7, Country: "JP"}},
-			"addr=x": {Addr: "x",
+			"addr=x": {Addr: "x", AddrIs: "not an IP address; write one like 203.0.113.9 or 2001:db8::1",
 				Error: "addr is not an IP address; write one like 203.0.113.9 or 2001:db8::1"},
 			"addr=133.39.1.1&country=JP": {Addr: "133.39.1.1", Country: "JP",
 				Error: "give an address (addr) or a place (lat, lon, country), not both"},
