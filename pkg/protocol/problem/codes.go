@@ -66,7 +66,6 @@ const (
 	KeysUnreadable         Code = "keys_unreadable"
 	StateUnsaved           Code = "state_unsaved" // a restart would lose something
 	AdminTokenMissing      Code = "admin_token_missing"
-	Unclassified           Code = "unclassified" // the node has sent only a sentence
 )
 
 // The codes with the severity [Note].
@@ -88,38 +87,65 @@ const (
 	GeoIPWithoutCities    Code = "geoip_without_cities"
 )
 
-// codesOf lists the codes of each severity, the worst first.
-var codesOf = map[Severity][]Code{
-	Failing: {
-		CertificateExpired, NoNodeHasOrigin, OnlyUpstreamDown, LeaderAway, RequestsFail, ClassLostEverywhere,
-	},
-	Degraded: {
-		NodeAlone, RegionDown, NodeDown, NodeForeign, LinkFails, OriginDown, OriginForeign, OriginRateLimited,
-		OriginWithoutData, OriginWithoutCatalogue, UpstreamDown, CertificateMissing, NodeWithoutOrigin, ClassLost,
+// A Part of a node has a check of its own in edge check --live, which prints the node's problems of that part.
+type Part int
+
+const (
+	NoPart Part = iota
+	Disk
+	GeoIP
+	Catalogue
+)
+
+// A row holds codes of one severity and part.
+type row struct {
+	severity Severity
+	part     Part
+	codes    []Code
+}
+
+// rows lists all codes, the worst first.
+var rows = []row{
+	{Failing, NoPart, []Code{
+		CertificateExpired, NoNodeHasOrigin, OnlyUpstreamDown, LeaderAway, RequestsFail, ClassLostEverywhere}},
+	{Degraded, NoPart, []Code{
+		NodeAlone, RegionDown, NodeDown, NodeForeign, LinkFails, OriginDown, OriginForeign, OriginRateLimited}},
+	{Degraded, Catalogue, []Code{OriginWithoutData, OriginWithoutCatalogue}},
+	{Degraded, NoPart, []Code{UpstreamDown, CertificateMissing, NodeWithoutOrigin, ClassLost,
 		OriginLostClass, EntranceClosed, EntranceForeign, UpstreamSlow, UpstreamQuotaLow, MirrorDiskFails, SiteDenies,
 		ClientsUnlocated, RegionPaused, RegionHeld, NodePaused, NodeHeld, RequestsFailed, OriginSlow, OriginHasSample,
 		OriginOtherAssembly, OriginOtherKey, PullFails, OriginBehind, ReplicaUnused, OriginsDiffer, RegionsDiffer,
-		MemcachedDown, DiskFails, DiskFull, DiskDropsWrites, HostnameFails, RegionFilesRejected, RevisionRefused,
-		RevisionUntrusted, RegionRemoved, ReloadFailed, KeysUnreadable, StateUnsaved, AdminTokenMissing, Unclassified,
-	},
-	Note: {
-		CertificateNotRenewed, CertificateDamaged, EntranceUnproven, OriginOtherLimits, DataUnpublished,
-		RestartNeeded, SettingDoubtful, KeyRotationUnfinished, RegionFilesNotApplied, RegionMapDiffers, FileTooLarge,
-		GeoIPMissing, GeoIPOutdated, GeoIPUpdateFails, GeoIPWithoutCities,
-	},
+		MemcachedDown}},
+	{Degraded, Disk, []Code{DiskFails, DiskFull, DiskDropsWrites}},
+	{Degraded, NoPart, []Code{HostnameFails, RegionFilesRejected, RevisionRefused,
+		RevisionUntrusted, RegionRemoved, ReloadFailed, KeysUnreadable, StateUnsaved, AdminTokenMissing}},
+	{Note, NoPart, []Code{CertificateNotRenewed, CertificateDamaged, EntranceUnproven, OriginOtherLimits, DataUnpublished,
+		RestartNeeded, SettingDoubtful, KeyRotationUnfinished, RegionFilesNotApplied, RegionMapDiffers}},
+	{Note, Disk, []Code{FileTooLarge}},
+	{Note, GeoIP, []Code{GeoIPMissing, GeoIPOutdated, GeoIPUpdateFails, GeoIPWithoutCities}},
 }
-
-var ranked = slices.Concat(codesOf[Failing], codesOf[Degraded], codesOf[Note])
 
 // Codes returns all codes, the worst first.
-func Codes() []Code { return slices.Clone(ranked) }
+func Codes() (codes []Code) {
+	for _, r := range rows {
+		codes = append(codes, r.codes...)
+	}
+	return codes
+}
 
-// Severity returns "" for a code that this version does not know.
-func (c Code) Severity() Severity {
-	for severity, codes := range codesOf {
-		if slices.Contains(codes, c) {
-			return severity
+var ranked = Codes()
+
+func (c Code) row() row {
+	for _, r := range rows {
+		if slices.Contains(r.codes, c) {
+			return r
 		}
 	}
-	return ""
+	return row{}
 }
+
+// Severity returns "" for a code that this version does not know.
+func (c Code) Severity() Severity { return c.row().severity }
+
+// Part returns the part that a node's own problem with this code belongs to.
+func (c Code) Part() Part { return c.row().part }

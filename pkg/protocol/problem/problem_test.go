@@ -1,6 +1,7 @@
 package problem
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -24,7 +25,7 @@ func TestEachCodeHasItsSeverity(t *testing.T) {
 			origin_has_sample origin_other_assembly origin_other_key pull_fails origin_behind replica_unused
 			origins_differ regions_differ memcached_down disk_fails disk_full disk_drops_writes hostname_fails
 			region_files_rejected revision_refused revision_untrusted region_removed reload_failed
-			keys_unreadable state_unsaved admin_token_missing unclassified`,
+			keys_unreadable state_unsaved admin_token_missing`,
 		"note": `certificate_not_renewed certificate_damaged entrance_unproven origin_other_limits
 			data_unpublished restart_needed setting_doubtful key_rotation_unfinished
 			region_files_not_applied region_map_differs file_too_large geoip_missing geoip_outdated
@@ -54,7 +55,7 @@ func declaredCodes(t *testing.T) (codes []Code) {
 	}
 
 	for node := range ast.Preorder(file) {
-		if spec, isValue := node.(*ast.ValueSpec); isValue && spec.Type != nil {
+		if spec, isValue := node.(*ast.ValueSpec); isValue && fmt.Sprint(spec.Type) == "Code" {
 			text, _ := strconv.Unquote(spec.Values[0].(*ast.BasicLit).Value)
 			codes = append(codes, Code(text))
 		}

@@ -34,9 +34,6 @@ type offer struct {
 type result struct {
 	Error string   // empty if the successor serves
 	Pipes []string `json:"Links"` // the kinds of pipes that it has taken
-
-	// Reports is always true. It tells a predecessor of 0.11.0 that controlFD stays open until the successor exits.
-	Reports bool
 }
 
 // A report tells the predecessor why its successor will exit.

@@ -34,7 +34,7 @@ var findPredecessor = sync.OnceValues(func() (p *predecessor, err error) {
 
 // ready leaves the control socket open. Its end tells the predecessor that this process has ended.
 func (p *predecessor) ready(pipeKinds []string) error {
-	return json.NewEncoder(p.control).Encode(result{Pipes: pipeKinds, Reports: true})
+	return json.NewEncoder(p.control).Encode(result{Pipes: pipeKinds})
 }
 
 // tell does nothing if p is nil.

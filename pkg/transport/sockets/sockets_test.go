@@ -78,10 +78,10 @@ func TestNamesInHandoverMessages(t *testing.T) {
 	messages := struct {
 		Offer  offer
 		Result result
-	}{offer{Pipes: []offeredPipe{{Kind: "k", Name: "n"}}}, result{Pipes: []string{"k"}, Reports: true}}
+	}{offer{Pipes: []offeredPipe{{Kind: "k", Name: "n"}}}, result{Pipes: []string{"k"}}}
 
 	const want = `{"Offer":{"Sockets":null,"State":null,"Links":[{"Kind":"k","Name":"n"}]},` +
-		`"Result":{"Error":"","Links":["k"],"Reports":true}}`
+		`"Result":{"Error":"","Links":["k"]}}`
 	if got, err := json.Marshal(messages); string(got) != want {
 		t.Errorf("got %s, %v; want %s", got, err, want)
 	}

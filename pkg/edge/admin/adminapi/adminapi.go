@@ -25,16 +25,8 @@ type Status struct {
 	NodeProblems []problem.Problem `json:"node_problems"` // Warnings has their sentences
 }
 
-// List returns the list of problems. A node of another version may send only sentences, which are listed as they are.
-func (s Status) List() problems.List {
-	own := s.NodeProblems
-	if len(own) == 0 {
-		for _, text := range s.Warnings {
-			own = append(own, problem.New(problem.Unclassified, s.Node, "%s", text))
-		}
-	}
-	return problems.ForOperators(s.Report, own)
-}
+// List returns the list of problems.
+func (s Status) List() problems.List { return problems.ForOperators(s.Report, s.NodeProblems) }
 
 // Reload is the response of a successful POST /reload. Its lists hold paths of settings, such as cache.memory.
 type Reload struct {

@@ -148,7 +148,7 @@ func (c *checker) memcachedUsage(ctx context.Context, server string) (memcached.
 
 // checkDisk reports the disk tier as the node's own reads and writes find it.
 func (c *checker) checkDisk(context.Context) (results []Result) {
-	for _, p := range c.ownProblems(diskCodes) {
+	for _, p := range c.ownProblems(problem.Disk) {
 		results = append(results, warningOf(p).of("disk", ""))
 	}
 	if len(results) > 0 {
@@ -170,7 +170,7 @@ const downloadAdvice = "If the download fails, check geo.update, the route to th
 
 // checkGeoIP reports the database that the node has loaded.
 func (c *checker) checkGeoIP(context.Context) (results []Result) {
-	for _, p := range c.ownProblems(geoCodes) {
+	for _, p := range c.ownProblems(problem.GeoIP) {
 		r := warningOf(p)
 		if p.Subject == "geo.update" { // its advice says only what the node will do
 			r = warning("%s", p).advise(downloadAdvice)
@@ -259,7 +259,7 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 
 		// An origin that is down has sent nothing, which needs no second line.
 		var found []Result
-		for _, p := range c.ownProblems(catalogueCodes) {
+		for _, p := range c.ownProblems(problem.Catalogue) {
 			if p.Subject == base && o.State != string(health.Unreachable) {
 				found = append(found, warningOf(p).of("origin", subject))
 			}

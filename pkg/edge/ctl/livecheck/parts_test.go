@@ -3,7 +3,6 @@ package livecheck
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -231,25 +230,10 @@ func TestOriginThatLimitsTheProbes(t *testing.T) {
 	expect(t, results[0], Failed, "probes with 429")
 }
 
-// During a rolling upgrade, the command is newer than the running node.
-func TestWarningsWithoutCodesAreListed(t *testing.T) {
-	c := newChecker()
-	c.Node.Warnings = []string{"cache.disk: it is full; free space", "geo.database: none is set"}
-
-	var got []string
-	for _, r := range c.checkProblems(t.Context()) {
-		got = append(got, r.Detail)
-	}
-	if !slices.Equal(got, c.Node.Warnings) {
-		t.Errorf("got %q, want %q", got, c.Node.Warnings)
-	}
-}
-
 func TestExpiredCertificateAffectsClients(t *testing.T) {
 	c := newChecker()
 	c.Node.NodeProblems = []problem.Problem{problem.New(problem.RestartNeeded, "", "a setting has changed"),
 		problem.New(problem.CertificateExpired, "", "the certificate expired")}
-	c.Node.Warnings = problem.Sentences(c.Node.NodeProblems)
 
 	got := c.checkProblems(t.Context())
 	if len(got) != 2 || got[0].Detail != "the certificate expired" || !got[0].HitsClients || got[1].HitsClients {

@@ -10,15 +10,6 @@ import (
 	"mirrornet/pkg/protocol/status"
 )
 
-// The node's own problems with these codes belong to the checks disk, geoip and origin.
-var (
-	diskCodes = []problem.Code{problem.DiskFails, problem.DiskFull, problem.DiskDropsWrites, problem.FileTooLarge}
-	geoCodes  = []problem.Code{
-		problem.GeoIPMissing, problem.GeoIPOutdated, problem.GeoIPUpdateFails, problem.GeoIPWithoutCities,
-	}
-	catalogueCodes = []problem.Code{problem.OriginWithoutData, problem.OriginWithoutCatalogue}
-)
-
 // checkProblems prints the list of problems. It leaves out those that another check prints with more details.
 func (c *checker) checkProblems(context.Context) (results []Result) {
 	const check = "warnings"
@@ -26,7 +17,9 @@ func (c *checker) checkProblems(context.Context) (results []Result) {
 	fresh := c.Node.Status
 	fresh.Report = c.freshReport()
 
-	elsewhere := slices.Concat(c.ownProblems(diskCodes), c.ownProblems(geoCodes), c.ownProblems(catalogueCodes))
+	elsewhere := slices.DeleteFunc(slices.Clone(c.Node.NodeProblems), func(p problem.Problem) bool {
+		return p.Code.Part() == problem.NoPart
+	})
 	for _, p := range fresh.List() {
 		if !p.OfOwnOrigin && !slices.ContainsFunc(elsewhere, p.Is) {
 			results = append(results, warningOf(p.Problem).of(check, ""))
@@ -44,10 +37,10 @@ func (c *checker) checkProblems(context.Context) (results []Result) {
 	return results
 }
 
-// ownProblems returns those of the node's own problems that have one of the codes.
-func (c *checker) ownProblems(codes []problem.Code) []problem.Problem {
-	hasOtherCode := func(p problem.Problem) bool { return !slices.Contains(codes, p.Code) }
-	return slices.DeleteFunc(slices.Clone(c.Node.NodeProblems), hasOtherCode)
+// ownProblems returns the node's own problems of one part.
+func (c *checker) ownProblems(part problem.Part) []problem.Problem {
+	ofOtherPart := func(p problem.Problem) bool { return p.Code.Part() != part }
+	return slices.DeleteFunc(slices.Clone(c.Node.NodeProblems), ofOtherPart)
 }
 
 // adviceFor returns the node's own advice for the fault of an origin, which may quote an error that the report lacks.

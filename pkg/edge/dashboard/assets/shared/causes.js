@@ -8,7 +8,7 @@ const reversed = /^Cannot (?:request|map) a slice whose start is greater than it
 
 const grouped = (digits) => Number(digits).toLocaleString('en');
 
-/** kindsRefused returns the kinds of data for whose lack a response is an error. Older servers tell none. */
+/** kindsRefused returns the kinds of data for whose lack a response is an error. Ensembl's server tells none. */
 export function kindsRefused({headers}) {
   try {
     return JSON.parse(headers.get('Ensembl-Refusal')).missing.map((lack) => lack.kind);

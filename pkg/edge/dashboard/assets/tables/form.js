@@ -107,10 +107,8 @@ export function readForm(species) {
 
   // Only the server can tell which row of the visitor's table each of its rows answers.
   const mayKeep = list.column > 0 && ['xlsx', 'tsv', 'csv'].includes(format);
-  const hasItems = ofLists?.columns.some(({name}) => name === 'item');
-  $('keep').parentElement.hidden = !mayKeep || !hasItems;
-  $('old-origin').hidden = !mayKeep || hasItems;
-  const keeps = mayKeep && hasItems && $('keep').checked;
+  $('keep').parentElement.hidden = !mayKeep;
+  const keeps = mayKeep && $('keep').checked;
 
   const filters = readFilters(spec, species);
   const preferred = ids.length > 0 && conversionColumns[table];
