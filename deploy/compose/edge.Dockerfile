@@ -15,7 +15,7 @@ RUN go mod download
 RUN go build net/http github.com/prometheus/client_golang/prometheus/promhttp github.com/maypok86/otter/v2 \
     github.com/klauspost/compress/zstd github.com/klauspost/compress/gzip github.com/go-chi/chi/v5 github.com/spf13/cobra
 RUN go build github.com/hashicorp/memberlist github.com/miekg/dns github.com/oschwald/geoip2-golang/v2 go.yaml.in/yaml/v4 \
-    github.com/caddyserver/certmagic github.com/quic-go/quic-go/http3 go.opentelemetry.io/otel/sdk/trace
+    github.com/mholt/acmez/v3 github.com/quic-go/quic-go/http3 go.opentelemetry.io/otel/sdk/trace
 
 # Source. Linker flags say which version this is; they come last because they differ with each build.
 COPY LICENSE deploy/package/licenses.sh ./

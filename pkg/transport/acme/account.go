@@ -2,18 +2,15 @@ package acme
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto"
 	"encoding/json"
 	"fmt"
 	"log/slog"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
-	"github.com/caddyserver/certmagic"
 	"github.com/mholt/acmez/v3/acme"
 )
 
@@ -93,16 +90,6 @@ func (r *registrar) contact() []string {
 	return []string{"mailto:" + r.email()}
 }
 
-// stem returns the name of the configured address's files without a suffix, in certmagic's layout.
-func (r *registrar) stem() string {
-	safe := certmagic.StorageKeys.Safe
-	ca := &certmagic.ACMEIssuer{CA: r.config.Directory}
-	email := cmp.Or(r.email(), "default")
-	user, _, _ := strings.Cut(email, "@")
-
-	return path.Join("acme", safe(ca.IssuerKey()), "users", safe(email), safe(user))
-}
-
 // load returns the account of the configured address, or else that of an earlier address.
 func (r *registrar) load() (acme.Account, bool) {
 	files := r.records.get(kindAccount, accountName).Files
@@ -113,7 +100,7 @@ func (r *registrar) load() (acme.Account, bool) {
 			continue
 		}
 
-		key, err := certmagic.PEMDecodePrivateKey(files[stem+keySuffix])
+		key, err := decodeKey(files[stem+keySuffix])
 		if err == nil {
 			account.PrivateKey = key
 			return account, true
@@ -144,7 +131,7 @@ func (r *registrar) forget(account acme.Account) error {
 
 // update calls change for the configured address and for each address that has the account's key.
 func (r *registrar) update(account acme.Account, change func(files map[string][]byte, stem string, key []byte)) error {
-	key, err := certmagic.PEMEncodePrivateKey(account.PrivateKey)
+	key, err := encodeKey(account.PrivateKey)
 	if err != nil {
 		return err
 	}

@@ -23,9 +23,7 @@
 // There is no leader. A node marks itself as ordering, then queries every peer, and gives way if a peer has the mark
 // too. The mark disappears with a dead node. Each side of a partition may order: a duplicate is better than an expiry.
 //
-// acmez handles accounts, orders and renewal information. certmagic supplies only the format of the saved account. Its
-// certificate cache expects storage that all nodes can read and lock at any time. Its issuer alone cannot name the
-// certificate that an order replaces, change a contact or report Retry-After.
+// acmez handles accounts, orders and renewal information.
 //
 // Memory holds the current records and the disk holds a copy, so a full disk never causes a repeated order.
 package acme

@@ -15,7 +15,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caddyserver/certmagic"
 	"github.com/mholt/acmez/v3"
 	"github.com/mholt/acmez/v3/acme"
 )
@@ -226,7 +225,7 @@ func newRequest(name string) (*x509.CertificateRequest, []byte, error) {
 		return nil, nil, err
 	}
 
-	text, err := certmagic.PEMEncodePrivateKey(key)
+	text, err := encodeKey(key)
 	return request, text, err
 }
 

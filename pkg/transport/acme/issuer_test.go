@@ -6,12 +6,10 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/caddyserver/certmagic"
 	"github.com/mholt/acmez/v3/acme"
 )
 
@@ -72,30 +70,27 @@ func TestAccount(t *testing.T) {
 	})
 }
 
-// Released versions read the account through certmagic. It contacts the CA only if it lacks the account's files.
-func TestCertmagicReadsTheAccount(t *testing.T) {
-	ca := httptest.NewServer(http.NotFoundHandler())
-	defer ca.Close()
+// The names and the key's form are those of certmagic 0.25, with which released versions store an account.
+func TestAccountKeepsItsFiles(t *testing.T) {
+	for stem, config := range map[string]Account{
+		"acme/ca.test-14000-acme-dir/users/ops_plus_ca@example.test/ops_plus_ca": {
+			Directory: "https://CA.test:14000/acme/dir/", Email: "Ops+CA@example.test"},
+		"acme/ca.test/users/default/default":    {Directory: "https://ca.test"},
+		"acme/--1-1-d/users/oneil@a.test/oneil": {Directory: "https://[::1]:1/d", Email: "o'neil@a.test"},
+	} {
+		r := &registrar{config: config, records: &records{byID: map[string]record{}}}
+		key, _ := newKey()
+		if err := r.save(acme.Account{Status: acme.StatusValid, Location: "here", PrivateKey: key}); err != nil {
+			t.Fatal(err)
+		}
 
-	config := Account{Directory: ca.URL + "/acme/dir", Email: "Ops+CA@example.test"}
-	r := &registrar{config: config, records: &records{byID: map[string]record{}}}
-	key, _ := newKey()
-	if err := r.save(acme.Account{Status: acme.StatusValid, Location: "here", PrivateKey: key}); err != nil {
-		t.Fatal(err)
-	}
-
-	storage := &certmagic.FileStorage{Path: t.TempDir()}
-	for name, data := range r.records.get(kindAccount, accountName).Files {
-		storage.Store(t.Context(), name, data)
-	}
-
-	released := certmagic.NewACMEIssuer(&certmagic.Config{Storage: storage},
-		certmagic.ACMEIssuer{CA: config.Directory, Email: config.Email})
-	released.PreCheck(t.Context(), nil, false)
-
-	text, _ := certmagic.PEMEncodePrivateKey(key)
-	if account, err := released.GetAccount(t.Context(), text); err != nil || account.Location != "here" {
-		t.Errorf("%+v, %v", account, err)
+		files := r.records.get(kindAccount, accountName).Files
+		if block, _ := pem.Decode(files[stem+keySuffix]); block == nil || block.Type != "EC PRIVATE KEY" {
+			t.Errorf("got the files %q, want an EC key in %s", stems(files), stem+keySuffix)
+		}
+		if account, found := r.load(); !found || account.Location != "here" {
+			t.Errorf("%s: got %+v, want the saved account", stem, account)
+		}
 	}
 }
 
