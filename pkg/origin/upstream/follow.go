@@ -259,11 +259,11 @@ func (f *follower) ask() (Release, error) {
 	if err != nil {
 		return Release{}, err
 	}
-	return parseRelease(o.resp.StatusCode, o.resp.Header, o.body)
+	return ParseRelease(o.resp.StatusCode, o.resp.Header, o.body)
 }
 
-// parseRelease reads a response to releasePath.
-func parseRelease(status int, h http.Header, text []byte) (Release, error) {
+// ParseRelease reads a response to releasePath.
+func ParseRelease(status int, h http.Header, text []byte) (Release, error) {
 	var body struct {
 		Releases []json.Number
 		Error    string

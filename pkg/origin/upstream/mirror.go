@@ -374,7 +374,7 @@ func (c *call) showsOtherRelease(resp *http.Response, text []byte) bool {
 		return false
 	}
 
-	answer, err := parseRelease(resp.StatusCode, resp.Header, text)
+	answer, err := ParseRelease(resp.StatusCode, resp.Header, text)
 	if err != nil || answer.sameData(c.release) {
 		return false
 	}

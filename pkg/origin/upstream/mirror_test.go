@@ -327,7 +327,7 @@ func FuzzParseRelease(f *testing.F) {
 	}
 
 	f.Fuzz(func(t *testing.T, text []byte) {
-		if r, err := parseRelease(http.StatusOK, http.Header{}, text); err == nil && r.Name == "" {
+		if r, err := ParseRelease(http.StatusOK, http.Header{}, text); err == nil && r.Name == "" {
 			t.Error("a release without a name")
 		}
 	})

@@ -35,7 +35,7 @@ func TestParseRelease(t *testing.T) {
 		{200, "", "", `{"releases":[115],"error":"x"}`, fails},
 	} {
 		h := http.Header{header.Release: {c.name}, header.Data: {c.data}}
-		release, err := parseRelease(c.status, h, []byte(c.body))
+		release, err := ParseRelease(c.status, h, []byte(c.body))
 
 		got := fmt.Sprint(release)
 		if errors.Is(err, errNoReleases) {

@@ -10,7 +10,7 @@ import (
 
 	"mirrornet/pkg/genome/load"
 	"mirrornet/pkg/genome/load/organismsite"
-	"mirrornet/pkg/origin/upstream"
+	"mirrornet/pkg/test/checklive/assume"
 	"mirrornet/pkg/transport/sitefetch"
 )
 
@@ -67,7 +67,8 @@ var sites = []knownSite{
 	}},
 
 	{"rest", "the REST server that a mirror asks", func(ctx context.Context, v visit) {
-		upstream.Probe(ctx, v.client.HTTP, v.at, v.report)
+		server := assume.Server{Client: v.client.HTTP, URL: v.at, Report: v.report}
+		server.Check(ctx)
 	}},
 
 	{"archives", "the folder with releases 75 to 116, for a separate run", archives},

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/origin/upstream"
 	"mirrornet/pkg/origin/upstream/verdict"
 	"mirrornet/pkg/util/words"
 )
@@ -18,8 +19,9 @@ const (
 	unknown = "no_such_id"
 )
 
-// Check tests all assumptions. parseRelease is the mirror's reader of /info/data.
-func (s Server) Check(ctx context.Context, parseRelease func(int, http.Header, []byte) (string, error)) {
+// Check tests all assumptions. The server must have human data. It sends about 20 small requests, one after another
+// and each once. The error for a response of a failing server refutes nothing: its method Temporary returns true.
+func (s Server) Check(ctx context.Context) {
 	check := func(claim string, test func(context.Context) (seen string, err error)) {
 		seen, err := test(ctx)
 		s.Report(claim, seen, err)
@@ -32,11 +34,11 @@ func (s Server) Check(ctx context.Context, parseRelease func(int, http.Header, [
 		}
 		s.follow(r, "/info/data")
 
-		release, err := parseRelease(r.status, r.header, r.body)
+		release, err := upstream.ParseRelease(r.status, r.header, r.body)
 		if err != nil {
 			return "", r.unexpected("a list of releases")
 		}
-		return release, nil
+		return release.Name, nil
 	})
 
 	ping, err := s.answer(ctx, "/info/ping", nil)
