@@ -126,7 +126,7 @@ func (e *Edge) noteLink(to fetch.Source, err error) {
 		f.byNode = map[string]problem.Problem{}
 	}
 	f.byNode[node] = problem.New(problem.LinkFails, node, "links: %s at %s gets no requests or purges from this node: %v",
-		node, address, link.Refusal(err)).Advise("%s", link.Advice(err))
+		node, address, link.Refusal(err)).Advise("%s", link.Advice(err)).Naming(link.Command(err))
 }
 
 func (f *linkFaults) keepOnly(wanted map[string]spareLinks) {

@@ -1,62 +1,45 @@
 package ctl
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/util/shellquote"
 )
 
 // nodeFlags are the flags that select a node and give access to it.
 var nodeFlags = []string{"config", "admin", "admin-listen", "admin-token-file"}
 
-var (
-	commandStart = regexp.MustCompile(`\bedge( [a-z]+)+`)
-	// operands matches a command together with the arguments that a message gives it. Any word counts as a name only
-	// after a command that needs one. After the others, it is the rest of the sentence.
-	operands = regexp.MustCompile(
-		`^edge ((resume|members forget) [\w.-]*\w|promote( \d+)?( --dataset [\w-]+)?|check --live)`)
-	// elsewhere matches the words after a command that is meant for another node.
-	elsewhere = regexp.MustCompile(`^ (there|writes|on another node|in a region)\b`)
-)
-
-// withNodeFlags adds the flags that selected the node to each edge command in a message. Without them, the command
-// could act on another node of the machine.
-func (cl *client) withNodeFlags(message string) string {
-	var done strings.Builder
-
-	for {
-		at := commandStart.FindStringIndex(message)
-		if at == nil {
-			return done.String() + message
+// withNodeFlags adds the flags that selected the node to the commands of a message. Without them, a command could act
+// on another node of the machine.
+func (cl *client) withNodeFlags(message string, commands ...problem.Command) (done string) {
+	for _, command := range commands {
+		before, after, found := strings.Cut(message, string(command))
+		flags := cl.flagsFor(command)
+		if !found || flags == "" {
+			continue
 		}
 
-		before, text := message[:at[0]], message[at[0]:]
-		advised, _, _ := cl.command.Root().Find(strings.Fields(message[at[0]:at[1]])[1:]) // the root, for other words
-		end := max(len(advised.CommandPath()), len(operands.FindString(text)))
-		command, after := text[:end], text[end:]
-
-		forThisNode := !strings.HasSuffix(before, "on another node: ") && !elsewhere.MatchString(after)
-		if flags := cl.flagsFor(advised, command); forThisNode && flags != "" {
-			command += flags
-			if after == "." { // it would be copied as part of the last value
-				after = ""
-			}
+		done, message = done+before+string(command)+flags, after
+		if message == "." { // it would be copied as part of the last value
+			return done
 		}
-
-		done.WriteString(before + command)
-		message = after
 	}
+	return done + message
+}
+
+// advised returns a command with the flags that selected the node.
+func (cl *client) advised(command problem.Command) string {
+	return string(command) + cl.flagsFor(command)
 }
 
 // flagsFor returns the given nodeFlags that a command accepts. A space precedes each.
-func (cl *client) flagsFor(advised *cobra.Command, command string) string {
-	if slices.Contains([]string{"edge init", "edge join", "edge serve"}, command) { // these concern no running node
-		return ""
-	}
+func (cl *client) flagsFor(command problem.Command) string {
+	path := strings.Fields(strings.TrimPrefix(string(command), "edge"))
+	advised, _, _ := cl.command.Root().Find(path) // the root, for a command of a later version
 
 	var accepted []string
 	for _, name := range nodeFlags {

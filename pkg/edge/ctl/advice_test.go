@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"mirrornet/pkg/protocol/problem"
 )
 
 func TestAdvisedCommandsSelectTheCheckedNode(t *testing.T) {
@@ -17,25 +19,31 @@ func TestAdvisedCommandsSelectTheCheckedNode(t *testing.T) {
 	}
 	flags := strings.NewReplacer("CONFIG", "--config 'my $node.yaml'", "ADMIN", "--admin 127.0.0.1:9")
 
-	for message, want := range map[string]string{
-		"Or run edge promote 3 --dataset old.":         "Or run edge promote 3 --dataset old CONFIG ADMIN",
-		"Run edge resume europe-1.":                    "Run edge resume europe-1 CONFIG ADMIN",
-		"Run edge members forget NAME for each.":       "Run edge members forget NAME CONFIG ADMIN for each.",
-		"edge regions tells why. Run edge reload.":     "edge regions CONFIG ADMIN tells why. Run edge reload CONFIG ADMIN",
-		"edge check lists all errors.":                 "edge check CONFIG lists all errors.",
-		"run edge check --live":                        "run edge check --live CONFIG ADMIN",
-		"run on another node: edge members forget a-1": "",
-		"Run edge promote to serve it.":                "Run edge promote CONFIG ADMIN to serve it.",
-		"Run edge promote 2 there.":                    "",
-		"Run edge check --live in a region that lags.": "",
-		"Run edge reload there.":                       "",
-		"A single edge needs no edge init.":            "",
+	for _, tt := range []struct {
+		format   string
+		commands []any
+		want     string
+	}{
+		{"Or run %s.", commands("edge promote 3 --dataset old"), "Or run edge promote 3 --dataset old CONFIG ADMIN"},
+		{"Run %s for each.", []any{problem.Forget}, "Run edge members forget NAME CONFIG ADMIN for each."},
+		{"%s tells why. Run %s.", commands("edge regions", "edge reload"),
+			"edge regions CONFIG ADMIN tells why. Run edge reload CONFIG ADMIN"},
+		{"%s lists all errors.", commands("edge check"), "edge check CONFIG lists all errors."},
+		{"run %s", commands("edge check --live"), "run edge check --live CONFIG ADMIN"},
+		{"Run edge top there, or %s.", commands("edge resume a"), "Run edge top there, or edge resume a CONFIG ADMIN"},
+		{"Run %s.", commands("edge later"), "Run edge later."},
+		{"Run edge reload.", nil, "Run edge reload."},
 	} {
-		if want == "" {
-			want = message
-		}
-		if got := a.withNodeFlags(message); got != flags.Replace(want) {
-			t.Errorf("%q gives %q, want %q", message, got, flags.Replace(want))
+		p := problem.Problem{}.Advise(tt.format, tt.commands...)
+		if got := a.withNodeFlags(p.Advice, p.Commands...); got != flags.Replace(tt.want) {
+			t.Errorf("%q gives %q, want %q", p.Advice, got, flags.Replace(tt.want))
 		}
 	}
+}
+
+func commands(list ...problem.Command) (args []any) {
+	for _, command := range list {
+		args = append(args, command)
+	}
+	return args
 }

@@ -91,10 +91,12 @@ func (cl *client) checkNodeFiles(w io.Writer) error {
 	now := time.Now()
 	warnings := warningLines(append(cfg.Warnings(m, os.Environ(), now), cfg.GeoWarnings(m, now)...))
 	if cfg.Regions != "" {
-		warnings += warningLines(revision.KeyWarnings(cfg.State, cfg.Label, cfg.OperatorPublicKeyFile))
+		for _, p := range revision.KeyWarnings(cfg.State, cfg.Label, cfg.OperatorPublicKeyFile) {
+			warnings += "\nwarning: " + cl.withNodeFlags(p.String(), p.Commands...)
+		}
 	}
 
-	running, notes := savedRegions(cfg, m)
+	running, notes := cl.savedRegions(cfg, m)
 	notes = cfg.FilesNote(running) + notes
 	if fault, advice := cfg.BBRState().Fault(); fault != "" {
 		notes += "\nnote: " + fault + ". " + advice
@@ -105,7 +107,7 @@ func (cl *client) checkNodeFiles(w io.Writer) error {
 
 	_, err = fmt.Fprintf(w, "good: node %s in region %s, %s\nlisten: %s%s%s\n",
 		cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m),
-		cl.withNodeFlags(notes+warnings)+cl.failoverAdvice(cfg, running))
+		notes+warnings+cl.failoverAdvice(cfg, running))
 	return err
 }
 
@@ -136,7 +138,7 @@ func (cl *client) failoverAdvice(cfg settings.Config, saved *region.Map) string 
 
 // savedRegions returns the map that the node runs, and a note if that is not its regions folder alone. A newline
 // precedes the note.
-func savedRegions(cfg settings.Config, folder *region.Map) (_ *region.Map, note string) {
+func (cl *client) savedRegions(cfg settings.Config, folder *region.Map) (_ *region.Map, note string) {
 	if cfg.Regions == "" {
 		return folder, ""
 	}
@@ -146,11 +148,11 @@ func savedRegions(cfg settings.Config, folder *region.Map) (_ *region.Map, note 
 	regions := words.Count(len(m.Regions()), "region")
 	switch {
 	case applied != "":
-		note = fmt.Sprintf("\nnote: revision %s overrides the folder %s, so the node runs %s; edge regions lists them",
-			applied, cfg.Regions, regions)
+		note = fmt.Sprintf("\nnote: revision %s overrides the folder %s, so the node runs %s; %s lists them",
+			applied, cfg.Regions, regions, cl.advised("edge regions"))
 	case m.Revision() != folder.Revision():
 		note = fmt.Sprintf("\nnote: regions have joined that the folder %s lacks, so the node runs %s; "+
-			"edge regions lists them", cfg.Regions, regions)
+			"%s lists them", cfg.Regions, regions, cl.advised("edge regions"))
 	}
 
 	if saved.Refusal != nil {
@@ -160,7 +162,7 @@ func savedRegions(cfg settings.Config, folder *region.Map) (_ *region.Map, note 
 	// The other nodes could send the revision again, but only to a node that runs.
 	if _, err := cfg.WithDefaults(folder.Network().Defaults); err != nil {
 		note += "\nwarning: the node needs defaults that its regions folder lacks, so it could not start if it lost its " +
-			"state folder; run edge regions export " + shellquote.Word(cfg.Regions) + " --force"
+			"state folder; run " + cl.advised("edge regions export") + " " + shellquote.Word(cfg.Regions) + " --force"
 	}
 
 	if own := cfg.Shadows(); len(own) > 0 {

@@ -18,6 +18,7 @@ import (
 
 	"mirrornet/pkg/edge/ctl/livecheck"
 	"mirrornet/pkg/edge/settings"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/words"
 )
@@ -103,7 +104,7 @@ func (cl *client) checkLive(c *cobra.Command, flags *liveFlags) error {
 
 	report := liveReport{Checks: cl.runChecks(c.Context(), where, cfg)}
 	for i, result := range report.Checks {
-		report.Checks[i].Advice = cl.withNodeFlags(result.Advice)
+		report.Checks[i].Advice = cl.withNodeFlags(result.Advice, result.Commands...)
 	}
 
 	failures := report.count(livecheck.Failed)
@@ -182,7 +183,9 @@ func (cl *client) settingsResult() livecheck.Result {
 
 	r.State = livecheck.Failed
 	r.Detail, _, _ = strings.Cut(problems[0].Error(), "\n")
-	r.Advice = "Correct this before the next restart. edge check lists all errors."
+	const check = "edge check"
+	r.Advice = "Correct this before the next restart. " + check + " lists all errors."
+	r.Commands = []problem.Command{check}
 	return r
 }
 

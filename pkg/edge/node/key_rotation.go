@@ -106,7 +106,8 @@ func (k *keyRotation) problems() []problem.Problem {
 	}
 	return []problem.Problem{problem.New(problem.KeyRotationUnfinished, "gossip",
 		"the rotation of the gossip key is unfinished, so %d keys are valid", len(accepted)).
-		Advise("if edge keys list keeps showing that, run edge keys rotate gossip")}
+		Advise("if %s keeps showing that, run %s",
+			problem.Command("edge keys list"), problem.Command("edge keys rotate gossip"))}
 }
 
 func registerRotationMetrics(m *observe.Metrics, rotation *keyRotation, revisions *revision.Store) {

@@ -77,8 +77,9 @@ func (r *reporter) unlocatedProblems() []problem.Problem {
 
 	if r.node.geo.locator.Info().Path == "" {
 		cause.Text = "the node has no GeoIP database"
-		cause.Advice = "write geo.update: dbip, or name a file as geo.database"
+		cause.Advice, cause.Command = "write geo.update: dbip, or name a file as geo.database", ""
 	}
 	return []problem.Problem{problem.New(problem.ClientsUnlocated, "",
-		"routing: %.0f%% of recent requests are unlocated, because %s", 100*share, cause.Text).Advise("%s", cause.Advice)}
+		"routing: %.0f%% of recent requests are unlocated, because %s", 100*share, cause.Text).
+		Advise("%s", cause.Advice).Naming(cause.Command)}
 }

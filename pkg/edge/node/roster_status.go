@@ -97,7 +97,8 @@ func (cl *cluster) problems(r status.Report) (list []problem.Problem) {
 	}
 	if names := onOtherRevision(r); len(names) > 0 {
 		list = append(list, problem.New(problem.RegionMapDiffers, "", "the region map differs between this node and %s, "+
-			"so clients may be routed differently", abridgedList(names)).Advise("edge regions shows the revisions"))
+			"so clients may be routed differently", abridgedList(names)).
+			Advise("%s shows the revisions", problem.Command("edge regions")))
 	}
 	if err := cl.roster.SaveError(); err != nil {
 		list = append(list, problem.New(problem.StateUnsaved, "nodes",
@@ -127,7 +128,8 @@ func (cl *cluster) aloneProblem(members []roster.Member) problem.Problem {
 	switch {
 	case len(members) > 0:
 		return problem.New(problem.NodeAlone, "", text, "it cannot reach "+abridgedList(roster.AbsentNames(members)),
-			lastTry).Advise("%s. For a node that is gone, run edge members forget NAME", remedy)
+			lastTry).Advise("%s. For a node that is gone, run %s",
+			remedy, problem.Forget)
 	case cl.gossip.JoinFails():
 		return problem.New(problem.NodeAlone, "", text, "it cannot join through gossip.join", lastTry).
 			Advise("%s. If no other node is left, remove gossip.join", remedy)

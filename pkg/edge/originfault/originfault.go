@@ -30,6 +30,7 @@ type Fault struct {
 	Dataset        region.DatasetName // empty for the default dataset
 	Order          int                // the origin's
 	Detail, Advice string
+	Command        problem.Command // the one in Advice, if any
 	// FollowsFromState is set for a replica that is unused only because it is down or slow.
 	FollowsFromState bool
 	// isSilent is set if only the metrics count the fault: it is about to pass, or another fault is its cause.
@@ -130,8 +131,9 @@ func findAll(dataset region.DatasetName, origins []status.Origin) (faults []Faul
 		}
 
 		if o.BarredSample {
+			promote := Promotion(dataset, o)
 			add(problem.OriginHasSample, "it counts as down, because it serves the made-up sample in place of real data",
-				"Start it with --db, --follow or --upstream. To serve the sample, run "+Promotion(dataset, o)+".")
+				"Start it with --db, --follow or --upstream. To serve the sample, run "+string(promote)+".").Command = promote
 			continue
 		}
 
@@ -187,12 +189,12 @@ func LeaderAdvice(replica status.Origin, origins []status.Origin) string {
 }
 
 // Promotion returns the command that promotes an origin. dataset is empty for the default one.
-func Promotion(dataset region.DatasetName, o status.Origin) string {
+func Promotion(dataset region.DatasetName, o status.Origin) problem.Command {
 	command := fmt.Sprint("edge promote ", o.Order)
 	if dataset != "" && dataset != region.DefaultDataset {
 		command += " --dataset " + string(dataset)
 	}
-	return command
+	return problem.Command(command)
 }
 
 // PromotionCaveat returns a sentence, after a space, if a promotion of the origin may bring back withdrawn data.
@@ -255,7 +257,8 @@ func (f Fault) Problem(node string) problem.Problem {
 	if f.Dataset != "" {
 		origin += " of dataset " + string(f.Dataset)
 	}
-	return problem.New(f.Code, Subject(node, f.Dataset, f.Order), "%s: %s", origin, f.Detail).Advise("%s", f.Advice)
+	return problem.New(f.Code, Subject(node, f.Dataset, f.Order), "%s: %s", origin, f.Detail).
+		Advise("%s", f.Advice).Naming(f.Command)
 }
 
 // Subject names an origin by its place in a node's list, as the subject of a problem.

@@ -50,12 +50,12 @@ func (l *List) checkNodes(r *status.Report) {
 
 	if len(silent) > 0 {
 		l.add(OfNodes, problem.NodeDown, silent, "%s", areIn(silent, "down")).
-			advise("Start the edge there. If it runs, run edge check --live there. " +
-				"If it is gone for good, run edge members forget NAME.")
+			advise("Start the edge there. If it runs, run edge check --live there. "+
+				"If it is gone for good, run %s.", problem.Forget)
 	}
 	if len(draining) > 0 {
 		l.add(OfNodes, problem.NodePaused, draining, "%s", areIn(draining, "paused")).
-			advise("A node pauses while it starts or stops, or if edge drain lists it.")
+			advise("A node pauses while it starts or stops, or if %s lists it.", "edge drain")
 	}
 
 	refusing := nodesThat(r, func(n status.Node) bool { return n.Figures != nil && n.Figures.Refused > 0 })
@@ -66,7 +66,7 @@ func (l *List) checkNodes(r *status.Report) {
 
 	if slices.ContainsFunc(r.Nodes, func(n status.Node) bool { return r.Differs(&n) }) {
 		l.add(OfNodes, problem.RegionMapDiffers, one(r.Node), "Not all nodes run the same revision of the region map.").
-			advise("If that lasts, run edge regions apply.")
+			advise("If that lasts, run %s.", "edge regions apply")
 	}
 }
 

@@ -44,6 +44,7 @@ type originProblem struct {
 	code    problem.Code
 	says    string // follows the origin's name, as in " is down"
 	advice  string
+	command problem.Command // the one in advice, if any
 	// isOfData is set if the fault is in what the origin holds, and so is the same on each way to it.
 	isOfData bool
 }
@@ -92,9 +93,10 @@ func (l *List) checkOrigins(r *status.Report) {
 		isOneServer := len(slices.Compact(serversOf[f])) == 1
 		othersAddNothing := len(nodesOf[f]) == 1 || (f.isOfData && isOneServer)
 
-		l.add(OfOrigins, f.code, one(subject), "Origin %d of %s%s%s.", f.order, display.Listed(nodesOf[f]),
-			display.Suffix(" for the dataset ", string(f.dataset)), f.says).
-			advise(f.advice).OfOwnOrigin = isOwn && othersAddNothing
+		e := l.add(OfOrigins, f.code, one(subject), "Origin %d of %s%s%s.", f.order, display.Listed(nodesOf[f]),
+			display.Suffix(" for the dataset ", string(f.dataset)), f.says).advise(f.advice)
+		e.Problem = e.Naming(f.command)
+		e.OfOwnOrigin = isOwn && othersAddNothing
 	}
 
 	l.checkNodesWithoutOrigin(r)
@@ -138,7 +140,8 @@ func findOriginProblems(dataset region.DatasetName, origins []status.Origin) (fo
 		if f.Code == problem.OriginForeign || f.Code == problem.MirrorDiskFails || f.FollowsFromState {
 			continue
 		}
-		found = append(found, originProblem{order: f.Order, code: f.Code, says: ": " + f.Detail, advice: f.Advice})
+		found = append(found, originProblem{order: f.Order, code: f.Code, says: ": " + f.Detail, advice: f.Advice,
+			command: f.Command})
 	}
 	return found
 }

@@ -73,7 +73,7 @@ func (l List) With(own []problem.Problem) List {
 		switch {
 		// The public entry names all nodes that share the origin. Only the node's advice can quote an error.
 		case isOfOrigin && same >= 0:
-			all[same].Advice = p.Advice
+			all[same].Advice, all[same].Commands = p.Advice, p.Commands
 
 		// The list tells of that fault in another entry, such as the one that the origin is down.
 		case isOfOrigin:
@@ -101,9 +101,12 @@ func (l *List) add(of Topic, code problem.Code, names []string, format string, a
 	return &(*l)[len(*l)-1]
 }
 
-// advise sets what an operator can do.
-func (e *Entry) advise(advice string) *Entry {
-	e.Advice = advice
+// advise sets what an operator can do. Each of the commands replaces a %s.
+func (e *Entry) advise(advice string, commands ...problem.Command) *Entry {
+	for _, command := range commands {
+		advice = strings.Replace(advice, "%s", string(command), 1)
+	}
+	e.Advice, e.Commands = advice, commands
 	return e
 }
 

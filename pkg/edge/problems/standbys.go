@@ -89,8 +89,10 @@ func (l *List) addStranded(r *status.Report, nodes []string, s standby) {
 
 	// The number counts in the list of those nodes.
 	command := originfault.Promotion(r.Dataset, status.Origin{Order: s.order})
-	if !slices.Contains(nodes, r.Node) {
-		command += " there"
+	const advice = "Bring it back. To serve the standby's data instead, run "
+	if slices.Contains(nodes, r.Node) {
+		stranded.advise(advice+"%s."+s.caveat, command)
+		return
 	}
-	stranded.advise("Bring it back. To serve the standby's data instead, run " + command + "." + s.caveat)
+	stranded.advise(advice + string(command) + " there." + s.caveat)
 }

@@ -182,9 +182,9 @@ func RemembersKeys(state string) bool {
 }
 
 // KeyWarnings returns what a node would say about its keys if it started now. It changes nothing.
-func KeyWarnings(state, network, keyFile string) []string {
+func KeyWarnings(state, network, keyFile string) []problem.Problem {
 	keys, err := ReadPublicKeys(keyFile)
 
 	ring, history := openKeyring(state, Trust{network, keys}, err)
-	return problem.Sentences(ring.problems(ring.state.authority(network), history))
+	return ring.problems(ring.state.authority(network), history)
 }

@@ -107,17 +107,17 @@ func (k *keyring) problems(a authority, history History) (list []problem.Problem
 	}
 	if k.chosenErr != nil {
 		add(problem.New(problem.KeysUnreadable, "trusted key", "state: %s", oneLine(k.chosenErr)).
-			Advise("run edge keys operator trust again"))
+			Advise("run %s again", problem.Command("edge keys operator trust")))
 	}
 	if k.stateErr != nil {
 		add(problem.New(problem.KeysUnreadable, keyStateFile, "state: %s", oneLine(k.stateErr)).
-			Advise("the node trusts its %s until another node or edge keys operator trust tells it of a newer key",
-				PublicKeyFile))
+			Advise("the node trusts its %s until another node or %s tells it of a newer key",
+				PublicKeyFile, problem.Command("edge keys operator trust")))
 	}
 	if outgoing := a.outgoingKeys(); len(outgoing) > 0 {
 		add(problem.New(problem.KeyRotationUnfinished, "operator",
 			"the rotation of the operator's key is unfinished, so the old key %s is still valid", outgoing).
-			Advise("run edge keys rotate operator again"))
+			Advise("run %s again", problem.Command("edge keys rotate operator")))
 	}
 
 	essential := history.recordsInForce()
@@ -126,12 +126,13 @@ func (k *keyring) problems(a authority, history History) (list []problem.Problem
 	case i >= 0 && len(a.trust.Keys) == 0:
 		add(problem.New(problem.RevisionUntrusted, essential[i].name(),
 			"%s is missing: %s stays in force, but the node accepts no new revision", PublicKeyFile, essential[i].name()).
-			Advise("put the file back, and run edge reload"))
+			Advise("put the file back, and run %s", problem.Command("edge reload")))
 	case i >= 0:
 		add(problem.New(problem.RevisionUntrusted, essential[i].name(),
 			"%s stays in force, but the node no longer trusts its key %s, only %s",
 			essential[i].name(), Fingerprint(essential[i].Signer), a.trust.Keys).
-			Advise("run edge regions apply through this node with the new key, or put the previous %s back", PublicKeyFile))
+			Advise("run %s through this node with the new key, or put the previous %s back",
+				problem.Command("edge regions apply"), PublicKeyFile))
 	}
 
 	newest := history.Current().ID.number()
@@ -140,8 +141,8 @@ func (k *keyring) problems(a authority, history History) (list []problem.Problem
 		id := string(k.ignored[i])
 		add(problem.New(problem.RevisionUntrusted, id,
 			"the saved revision %s is not in force, because it is damaged or the node does not know its key", id).
-			Advise("add that key to %s and run edge reload, or delete %s", PublicKeyFile,
-				folderIn(k.dir).path(id+recordExtension)))
+			Advise("add that key to %s and run %s, or delete %s",
+				PublicKeyFile, problem.Command("edge reload"), folderIn(k.dir).path(id+recordExtension)))
 	}
 	return list
 }

@@ -245,14 +245,15 @@ func (st *Store) Problems() (list []problem.Problem) {
 	}
 	if v.removed(region.Name(st.config.Self.Region)) {
 		list = append(list, problem.New(problem.RegionRemoved, "", "region %s was removed from the network",
-			st.config.Self.Region).Advise("run edge members leave, or stop this node"))
+			st.config.Self.Region).
+			Advise("run %s, or stop this node", problem.Command("edge members leave")))
 	}
 
 	edited := v.folder.Revision() != *st.baseline.Load() && v.folder.Revision() != v.m.Revision()
 	if v.applied.ID != "" && edited {
 		list = append(list, problem.New(problem.RegionFilesNotApplied, "",
 			"the files in %s have changed, but revision %s is in force", st.config.Dir, v.applied.ID).Of("regions").
-			Advise("put them in force with edge regions apply"))
+			Advise("put them in force with %s", problem.Command("edge regions apply")))
 	}
 	return list
 }

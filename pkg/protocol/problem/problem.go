@@ -22,6 +22,25 @@ type Problem struct {
 	Severity Severity `json:"severity"`
 	Text     string   `json:"text"`
 	Advice   string   `json:"advice,omitempty"` // only for operators
+
+	Commands []Command `json:"commands,omitempty"` // those in Advice, in its order
+}
+
+// A Command is a command line in advice, such as "edge resume asia", for the node that the operator has asked. edge
+// check adds the flags that select this node. A command that is meant for another node is plain text.
+type Command string
+
+// Forget removes a node that is gone.
+const Forget Command = "edge members forget NAME"
+
+// CommandsIn returns the commands among the arguments of a format.
+func CommandsIn(args []any) (commands []Command) {
+	for _, arg := range args {
+		if command, ok := arg.(Command); ok {
+			commands = append(commands, command)
+		}
+	}
+	return commands
 }
 
 // Severity tells what a problem means for clients.
@@ -42,9 +61,17 @@ func New(code Code, subject, format string, args ...any) Problem {
 	return Problem{Code: code, Subject: subject, Severity: code.Severity(), Text: fmt.Sprintf(format, args...)}
 }
 
-// Advise returns p with what an operator can do.
+// Advise returns p with what an operator can do. An argument may be a [Command].
 func (p Problem) Advise(format string, args ...any) Problem {
-	p.Advice = fmt.Sprintf(format, args...)
+	p.Advice, p.Commands = fmt.Sprintf(format, args...), CommandsIn(args)
+	return p
+}
+
+// Naming returns p with the command that its advice has, if that is not empty.
+func (p Problem) Naming(command Command) Problem {
+	if command != "" {
+		p.Commands = []Command{command}
+	}
 	return p
 }
 

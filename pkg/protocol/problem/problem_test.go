@@ -76,7 +76,7 @@ func TestTheWorstComesFirst(t *testing.T) {
 	got := slices.Clone(want)
 	slices.Reverse(got)
 	slices.SortFunc(got, Compare)
-	if !slices.Equal(got, want) {
+	if !slices.EqualFunc(got, want, Problem.Is) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -96,12 +96,12 @@ func TestSentences(t *testing.T) {
 
 func TestWordsDoNotTellProblemsApart(t *testing.T) {
 	p := New(NodeDown, "asia-1", "it is down")
-	for other, want := range map[Problem]bool{
-		New(NodeDown, "asia-1", "it is silent"): true,
-		New(NodeDown, "asia-2", "it is down"):   false,
-		New(NodeHeld, "asia-1", "it is down"):   false,
+	for other, want := range map[*Problem]bool{
+		new(New(NodeDown, "asia-1", "it is silent")): true,
+		new(New(NodeDown, "asia-2", "it is down")):   false,
+		new(New(NodeHeld, "asia-1", "it is down")):   false,
 	} {
-		if got := p.Is(other); got != want {
+		if got := p.Is(*other); got != want {
 			t.Errorf("%#v: got %t, want %t", other, got, want)
 		}
 	}

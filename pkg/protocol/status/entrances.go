@@ -20,17 +20,17 @@ func (f EntranceFault) String() string {
 	return f.Entrance + " fails: " + f.Cause
 }
 
-// advice tells the operator what the fault means for the clients of region g, and what to do.
-func (f EntranceFault) advice(g Region) string {
+// advise adds to p what the fault means for the clients of region g, and what to do.
+func (f EntranceFault) advise(g Region, p problem.Problem) problem.Problem {
 	switch {
 	case f.Closed:
-		return "after a repair, this warning and the failover last another minute or more. " +
-			"If clients can use it now, run edge resume " + string(g.Name)
+		return p.Advise("after a repair, this warning and the failover last another minute or more. "+
+			"If clients can use it now, run %s", problem.Command("edge resume "+string(g.Name)))
 	case f.NoEdge:
-		return "it still gets clients, because that may be a login page. " +
-			"If they cannot use " + g.URL + ", mend its proxy or drain the region"
+		return p.Advise("it still gets clients, because that may be a login page. "+
+			"If they cannot use %s, mend its proxy or drain the region", g.URL)
 	}
-	return "it is unproven and still gets clients, so check that they can use " + g.URL
+	return p.Advise("it is unproven and still gets clients, so check that they can use %s", g.URL)
 }
 
 // Problem describes the fault of region g for operators.
@@ -41,7 +41,7 @@ func (f EntranceFault) Problem(g Region) problem.Problem {
 	} else if f.Closed {
 		code = problem.EntranceClosed
 	}
-	return problem.New(code, string(g.Name)+": "+f.Entrance, "region %s: %s", g.Name, f).Advise("%s", f.advice(g))
+	return f.advise(g, problem.New(code, string(g.Name)+": "+f.Entrance, "region %s: %s", g.Name, f))
 }
 
 // EntranceProblems describes each EntranceFault and HostnameFault for operators.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/util/geo"
 	"mirrornet/pkg/util/ip4in6"
@@ -95,7 +96,12 @@ func (r Routing) places(client netip.Addr) bool {
 }
 
 // A Cause tells why clients have no location, and what to do about it.
-type Cause struct{ Text, Advice string }
+type Cause struct {
+	Text, Advice string
+	Command      problem.Command // the one in Advice, if any
+}
+
+const reload = "edge reload"
 
 // likelyCause returns the explanation that fits the most requests, with its busiest senders.
 func likelyCause(senders map[Sender]int) Cause {
@@ -122,7 +128,7 @@ func likelyCause(senders map[Sender]int) Cause {
 	}
 
 	fill := strings.NewReplacer("{addresses}", strings.Join(addresses, ", "), "{networks}", strings.Join(networks, ", "))
-	return Cause{fill.Replace(likely.Text), fill.Replace(likely.Advice)}
+	return Cause{fill.Replace(likely.Text), fill.Replace(likely.Advice), likely.Command}
 }
 
 // sharedSpace is private in effect: carriers and clouds use it behind NAT (RFC 6598).
@@ -134,35 +140,36 @@ func (s Sender) explanation() Cause {
 
 	switch {
 	case s.Role == Proxy && s.header == "":
-		return Cause{"the trusted proxy at {addresses} sends no header with the client's address",
-			"let it send X-Forwarded-For"}
+		return Cause{Text: "the trusted proxy at {addresses} sends no header with the client's address",
+			Advice: "let it send X-Forwarded-For"}
 
 	case s.Role == Proxy && s.header == forwardedFor:
-		return Cause{"the X-Forwarded-For of the proxy at {addresses} ends in no address outside trusted_proxies",
-			"let the proxy append the client's address, and list only proxies in trusted_proxies"}
+		return Cause{Text: "the X-Forwarded-For of the proxy at {addresses} ends in no address outside trusted_proxies",
+			Advice: "let the proxy append the client's address, and list only proxies in trusted_proxies"}
 
 	case s.Role == Proxy:
-		return Cause{"the trusted proxy at {addresses} sends " + s.header + ", which an edge does not read",
-			"let it send X-Forwarded-For"}
+		return Cause{Text: "the trusted proxy at {addresses} sends " + s.header + ", which an edge does not read",
+			Advice: "let it send X-Forwarded-For"}
 
 	case s.Role == Peer && s.header == forwardedFor:
-		return Cause{"the peer at {addresses} sends X-Forwarded-For, but is not trusted",
-			"if it is your proxy, add it or its network, as in trusted_proxies: [{networks}], and run edge reload"}
+		return Cause{Text: "the peer at {addresses} sends X-Forwarded-For, but is not trusted",
+			Advice:  "if it is your proxy, add it or its network, as in trusted_proxies: [{networks}], and run " + reload,
+			Command: reload}
 
 	case s.Role == Peer && s.header != "":
-		return Cause{"the peer at {addresses} sends " + s.header + ", which an edge does not read, and is not trusted",
-			"if it is your proxy, let it send X-Forwarded-For, and add it to trusted_proxies"}
+		return Cause{Text: "the peer at {addresses} sends " + s.header + ", which an edge does not read, and is not trusted",
+			Advice: "if it is your proxy, let it send X-Forwarded-For, and add it to trusted_proxies"}
 
 	case public:
-		return Cause{"the GeoIP database lacks public addresses such as {addresses}",
-			"write geo.update: dbip, or name a database of the whole world as geo.database"}
+		return Cause{Text: "the GeoIP database lacks public addresses such as {addresses}",
+			Advice: "write geo.update: dbip, or name a database of the whole world as geo.database"}
 
 	case s.Role == Named:
-		return Cause{"X-Forwarded-For names private addresses such as {addresses}",
-			"add further proxies to trusted_proxies, and your own clients' networks to serves.networks of their region"}
+		return Cause{Text: "X-Forwarded-For names private addresses such as {addresses}",
+			Advice: "add further proxies to trusted_proxies, and your own clients' networks to serves.networks of their region"}
 	}
 
-	return Cause{"the requests come from private addresses such as {addresses}, with no header that names a client",
-		"let a proxy send X-Forwarded-For and add it to trusted_proxies (a TCP balancer needs listen.proxy_protocol), " +
-			"or add your own clients' networks to serves.networks of their region"}
+	return Cause{Text: "the requests come from private addresses such as {addresses}, with no header that names a client",
+		Advice: "let a proxy send X-Forwarded-For and add it to trusted_proxies " +
+			"(a TCP balancer needs listen.proxy_protocol), or add your own clients' networks to serves.networks of their region"}
 }

@@ -26,6 +26,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/signature"
 )
 
@@ -57,13 +58,21 @@ func Refusal(err error) error {
 	return nil
 }
 
+// Command returns the command that [Advice] names for err, if any.
+func Command(err error) problem.Command {
+	if Refusal(err) == ErrOtherKey {
+		return "edge keys"
+	}
+	return ""
+}
+
 // Advice says what to do about a node that has failed with err. It is empty if err is a fault of the connection.
 func Advice(err error) string {
 	switch Refusal(err) {
 	case ErrDeclined:
 		return "upgrade that node, or let its advertise name its own listener and not an HTTP proxy"
 	case ErrOtherKey:
-		return "compare the nodes' keys with edge keys, and check that node's advertise"
+		return "compare the nodes' keys with " + string(Command(err)) + ", and check that node's advertise"
 	case ErrDropped:
 		return "let each firewall and proxy on the way pass TLS to that port"
 	}

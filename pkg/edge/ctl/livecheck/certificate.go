@@ -5,6 +5,8 @@ import (
 	"context"
 	"crypto/x509"
 	"time"
+
+	"mirrornet/pkg/protocol/problem"
 )
 
 const (
@@ -46,25 +48,27 @@ func (c *checker) judgeChain(host string, chain []*x509.Certificate, now time.Ti
 	leaf := chain[0]
 	until := leaf.NotAfter.UTC().Format(time.DateOnly)
 
-	renew, margin := "Replace the file of listen.https.cert_file, or the proxy's certificate.", renewWithin
+	renew := problem.Problem{Advice: "Replace the file of listen.https.cert_file, or the proxy's certificate."}
+	margin := renewWithin
 	if c.setup.ACME {
-		renew = "The node's log and /readyz?verbose tell why the ACME order fails. edge reload tries again."
+		renew = renew.Advise("The node's log and /readyz?verbose tell why the ACME order fails. %s tries again.",
+			problem.Command("edge reload"))
 		margin = min(margin, leaf.NotAfter.Sub(leaf.NotBefore)/overdueShare)
 	}
 
 	switch {
 	case now.After(leaf.NotAfter):
-		return failed("the certificate expired on %s", until).advise("%s", renew)
+		return failed("the certificate expired on %s", until).adviseAs(renew)
 	case now.Before(leaf.NotBefore):
 		return failed("the certificate is valid only from %s", leaf.NotBefore.UTC().Format(time.RFC3339)).
 			advise("Check this machine's clock, or use the previous certificate until then.")
 	case leaf.VerifyHostname(host) != nil:
-		return failed("the certificate does not name %s; it names %s", host, namesIn(leaf)).advise("%s", renew)
+		return failed("the certificate does not name %s; it names %s", host, namesIn(leaf)).adviseAs(renew)
 	}
 
 	trust := c.judgeTrust(chain, now)
 	if leaf.NotAfter.Sub(now) < margin {
-		return worst(trust, warning("the certificate expires on %s", until).advise("%s", renew))
+		return worst(trust, warning("the certificate expires on %s", until).adviseAs(renew))
 	}
 	return worst(ok("valid until %s, issued by %s", until, leaf.Issuer), trust)
 }

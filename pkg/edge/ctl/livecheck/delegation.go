@@ -12,6 +12,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirrornet/pkg/gossip"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 )
@@ -160,15 +161,17 @@ func (c *checker) adviseDelegating(r Result, d delegation) Result {
 	const innerView = "If this machine sees an inner view of the zone, give a public resolver as --resolver. "
 
 	if len(c.Delegation.Names) == 0 {
-		return r.advise(innerView + "Otherwise add the records that edge check prints on a node that answers DNS.")
+		return r.advise(innerView+"Otherwise add the records that %s prints on a node that answers DNS.",
+			problem.Command("edge check"))
 	}
 
 	for _, name := range c.serverNames() {
 		r.Add = append(r.Add, serverRecord(d.zone, name))
 	}
-	return r.advise(innerView +
-		"Otherwise put these records in the place of each hostname's own, at your DNS provider. " +
-		"The name servers need address records too, which edge check prints.")
+	return r.advise(innerView+
+		"Otherwise put these records in the place of each hostname's own, at your DNS provider. "+
+		"The name servers need address records too, which %s prints.",
+		problem.Command("edge check"))
 }
 
 // serverNames returns the names of the network's name servers, as records have them.

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 )
 
@@ -113,17 +114,17 @@ func (c *checker) anyNameServer() []netip.Addr {
 
 // describeDoubts warns of all that is amiss with a name server, but does not prove a record wrong.
 func (c *checker) describeDoubts(s checkedServer) (results []Result) {
-	const checkAgain = "Check again when all nodes run and answer on port 53. " +
-		"For a node that is gone, run edge members forget NAME."
+	const checkAgain = "Check again when all nodes run and answer on port 53. For a node that is gone, run %s."
 	name := plain(s.name)
 
 	switch {
 	case s.err != nil:
 		results = append(results, warning("the addresses of name server %s were not checked: %v", name, s.err).
-			advise("Compare its records at your DNS provider with those that edge check prints."))
+			advise("Compare its records at your DNS provider with those that %s prints.",
+				problem.Command("edge check")))
 	case len(s.checked) == 0 && !c.isWrong(s):
 		results = append(results, warning("name server %s has no address, and the addresses of %s are unknown",
-			name, list(c.unaccounted())).advise(checkAgain))
+			name, list(c.unaccounted())).advise(checkAgain, problem.Forget))
 	}
 
 	for _, a := range s.checked {
@@ -141,7 +142,7 @@ func (c *checker) describeDoubts(s checkedServer) (results []Result) {
 			r = warning("which is no node's address, and was not asked because %v", a.err).
 				advise("Unless it is a load balancer in front of a node, delete its record.")
 		case doubtful:
-			r = warning("which does not answer, and may belong to %s", list(a.owners)).advise(checkAgain)
+			r = warning("which does not answer, and may belong to %s", list(a.owners)).advise(checkAgain, problem.Forget)
 		}
 
 		r.Detail = fmt.Sprintf("name server %s leads to %s, %s", name, a.Addr, r.Detail)

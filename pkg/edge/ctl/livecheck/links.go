@@ -1,11 +1,13 @@
 package livecheck
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/url"
 	"slices"
 
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/transport/link"
 )
 
@@ -30,7 +32,7 @@ func (c *checker) checkLinks(ctx context.Context) []Result {
 		}
 
 		failure := failed("no encrypted link to %s: %s", p.Name, c.cause(err)).
-			advise("It gets no requests or purges from this node, so %s.", linkAdvice(err))
+			adviseAs(linkAdvice(err))
 		failures = append(failures, failure.of(check, p.Advertise))
 	}
 
@@ -51,11 +53,9 @@ func (c *checker) checkPlainOrigins(context.Context) (results []Result) {
 	return results
 }
 
-func linkAdvice(err error) string {
-	if advice := link.Advice(err); advice != "" {
-		return advice
-	}
-	return "let each firewall and proxy on the way pass TLS to that port"
+func linkAdvice(err error) (p problem.Problem) {
+	advice := cmp.Or(link.Advice(err), "let each firewall and proxy on the way pass TLS to that port")
+	return p.Advise("It gets no requests or purges from this node, so %s.", advice).Naming(link.Command(err))
 }
 
 // needsLink reports whether a node at that URL is asked over a link.

@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/cache/store/disk"
 	"mirrornet/pkg/edge/admin/adminapi"
 	"mirrornet/pkg/gossip"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/geoip"
@@ -38,11 +39,12 @@ const (
 
 // A Result is one line of the report.
 type Result struct {
-	Check   string `json:"check"`
-	Subject string `json:"subject,omitempty"` // the name, URL or server that was checked
-	State   State  `json:"state"`
-	Detail  string `json:"detail"`
-	Advice  string `json:"advice,omitempty"` // what to do about a warning or failure
+	Check    string            `json:"check"`
+	Subject  string            `json:"subject,omitempty"` // the name, URL or server that was checked
+	State    State             `json:"state"`
+	Detail   string            `json:"detail"`
+	Advice   string            `json:"advice,omitempty"` // what to do about a warning or failure
+	Commands []problem.Command `json:"-"`                // those in Advice
 	// HitsClients is set for a problem of the network that makes requests fail or wait, although this node works.
 	HitsClients bool `json:"clients_affected,omitempty"`
 
@@ -193,7 +195,13 @@ func failed(format string, args ...any) Result {
 
 // advise adds what to do.
 func (r Result) advise(format string, args ...any) Result {
-	r.Advice = fmt.Sprintf(format, args...)
+	r.Advice, r.Commands = fmt.Sprintf(format, args...), problem.CommandsIn(args)
+	return r
+}
+
+// adviseAs takes over the advice of a problem.
+func (r Result) adviseAs(p problem.Problem) Result {
+	r.Advice, r.Commands = p.Advice, p.Commands
 	return r
 }
 

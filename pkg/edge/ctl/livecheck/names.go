@@ -3,7 +3,6 @@ package livecheck
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/netip"
 	"net/url"
@@ -12,6 +11,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirrornet/pkg/edge/admin/adminapi"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/region"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
@@ -182,24 +182,25 @@ func (c *checker) judgeName(s site) Result {
 
 	own := published[c.Node.Region]
 	if !s.canonical && slices.ContainsFunc(own, netip.Addr.Is6) && !slices.ContainsFunc(s.addresses, netip.Addr.Is6) {
-		results = append(results, warning("the region has an IPv6 address, but the name has none").
-			advise("%s", c.missingRecordAdvice("AAAA", host)))
+		results = append(results, c.missingRecord("IPv6", "AAAA", host))
 	}
 	if !s.canonical && slices.ContainsFunc(own, netip.Addr.Is4) && !slices.ContainsFunc(s.addresses, netip.Addr.Is4) {
-		results = append(results, warning("the region has an IPv4 address, but the name has none").
-			advise("%s", c.missingRecordAdvice("A", host)))
+		results = append(results, c.missingRecord("IPv4", "A", host))
 	}
 	return worst(results...)
 }
 
-// missingRecordAdvice says what to do if host lacks a kind of record, although the region has an address for it.
-func (c *checker) missingRecordAdvice(kind, host string) string {
+// missingRecord warns that host lacks a kind of record, although the region has an address for it.
+func (c *checker) missingRecord(family, kind, host string) Result {
+	r := warning("the region has an %s address, but the name has none", family)
+
 	// The edges make a delegated name's records themselves, so one at the provider would have no effect.
 	if c.Delegation.AnswersDNS() {
-		return "The edges withhold an address that fails, or whose node takes no clients; see edge regions and " +
-			"edge members. Only a name that is not delegated needs a record at your DNS provider."
+		return r.advise("The edges withhold an address that fails, or whose node takes no clients; see %s and %s. "+
+			"Only a name that is not delegated needs a record at your DNS provider.",
+			problem.Command("edge regions"), problem.Command("edge members"))
 	}
-	return fmt.Sprintf("Create an %s record for %s.", kind, host)
+	return r.advise("Create an %s record for %s.", kind, host)
 }
 
 // judgeAddress compares one address of a name with those that the nodes publish.
@@ -237,7 +238,8 @@ func (c *checker) adviseLeadingHere(r Result, what string) Result {
 	// The edges cannot lead the name to a region whose addresses they do not know.
 	if c.Delegation.AnswersDNS() && len(c.published()[c.Node.Region]) == 0 {
 		return r.advise("If the name is delegated, write this node's public addresses into the setting addresses, "+
-			"and run edge restart. Otherwise point %s to region %s.", what, c.Node.Region)
+			"and run %s. Otherwise point %s to region %s.",
+			problem.Command("edge restart"), what, c.Node.Region)
 	}
 	return r.advise("Point %s to region %s.", what, c.Node.Region)
 }

@@ -36,12 +36,15 @@ func (c *checker) checkState(context.Context) []Result {
 			advise("Mend the failures below. If they name no cause, check its routes, firewall and resolver.")
 	case c.region.Name == "":
 		r = warning("the network has no region %s, so the node gets no clients", n.Region).
-			advise("If you have removed the region, run edge members leave on this node. " +
-				"Otherwise add the region's file with edge regions apply.")
+			advise("If you have removed the region, run %s on this node. "+
+				"Otherwise add the region's file with %s.",
+				problem.Command("edge members leave"), problem.Command("edge regions apply"))
 	case self.Drained != "":
-		r = warning("the node is drained").advise("To end the drain, run edge resume %s.", n.Node)
+		r = warning("the node is drained").advise("To end the drain, run %s.",
+			problem.Command("edge resume "+n.Node))
 	case c.region.Drained != "":
-		r = warning("region %s is drained", n.Region).advise("To end the drain, run edge resume %s.", n.Region)
+		r = warning("region %s is drained", n.Region).advise("To end the drain, run %s.",
+			problem.Command("edge resume "+string(n.Region)))
 	case n.State != string(health.Serving):
 		r = warning("it takes no new clients").advise("It is starting or stopping. Check again in a minute.")
 	case c.region.Closed:
@@ -49,9 +52,10 @@ func (c *checker) checkState(context.Context) []Result {
 			advise("Check the proxy, the certificate and the firewall at %s. "+
 				"After a repair, clients return in a minute or more.", c.region.URL)
 	case c.failsOver():
-		r = warning("region %s is %s", n.Region, c.region.State).advise("edge regions tells why.")
+		r = warning("region %s is %s", n.Region, c.region.State).advise("%s tells why.", problem.Command("edge regions"))
 	case c.hasLostIPv4():
-		r = warning("region %s is not reachable over IPv4", n.Region).advise("edge regions and edge members tell why.")
+		r = warning("region %s is not reachable over IPv4", n.Region).advise("%s and %s tell why.",
+			problem.Command("edge regions"), problem.Command("edge members"))
 	}
 	return []Result{r.of("node", n.Node)}
 }
@@ -166,14 +170,14 @@ func (c *checker) checkDisk(context.Context) (results []Result) {
 }
 
 const downloadAdvice = "If the download fails, check geo.update, the route to that server, and the free disk space. " +
-	"Then run edge reload."
+	"Then run %s."
 
 // checkGeoIP reports the database that the node has loaded.
 func (c *checker) checkGeoIP(context.Context) (results []Result) {
 	for _, p := range c.ownProblems(problem.GeoIP) {
 		r := warningOf(p)
 		if p.Subject == "geo.update" { // its advice says only what the node will do
-			r = warning("%s", p).advise(downloadAdvice)
+			r = warning("%s", p).advise(downloadAdvice, problem.Command("edge reload"))
 		}
 		results = append(results, r.of("geoip", ""))
 	}
@@ -275,12 +279,12 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 			case fault.Code == problem.OriginHasSample, fault.Code == problem.OriginForeign,
 				fault.Code == problem.OriginRateLimited:
 				// This is the cause of all that the judgement says.
-				judged = warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject)
+				judged = warning("%s", fault.Detail).adviseAs(fault.Problem("")).of("origin", subject)
 				if !group.serves() {
 					judged.State = Failed
 				}
 			default:
-				found = append(found, warning("%s", fault.Detail).advise("%s", c.adviceFor(fault)).of("origin", subject))
+				found = append(found, warning("%s", fault.Detail).adviseAs(c.asTheNodeTells(fault)).of("origin", subject))
 			}
 		}
 		if judged.State != OK || len(found) == 0 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/gossip"
+	"mirrornet/pkg/protocol/problem"
 	"mirrornet/pkg/protocol/status"
 	"mirrornet/pkg/route/health"
 )
@@ -109,17 +110,17 @@ func (c *checker) judgeGossip(ctx context.Context) Result {
 				c.Node.gossipAddress().Port())
 	case c.Node.Alone && c.Node.JoinError != "":
 		r := c.failedJoin("the node is alone: it reaches none of " + list(silent))
-		return r.advise("%s Only if a node is gone for good, run edge members forget NAME.", r.Advice)
+		return r.advise("%s Only if a node is gone for good, run %s.", r.Advice, problem.Forget)
 	case c.Node.Alone:
 		return failed("the node is alone: it reaches none of %s", list(silent)).
-			advise("Start them, or run edge members forget NAME for each that is gone. If they run: "+gossipAdvice,
-				c.Node.gossipAddress().Port())
+			advise("Start them, or run %s for each that is gone. If they run: "+gossipAdvice,
+				problem.Forget, c.Node.gossipAddress().Port())
 	case c.lacksUDP():
 		return warning("no node has answered a ping over UDP, so gossip runs over TCP alone").
 			advise("Open UDP port %d between all nodes.", c.Node.gossipAddress().Port())
 	case len(silent) > 0:
 		return warning("no response from %s", list(silent)).
-			advise("Run this check there, and check the firewalls. If a node is gone for good, run edge members forget NAME.")
+			advise("Run this check there, and check the firewalls. If a node is gone for good, run %s.", problem.Forget)
 	}
 	return ok("alive for %s", list(agree))
 }

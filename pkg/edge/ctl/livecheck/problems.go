@@ -43,12 +43,13 @@ func (c *checker) ownProblems(part problem.Part) []problem.Problem {
 	return slices.DeleteFunc(slices.Clone(c.Node.NodeProblems), ofOtherPart)
 }
 
-// adviceFor returns the node's own advice for the fault of an origin, which may quote an error that the report lacks.
-func (c *checker) adviceFor(fault originfault.Fault) string {
+// asTheNodeTells returns the node's own problem for an origin's fault. Its advice may quote an error that the
+// report lacks.
+func (c *checker) asTheNodeTells(fault originfault.Fault) problem.Problem {
 	if i := slices.IndexFunc(c.Node.NodeProblems, fault.Problem(c.Node.Node).Is); i >= 0 {
-		return c.Node.NodeProblems[i].Advice
+		return c.Node.NodeProblems[i]
 	}
-	return fault.Advice
+	return fault.Problem(c.Node.Node)
 }
 
 // readTheLog is the advice for a problem that has none.
@@ -56,7 +57,8 @@ const readTheLog = "The node's log tells more."
 
 // warningOf returns the line of a problem.
 func warningOf(p problem.Problem) Result {
-	r := warning("%s", p.Text).advise("%s", cmp.Or(p.Advice, readTheLog))
+	p.Advice = cmp.Or(p.Advice, readTheLog)
+	r := warning("%s", p.Text).adviseAs(p)
 	r.HitsClients = p.Severity == problem.Failing
 	return r
 }
