@@ -178,6 +178,9 @@ var adviceCases = []adviceCase{
 		then: loadGTF + " --db new/"},
 	{name: "unknown name", covers: "List", before: loadGTF + " --db 'my data/'",
 		fails: "origin data remove unicorn --db 'my data'", then: "true", gives: "homo_sapiens"},
+	{name: "lost archive", covers: "RetireArchive", fails: "origin publish --db data/ --key-file secret",
+		before: loadGTF + " && origin data archive paper --db data/ && origin publish --db data/ --key-file secret && " +
+			"rm -r data/archives", gives: "retired archive paper"},
 	{name: "unknown serial", covers: "History", before: loadGTF + " --db 'my data/'",
 		fails: "origin data remove 17 --db 'my data'", then: "true", gives: "unpublished"},
 	{name: "collection", covers: "LoadFiles", fails: loadVibrio,

@@ -34,6 +34,7 @@ type dataset struct {
 	prefix    string   // selects the dataset on any hostname of the network
 	field     []string // the value of [header.Dataset]
 	declared  atomic.Pointer[region.Dataset]
+	pins      atomic.Pointer[apispec.Pins] // what its name and hostnames say about its data
 
 	topology *topology.View
 	keeper   *leader.Keeper
@@ -49,6 +50,32 @@ type dataset struct {
 
 	subjects  atomic.Pointer[usage.Subjects] // of the current catalogue; never nil
 	redirects atomic.Pointer[observe.Series] // the metrics series of the last redirect
+}
+
+// declare applies the dataset's entry in network.yaml.
+func (ds *dataset) declare(declared region.Dataset) {
+	pins := apispec.PinsOf(append([]string{ds.namespace}, declared.Hostnames...)...)
+	ds.pins.Store(&pins)
+	ds.declared.Store(&declared)
+}
+
+func (ds *dataset) isArchive() bool {
+	declared := ds.declared.Load()
+	return declared != nil && declared.Archive
+}
+
+// pinsOf returns nothing if the dataset's origins do not describe their data.
+func (e *Edge) pinsOf(ds *dataset) apispec.Pins {
+	if ds.namespace == "" || !e.hasCatalogue(ds) {
+		return nil
+	}
+	return *ds.pins.Load()
+}
+
+// ArchiveOrigins returns the origins from which this node gets an archive at present.
+func (e *Edge) ArchiveOrigins(name region.DatasetName) []region.Origin {
+	view := e.datasets.standard.keeper.View()
+	return e.topology.ArchiveOrigins(name, func(origin string) bool { return view.ListsArchive(origin, string(name)) })
 }
 
 // nameIn tells the receiver of a response which dataset it comes from. An edge refuses any other than it has asked for.
@@ -83,7 +110,7 @@ func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	name := declared.Name
 	ds := &dataset{name: name, namespace: string(name), prefix: name.Prefix(), field: []string{string(name)}}
 	ds.holdsFiles = declared.Files
-	ds.declared.Store(&declared)
+	ds.declare(declared)
 
 	ds.keeper = e.newKeeper(ds)
 	if state := ds.keeper.State; state != "" {
@@ -94,6 +121,9 @@ func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	view.Origins = func() []region.Origin {
 		if own := e.settings.Load().DatasetOrigins[name]; len(own) > 0 {
 			return own
+		}
+		if ds.isArchive() {
+			return e.ArchiveOrigins(name)
 		}
 		return ds.declared.Load().Origins
 	}
@@ -126,7 +156,7 @@ func (e *Edge) newKeeper(ds *dataset) *leader.Keeper {
 		e.followSubjects(ds)
 		e.aliases.invalidate()
 	}
-	ds.subjects.Store(e.usage.Subjects(nil))
+	ds.subjects.Store(e.usage.Subjects(string(ds.name), nil))
 
 	state := e.id.State
 	if state != "" && ds.namespace != "" {
@@ -147,6 +177,8 @@ func (e *Edge) newKeeper(ds *dataset) *leader.Keeper {
 		Siblings:     func() []fetch.Source { return ds.topology.Siblings() },
 		Relatives:    func() (string, []fetch.Source) { return e.relatives(ds) },
 		Promotion:    func() []byte { return e.promotion(ds) },
+		Pins:         func() apispec.Pins { return e.pinsOf(ds) },
+		IsArchive:    ds.isArchive,
 		Changed:      catalogueChanged,
 		RolesChanged: func() { e.topology.Refresh() },
 	})
@@ -157,6 +189,7 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 	return topology.ViewConfig{
 		Canaries:        ds.keeper.Canaries,
 		HoldsFiles:      ds.holdsFiles,
+		IsArchive:       ds.isArchive,
 		Excluded:        func(origin string) bool { return ds.keeper.View().Excludes(origin) },
 		HasOtherRelease: func(origin string) bool { return ds.keeper.View().HasOtherRelease(origin) },
 		Metered:         func(origin string) bool { return ds.keeper.View().Metered(origin) },

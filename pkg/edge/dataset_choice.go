@@ -82,6 +82,19 @@ func (t *datasetTable) resemblesDataset(host string) bool {
 	return t.pastHosts[host] || (len(t.nonDefault()) > 0 && parentKind == region.Canonical)
 }
 
+// refuseMisnamed returns the failure for a dataset whose data contradicts its name, or nil.
+func (ds *dataset) refuseMisnamed(r *http.Request) *failure {
+	contradiction := ds.keeper.Contradiction()
+
+	// Other nodes and edge check must learn what the dataset has, from its catalogue.
+	if contradiction == "" || isNodePath(r.URL.Path) {
+		return nil
+	}
+
+	return &failure{status: http.StatusMisdirectedRequest, message: fmt.Sprintf("%s, so the dataset %s serves nothing; "+
+		"its operator must give it origins with the named data, or rename it", contradiction, ds.name)}
+}
+
 // refusePinned returns the failure for a hostname that names other data than the chosen dataset has, or nil. If only
 // the response can tell, it sets ex.pinCheck.
 func (dp *dispatcher) refusePinned(r *http.Request, ex *exchange) *failure {
@@ -114,7 +127,7 @@ func (dp *dispatcher) refusePinned(r *http.Request, ex *exchange) *failure {
 }
 
 // pinOf returns the data that a hostname names. Elsewhere than directly below a canonical hostname, a label such as e12
-// may be a machine's name. So may any hostname that the network declares.
+// may be a machine's name. So may a region's hostname. refuseMisnamed covers those of datasets.
 func (t *datasetTable) pinOf(host string) (apispec.Pin, bool) {
 	if pin, isEnsembls := apispec.EnsemblPin(host); isEnsembls {
 		return pin, true

@@ -86,7 +86,7 @@ func (e *Edge) followMap() {
 	for _, declared := range m.Datasets() {
 		ds, stays := old.byName(declared.Name)
 		if stays && ds.holdsFiles == declared.Files {
-			ds.declared.Store(&declared)
+			ds.declare(declared)
 			ds.keeper.PollNow() // its origins may have changed
 		} else {
 			ds = e.newDataset(declared)

@@ -64,7 +64,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 			refusal = cmp.Or(refuseAsProxy(sent, ex, dp.begin(next)), refusal)
 		}
 		if refusal == nil {
-			refusal = dp.refusePinned(r, ex)
+			refusal = cmp.Or(ex.dataset.refuseMisnamed(r), dp.refusePinned(r, ex))
 		}
 		if refusal == nil && ex.leavesPrefix(r) {
 			refusal = &failure{status: http.StatusBadRequest, message: urlpath.Refusal}

@@ -86,5 +86,5 @@ func (e *Edge) followSubjects(ds *dataset) {
 	if current := ds.keeper.Current(); current != nil {
 		catalogue = current.Index.Catalogue()
 	}
-	ds.subjects.Store(e.usage.Subjects(catalogue))
+	ds.subjects.Store(e.usage.Subjects(string(ds.name), catalogue))
 }

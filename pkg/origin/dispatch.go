@@ -22,14 +22,14 @@ type dispatcher struct {
 	cfg       *Config
 	endpoints map[string]*ensembl.Endpoint // by ID
 	admission *admission
-	spooled   spool.Disk
+	spooled   *spool.Disk
 
 	lineWorkers int // for one streamed batch; 0 means the server's default
 }
 
 func newDispatcher(cfg *Config, specs []apispec.Endpoint) (*dispatcher, error) {
 	d := &dispatcher{cfg: cfg, endpoints: map[string]*ensembl.Endpoint{}, admission: newAdmission(*cfg, specs)}
-	d.spooled.Limit = spoolBytes
+	d.spooled = &spool.Disk{Limit: spoolBytes}
 	for _, m := range cfg.Modules {
 		for _, e := range m.Endpoints {
 			if e.Handle == nil && (!cfg.onlyMirrors() || e.NeverForward) {

@@ -48,7 +48,7 @@ func (d *dispatcher) serveLines(
 	ctx, cancel := context.WithCancelCause(r.Context())
 	defer cancel(nil)
 	from := &bodyReader{Reader: r.Body, c: c}
-	in := spool.New(from, &d.spooled)
+	in := spool.New(from, d.spooled)
 	res.after = func() {
 		from.drainBody(in.Released())
 		if from.err != io.EOF {

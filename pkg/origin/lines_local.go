@@ -61,7 +61,7 @@ func (b Batch) Run(ctx context.Context, cfg Config, in io.Reader, out io.Writer)
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	body := spool.New(in, &d.spooled) // closing it ends a read that waits for in
+	body := spool.New(in, d.spooled) // closing it ends a read that waits for in
 	context.AfterFunc(ctx, func() { body.Close() })
 
 	lines, err := readLines(nil, body, call.Endpoint)

@@ -147,6 +147,7 @@ func (h *Handler) buildState(
 		scopes[apispec.AllData] = whole
 		c.Fingerprints = scopes
 		c.Published = describePublished(genome)
+		c.Archives = cfg.Archives.list()
 	}
 
 	isDeferred := cfg.DeferExamples && genome != nil && h.fallback == nil

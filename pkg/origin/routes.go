@@ -28,7 +28,11 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if notaproxy.Applies(r) && h.refusesAsProxy(w, r) {
 		return
 	}
-	h.serveNamedData(w, r)
+
+	isServed := h.servesArchive(w, r)
+	if !isServed {
+		h.serveNamedData(w, r)
+	}
 }
 
 func (h *Handler) routes() http.Handler {

@@ -119,7 +119,7 @@ func (h *Handler) observe(rec *recorder, r *http.Request, id string, start time.
 		return
 	}
 	o := observe.Outcome{Start: start, Duration: time.Since(start), Method: r.Method, Host: r.Host, Target: r.RequestURI,
-		Endpoint: id, Action: "serve", Status: rec.status, Bytes: rec.bytes}
+		Endpoint: id, Action: "serve", Status: rec.status, Bytes: rec.bytes, Dataset: h.cfg.archive}
 	if ap, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
 		o.Client = ap.Addr().Unmap()
 	}

@@ -126,7 +126,8 @@ func (s *setup) chooseFolder(c *cobra.Command, invitationID string) (err error) 
 
 	command := digest(fmt.Appendf(nil, "%q %q", invitationID, s.given))
 	if r := s.replica; r != nil {
-		command = digest(fmt.Appendf(nil, "%s %q %s %q", command, r.species, r.key, r.listen))
+		command = digest(fmt.Appendf(nil, "%s %q %s %q%s", command, r.species, r.key, r.listen,
+			archivesFlag(r.archives)))
 	}
 	repeated := s.journal.Command == command
 	s.journal.Command = command

@@ -35,6 +35,7 @@ it, the URL must match announced.urls in network.yaml.
 
 With --replica, the new node gets a copy of some species, which follows each
 publication. The leading origin must serve a published data folder with --offer.
+--archives adds those species' databases in the named archives.
 
 The token's holder gets the gossip key. The new machine connects to this node's
 TCP port 7947 (invite.listen).`,

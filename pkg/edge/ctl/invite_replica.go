@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -31,6 +32,7 @@ const offerPath = "/data/"
 // An invitedReplica is a replica that the network's publication can fill.
 type invitedReplica struct {
 	Species   []string `json:"species"` // production names
+	Archives  []string `json:"archives,omitempty"`
 	PublicKey string   `json:"public_key"`
 	Bytes     int64    `json:"bytes"` // of the uncompressed files
 }
@@ -40,7 +42,8 @@ func (r *invitedReplica) joinFlags() string {
 	if r == nil {
 		return ""
 	}
-	return " --replica " + shellquote.Word(strings.Join(r.Species, ",")) + " --public-key " + r.PublicKey
+	return " --replica " + shellquote.Word(strings.Join(r.Species, ",")) + archivesFlag(r.Archives) +
+		" --public-key " + r.PublicKey
 }
 
 func (r *invitedReplica) describe(out io.Writer) {
@@ -92,12 +95,12 @@ func (r *replicaFlags) checkAt(ctx context.Context, base string) (*invitedReplic
 			"give the last line that origin publish prints", id, catalogue.Published.Key)
 	}
 
-	offered, err := fetchManifest(ctx, base+offerPath, r.key)
+	offered, archives, err := fetchManifest(ctx, base+offerPath, r.key)
 	if err != nil {
 		return nil, fmt.Errorf("--replica: %w", err)
 	}
 
-	invited := &invitedReplica{PublicKey: r.key.String()}
+	invited := &invitedReplica{PublicKey: r.key.String(), Archives: r.archives}
 	for _, name := range r.species {
 		owner, err := findSpecies(offered, name)
 		if err != nil {
@@ -108,19 +111,34 @@ func (r *replicaFlags) checkAt(ctx context.Context, base string) (*invitedReplic
 		}
 	}
 
-	invited.Bytes = replicaSize(offered, invited.Species)
+	// An archive shares most files with the next release.
+	files := replicaFiles(offered, invited.Species)
+	for _, name := range archives.Select(r.archives).Names() {
+		archived, _, err := fetchManifest(ctx, base+offerPath+manifest.ArchivePath(name), r.key)
+		if err != nil {
+			return nil, fmt.Errorf("--archives: the leading origin does not offer %s, which its publication lists; "+
+				"origin publish tells more", name)
+		}
+		maps.Copy(files, replicaFiles(archived, invited.Species))
+	}
+
+	for _, size := range files {
+		invited.Bytes += size
+	}
 	return invited, nil
 }
 
-// fetchManifest returns the published manifest, if key has signed it.
-func fetchManifest(ctx context.Context, offer string, key minisign.PublicKey) (*manifest.Manifest, error) {
+// fetchManifest returns the published manifest and the list of archives, if key has signed them.
+func fetchManifest(
+	ctx context.Context, offer string, key minisign.PublicKey,
+) (*manifest.Manifest, published.Archives, error) {
 	// Edges store the 404 of an origin without --offer. It must meet neither the next try nor the replica.
 	signature, err := fetchPublic(ctx, offer+manifest.SignatureName+"?attempt="+rand.Text())
 	if errors.Is(err, errNotServed) {
-		return nil, errors.New("the leading origin does not offer its files; start it with --offer, " +
+		return nil, nil, errors.New("the leading origin does not offer its files; start it with --offer, " +
 			"which makes the data public: anyone who reaches an edge can download it")
 	} else if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 
 	path := manifest.Name
@@ -132,12 +150,14 @@ func fetchManifest(ctx context.Context, offer string, key minisign.PublicKey) (*
 
 	text, err := fetchPublic(ctx, offer+path)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if !minisign.Verify(key, text, signature) {
-		return nil, errors.New("--public-key has not signed the offered files; check the key, or publish again")
+		return nil, nil, errors.New("--public-key has not signed the offered files; check the key, or publish again")
 	}
-	return manifest.Decode(text)
+
+	m, err := manifest.Decode(text)
+	return m, published.ArchivesIn(string(signature)), err
 }
 
 var errNotServed = errors.New("not found")
@@ -197,22 +217,16 @@ func findSpecies(m *manifest.Manifest, name string) (string, error) {
 		textIf(len(all) > mostListed, " …"))
 }
 
-func replicaSize(m *manifest.Manifest, species []string) (size int64) {
-	if m.Index != nil {
-		size = m.Index.Size
-	}
+// replicaFiles returns the size of each file that a replica of some species gets, by its path.
+func replicaFiles(m *manifest.Manifest, species []string) map[string]int64 {
+	held := m.Clone()
+	held.Databases = slices.DeleteFunc(held.Databases, func(d manifest.Database) bool {
+		return !slices.Contains(species, d.Owner) && !slices.Contains(published.SharedKinds, d.Kind)
+	})
 
-	for _, d := range m.Databases {
-		if !slices.Contains(species, d.Owner) && !slices.Contains(published.SharedKinds, d.Kind) {
-			continue
-		}
-
-		size += manifest.SizeOf(d.Files())
-		for _, vcf := range d.VariantFiles() {
-			if vcf.Linked != nil {
-				size += vcf.Linked.Size
-			}
-		}
+	sizes := map[string]int64{}
+	for _, f := range held.FilesAndCopies() {
+		sizes[f.Path] = f.Size
 	}
-	return size
+	return sizes
 }

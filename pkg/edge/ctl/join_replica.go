@@ -38,25 +38,28 @@ var (
 	// These find the parts of origin.env.
 	commentLine = regexp.MustCompile(`(?m)^\s*[#;].*$`)
 	listenFlag  = regexp.MustCompile(`(?s).*--listen[=\s\\]+([^\s"'\\]+)`) // the last one counts
-	dataFlag    = regexp.MustCompile(`--(db|dsn|sample|upstream|offline|follow|host|species|public-key)([=\s"']|$)`)
+	dataFlag    = regexp.MustCompile(
+		`--(db|dsn|sample|upstream|offline|follow|host|species|archives|public-key)([=\s"']|$)`)
 )
 
 // replicaFlags describe the replica that edge invite and edge join give a new node.
 type replicaFlags struct {
-	species []string
-	key     minisign.PublicKey
-	listen  string // of its origin; only edge join sets it
+	species  []string
+	archives []string // names, or all
+	key      minisign.PublicKey
+	listen   string // of its origin; only edge join sets it
 }
 
 func addReplicaFlags(c *cobra.Command) {
 	c.Flags().StringSlice("replica", nil, "give the new node a replica of these comma-separated `species`")
+	c.Flags().StringSlice("archives", nil, "with --replica: also hold the archives with these `names`, or all")
 	c.Flags().String("public-key", "", "with --replica: the `key` that origin publish printed, or a file with it")
 }
 
 // readReplicaFlags returns nil if the command line asks for no replica.
 func readReplicaFlags(c *cobra.Command) (*replicaFlags, error) {
 	f := c.Flags()
-	if !slices.ContainsFunc([]string{"replica", "public-key", "replica-listen"}, f.Changed) {
+	if !slices.ContainsFunc([]string{"replica", "archives", "public-key", "replica-listen"}, f.Changed) {
 		return nil, nil
 	}
 
@@ -74,6 +77,11 @@ func readReplicaFlags(c *cobra.Command) (*replicaFlags, error) {
 
 	r := &replicaFlags{key: key}
 	r.listen, _ = f.GetString("replica-listen")
+	r.archives, _ = f.GetStringSlice("archives")
+	if err := published.CheckArchivesFlag(r.archives); err != nil {
+		return nil, cli.Usagef("%w", err)
+	}
+
 	for _, name := range names {
 		name = strings.Join(strings.Fields(name), "_")
 		if !speciesName.MatchString(name) {
@@ -159,9 +167,14 @@ func (s *setup) appendReplica() error {
 
 // followFlags returns the flags with which an origin follows the publication through this machine's edge.
 func (r *replicaFlags) followFlags(edgeAddress, db string) string {
-	return fmt.Sprintf("--follow %s --db %s --species %s --public-key %s",
+	return fmt.Sprintf("--follow %s --db %s --species %s%s --public-key %s",
 		shellquote.Word("http://"+adminapi.LocalAddress(edgeAddress)+offerPath), shellquote.Word(db+"/"),
-		strings.Join(r.species, ","), r.key)
+		strings.Join(r.species, ","), archivesFlag(r.archives), r.key)
+}
+
+// archivesFlag returns --archives after a space, or "". The names need no quotes.
+func archivesFlag(names []string) string {
+	return textIf(len(names) > 0, " --archives "+strings.Join(names, ","))
 }
 
 // isAt reports whether an origin is the replica. r may be nil.

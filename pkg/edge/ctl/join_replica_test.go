@@ -42,8 +42,8 @@ func TestInviteChecksThePublication(t *testing.T) {
 	}
 
 	for _, c := range []struct{ species, changed, content, want string }{
-		{"Human homo_sapiens", "", "", "[homo_sapiens] " + key.String() + " 1011}"},
-		{"mouse human", "", "", "[mus_musculus homo_sapiens] " + key.String() + " 1111}"},
+		{"Human homo_sapiens", "", "", "[homo_sapiens] [] " + key.String() + " 1011}"},
+		{"mouse human", "", "", "[mus_musculus homo_sapiens] [] " + key.String() + " 1111}"},
 		{"human yeti", "", "", `no species "yeti"`},
 		{"human", apispec.WellKnown, "{}", "unpublished"},
 		{"human", apispec.WellKnown, `{"published":{"key":"AB"}}`, `signed by the key "AB"`},
@@ -69,6 +69,38 @@ func TestInviteChecksThePublication(t *testing.T) {
 	}
 }
 
+func TestInviteCountsWhatArchivesAdd(t *testing.T) {
+	key, secret, _ := minisign.GenerateKey(nil)
+	files := map[string]string{apispec.WellKnown: fmt.Sprintf(`{"published":{"key":%q}}`, published.KeyID(key.ID()))}
+
+	publish := func(at string, m *manifest.Manifest, fields string) {
+		text, _ := manifest.Encode(m)
+		files[at+manifest.Name] = string(text)
+		files[at+manifest.SignatureName] = string(minisign.SignWithComments(secret, text, "serial:1\t"+fields+"hashed", ""))
+	}
+
+	// The archive has another human core database, and shares the rest.
+	m, _ := manifest.Decode(smallManifest())
+	publish(offerPath, m, "archive:old=00\t")
+	sum := strings.Repeat("1", 64)
+	m.Databases[0].File = manifest.File{Path: manifest.DatabasePath("homo_sapiens_core", sum), Size: 5, SHA256: sum}
+	publish(offerPath+manifest.ArchivePath("old"), m, "")
+
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, files[r.URL.Path])
+	}))
+	defer node.Close()
+
+	for name, want := range map[string]int64{"all": 1016, "old": 1016, "later": 1011} {
+		flags := replicaFlags{species: []string{"human"}, archives: []string{name}, key: key}
+		got, err := flags.checkAt(t.Context(), node.URL)
+
+		if err != nil || got.Bytes != want || !strings.Contains(got.joinFlags(), " --archives "+name+" ") {
+			t.Errorf("--archives %s: got %+v and %v, want %d bytes", name, got, err, want)
+		}
+	}
+}
+
 func TestJoinWithAReplica(t *testing.T) {
 	key, _, _ := minisign.GenerateKey(nil)
 	const valid = "--catalogue auto --replica human,mouse --public-key KEY"
@@ -78,6 +110,9 @@ func TestJoinWithAReplica(t *testing.T) {
 			"[http://origin.test http://127.0.0.1:8000]"},
 		{valid + " --replica-listen :81", "--species human,mouse --public-key " + key.String(),
 			"[http://origin.test http://127.0.0.1:81]"},
+		{valid + " --archives e114,e115", "--species human,mouse --archives e114,e115 --public-key ",
+			"[http://origin.test http://127.0.0.1:8000]"},
+		{valid + " --archives $HOME", "cannot name an archive", "[]"},
 		{valid + " --replica-listen 81", "write an address", "[]"},
 		{valid + " --origins http://localhost:8000", "--replica-listen", "[]"},
 		{valid + " --replica $HOME", "no name of a species", "[]"},

@@ -43,6 +43,10 @@ type Config struct {
 	Relatives func() (self string, others []fetch.Source)
 	// Promotion returns the operators' latest promotion as JSON, or nil.
 	Promotion func() []byte
+	// Pins returns what the dataset's names say about its data (named.go). It may be nil.
+	Pins func() apispec.Pins
+	// IsArchive reports whether the data never changes, so that few polls suffice. It may be nil.
+	IsArchive func() bool
 
 	Changed      func() // called after a different catalogue was installed, or a sample's was dropped
 	RolesChanged func() // called after the role of an origin has changed

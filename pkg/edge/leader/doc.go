@@ -101,6 +101,7 @@
 //	a barred sample                                                                  Genuine
 //
 // [Keeper.HasOtherAssembly] also refuses another assembly of a requested species (Assembly; assembly.go).
+// A dataset with a name such as e115 gets no response of other data, not even from the leading origin (named.go).
 //
 // Package miss acts on each [Verdict]. It stores a response only if that has the data in use for its species. After
 // any other response it calls [Keeper.PollNow], and then goes by the source:

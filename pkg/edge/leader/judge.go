@@ -31,6 +31,10 @@ func (k *Keeper) Judge(asked *View, source fetch.Source, h http.Header, absence 
 	if verdict == Standby && k.isUpWithOtherRelease(view, h) {
 		return Refused
 	}
+
+	if verdict != Refused && k.mayContradictName(view.Current, source, h) {
+		return Refused
+	}
 	return verdict
 }
 

@@ -28,7 +28,8 @@ func (e *noCatalogueError) Error() string { return e.cause.Error() }
 func classify(response *http.Response, cause error) error {
 	ours := response.Header.Get(header.Catalogue) != ""
 	passing := response.StatusCode >= http.StatusInternalServerError || response.StatusCode == http.StatusRequestTimeout
-	if ours || passing {
+	lacksArchive := response.StatusCode == http.StatusMisdirectedRequest // the operator may be about to make it
+	if ours || passing || lacksArchive {
 		return cause
 	}
 

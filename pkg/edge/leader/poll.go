@@ -23,6 +23,10 @@ const (
 	minInterval   = 100 * time.Millisecond // after PollNow
 )
 
+// archiveInterval is the time between the routine polls of an archive's origin. If the name is given to other data, a
+// probe or a response shows that sooner.
+const archiveInterval = 5 * time.Minute
+
 const (
 	// overdueAfter is how long a poll may run before it counts as failed.
 	overdueAfter = 2 * time.Second
@@ -115,12 +119,15 @@ func (k *Keeper) observe(reachable []fetch.Source) event {
 }
 
 // startRound polls each origin, unless its last poll is still running or it is known to have no catalogue.
-func (p *poller) startRound() {
+func (p *poller) startRound(isRoutine bool) {
 	now := p.observe(p.Reachable()).now
 	round := p.round.Add(1)
 
 	for _, o := range p.origins {
 		if o.isBeingPolled() || o.isBackingOff() {
+			continue
+		}
+		if isRoutine && p.mayRest(o, now) {
 			continue
 		}
 
@@ -131,6 +138,13 @@ func (p *poller) startRound() {
 
 	p.startAgreeing()
 	p.adviceDue = true
+}
+
+// mayRest reports whether a routine round may skip an origin. A network may have dozens of archives that nobody uses.
+func (k *Keeper) mayRest(o *origin, now time.Time) bool {
+	isArchive := k.IsArchive != nil && k.IsArchive()
+	isWell := o.version != nil && o.reachable && !o.pollFailed
+	return isArchive && isWell && now.Sub(o.polled) < archiveInterval
 }
 
 // poll downloads an origin's catalogue, and sends Run the result. Only Run may touch o, so poll reads a snapshot.

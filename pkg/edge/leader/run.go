@@ -82,7 +82,7 @@ func (p *poller) loop() {
 		case <-nextRound.C:
 			roundBegan = time.Now()
 			hurried = false
-			p.startRound()
+			p.startRound(interval == pollInterval)
 			interval = p.handle(message{})
 		case m := <-p.messages:
 			interval = p.handle(m)

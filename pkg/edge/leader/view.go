@@ -175,6 +175,12 @@ func (v *View) HasOtherRelease(origin string) bool {
 	return o.role == status.OtherData && o.version.data.Release != v.state.Data.Release
 }
 
+// ListsArchive reports whether an origin's last catalogue lists an archive.
+func (v *View) ListsArchive(origin, archive string) bool {
+	theirs := v.originStatus(origin).version
+	return theirs != nil && slices.Contains(theirs.Index.Catalogue().Archives, archive)
+}
+
 // HasSeveralReleases reports whether some species of the data in use count their releases apart.
 func (v *View) HasSeveralReleases() bool {
 	return v.Current != nil && len(v.Current.Index.Catalogue().OtherReleases) > 0

@@ -7,7 +7,7 @@ func (r *reporter) setup() adminapi.Setup {
 	n := r.node
 	s := n.config.Setup()
 	s.Origins = n.reloader.current().OriginSetup(n.maps.Map())
-	s.Datasets = n.reloader.current().DatasetSetup(n.maps.Map())
+	s.Datasets = n.reloader.current().DatasetSetup(n.maps.Map(), n.edge.ArchiveOrigins)
 	s.LinkKeys = n.keys.linkKeys().Public()
 	return s
 }

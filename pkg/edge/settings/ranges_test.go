@@ -216,7 +216,7 @@ func TestDatasetSetupPrefersOwnOrigins(t *testing.T) {
 	m := mapWith(t, "{a: {origins: [http://a], hostnames: [a.example.org]}, b: {origins: [http://b]}}")
 
 	var got []string
-	for _, d := range mustReadFlags(t, "datasets=b=http://own").DatasetSetup(m) {
+	for _, d := range mustReadFlags(t, "datasets=b=http://own").DatasetSetup(m, nil) {
 		got = append(got, fmt.Sprintf("%s %s %s", d.Name, d.Origins[0].URL, d.URLs))
 	}
 	if diff := cmp.Diff([]string{"a http://a [https://a.example.org]", "b http://own []"}, got); diff != "" {

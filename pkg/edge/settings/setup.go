@@ -43,11 +43,17 @@ func UntestedGo() adminapi.UntestedGo {
 	return adminapi.UntestedGo(runtime.Version())
 }
 
-// DatasetSetup describes the datasets of m, as a node with the settings c serves them.
-func (c Config) DatasetSetup(m *region.Map) (list []adminapi.Dataset) {
+// DatasetSetup describes the datasets of m, as a node with the settings c serves them. Only the running node knows the
+// origins of an archive.
+func (c Config) DatasetSetup(
+	m *region.Map, ofArchive func(region.DatasetName) []region.Origin,
+) (list []adminapi.Dataset) {
 	for _, d := range m.Datasets() {
 		_, origins := c.originsOf(d)
-		dataset := adminapi.Dataset{Name: d.Name, Origins: describeOrigins(origins)}
+		if len(origins) == 0 {
+			origins = ofArchive(d.Name)
+		}
+		dataset := adminapi.Dataset{Name: d.Name, Origins: describeOrigins(origins), IsArchive: d.Archive}
 
 		for _, hostname := range d.Hostnames {
 			dataset.URLs = append(dataset.URLs, m.HostnameURL(hostname))

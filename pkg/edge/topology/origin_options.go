@@ -29,6 +29,7 @@ type origin struct {
 	replica bool               // the region's file names it in replicas
 	metered bool               // each probe of an endpoint would count against its rate limit
 	site    bool               // it has no catalogue
+	archive bool               // the dataset is an archive
 
 	published   *apispec.Published // nil unless it serves a published folder
 	ownCanaries []apispec.Canary   // of such an origin; the catalogue's may need a database that it lacks
@@ -49,18 +50,36 @@ func (tr *Tracker) defaultOrigins() []region.Origin {
 	return append(own, tr.Maps.Map().ReplicasAfter(own, tr.Region)...)
 }
 
+// ArchiveOrigins returns the origins of an archive: those of the default dataset, below the archive's prefix. The first
+// always counts, so that an archive which is missing there is reported. Any other need not hold archives, so it counts
+// only if lists holds for its name in the default dataset.
+func (tr *Tracker) ArchiveOrigins(name region.DatasetName, lists func(origin string) bool) (found []region.Origin) {
+	for i, o := range tr.Default().origins() {
+		if i > 0 && !lists(o.name().String()) {
+			continue
+		}
+
+		base := *o.base
+		base.Path, base.RawPath = strings.TrimSuffix(base.Path, "/")+name.Prefix(), ""
+		found = append(found, region.Origin{URL: &base, Host: o.Host, Timeout: o.Timeout})
+	}
+	return found
+}
+
 // origins returns the dataset's origins in order of preference.
 func (v *View) origins() []origin {
 	var replicas []region.Origin
-	if v.name == "" { // replicas serve only the default dataset
+	if v.name == "" { // a replica need not hold any other dataset
 		own, _ := v.tracker.Maps.Map().Region(v.tracker.Region)
 		replicas = own.Replicas
 	}
 
+	isArchive := v.config.IsArchive != nil && v.config.IsArchive()
+
 	var list []origin
 	for _, o := range v.config.Origins() {
 		options := OriginOptions{Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout}
-		list = append(list, origin{base: o.URL, OriginOptions: options, dataset: v.name,
+		list = append(list, origin{base: o.URL, OriginOptions: options, dataset: v.name, archive: isArchive,
 			replica: slices.ContainsFunc(replicas, o.SameServer)})
 	}
 	return list
@@ -104,10 +123,17 @@ func (o origin) canaries(catalogue []apispec.Canary) []apispec.Canary {
 	if o.metered {
 		return nil
 	}
+
+	canaries := catalogue
 	if o.published != nil {
-		return o.ownCanaries
+		canaries = o.ownCanaries
 	}
-	return catalogue
+
+	// The same process serves the default dataset, whose probes cover all classes.
+	if o.archive {
+		return canaries[:min(len(canaries), 1)]
+	}
+	return canaries
 }
 
 // probedOrigins returns the origins with all that decides their probes.

@@ -51,6 +51,10 @@ func (v *View) originTargets() (targets []health.Target) {
 			base.API, base.HasCatalogue = o.base.String(), !o.site
 		}
 
+		if o.archive {
+			base.Idle, base.Apart = classIdle, true
+		}
+
 		canaries := o.canaries(v.config.Canaries())
 		if len(canaries) == 0 {
 			targets = append(targets, o.connectTarget(base, choosesShield))

@@ -21,6 +21,7 @@ type ViewConfig struct {
 	Metered         func(origin string) bool
 	IsSite          func(origin string) bool
 	HoldsFiles      bool
+	IsArchive       func() bool // its data never changes, so it gets few probes; may be nil
 	Published       func(origin string) (*apispec.Published, []apispec.Canary)
 	Updated         func(w *Snapshot, rerouted bool)
 }

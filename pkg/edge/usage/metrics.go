@@ -19,6 +19,7 @@ func (m *Meter) publish(metrics *observe.Metrics) {
 		about  string
 		read   func(unit) []observe.Count
 	}{
+		{[]string{"dataset"}, "dataset", byName(&m.datasets)},
 		{[]string{"country"}, "the client's country", m.byCountry},
 		{[]string{"species"}, "the species that the request names", byName(&m.species)},
 		{[]string{"endpoint"}, "catalogue endpoint", byName(&m.endpoints)},

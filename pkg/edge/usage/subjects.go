@@ -7,8 +7,8 @@ import (
 	"mirrornet/pkg/protocol/apispec"
 )
 
-// Subject is what a request asks about: a species and an endpoint.
-type Subject struct{ species, endpoint *tally }
+// Subject is what a request asks about: a dataset, a species and an endpoint.
+type Subject struct{ dataset, species, endpoint *tally }
 
 // Subjects knows the species and the endpoints of one catalogue. It is immutable.
 type Subjects struct {
@@ -17,10 +17,11 @@ type Subjects struct {
 	unknown   Subject
 }
 
-// Subjects returns those of a catalogue, whose series are published from then on. Without a catalogue, each request is
-// about "other".
-func (m *Meter) Subjects(catalogue *apispec.Catalogue) *Subjects {
+// Subjects returns those of a dataset's catalogue, whose series are published from then on. Without a catalogue, each
+// request is about the species and the endpoint "other".
+func (m *Meter) Subjects(dataset string, catalogue *apispec.Catalogue) *Subjects {
 	s := &Subjects{species: map[string]*tally{}, endpoints: map[string]*tally{}, unknown: m.noSubject}
+	s.unknown.dataset = m.datasets.get(dataset)
 	if catalogue == nil {
 		return s
 	}
@@ -51,6 +52,7 @@ func (s *Subjects) Of(r apispec.Request) Subject {
 	}
 
 	return Subject{
+		dataset:  s.unknown.dataset,
 		species:  cmp.Or(s.species[strings.ToLower(r.Value("species"))], s.unknown.species),
 		endpoint: cmp.Or(s.endpoints[r.Endpoint.ID], s.unknown.endpoint),
 	}

@@ -1,5 +1,5 @@
 // Package usage counts who uses a network, and for what: the clients' requests, and the bytes of the bodies that they
-// get. The counts are Prometheus metrics, by country, species, endpoint, class of client and program.
+// get. The counts are Prometheus metrics, by dataset, country, species, endpoint, class of client and program.
 //
 // The caller decides what is usage, and counts each request at only one node. So sums over all nodes are true.
 //
@@ -7,12 +7,12 @@
 //
 // There is no store. Prometheus keeps days and months, sums the nodes, and remembers those that were removed.
 //
-// Each label's values come from a list that no client can change, and anything else is "other". The five labels are
+// Each label's values come from a list that no client can change, and anything else is "other". The six labels are
 // never crossed, so a node with all of Ensembl's vertebrates has under 2,000 series.
 //
 // Each series is published as zero before its first request. Prometheus' increase() knows only the differences between
 // samples, so it would miss all that a series has counted before its first scrape, again after each restart. For the
-// same reason, a class or a species that has gone keeps its series until the node stops.
+// same reason, a class, a dataset or a species that has gone keeps its series until the node stops.
 //
 // [Count] takes no lock and looks nothing up but the program, because it runs for each hit of the fast path. A
 // connection keeps its [Client], and a recorded response its [Subject].
@@ -32,6 +32,7 @@ const other = "other"
 type Meter struct {
 	classes            named[Class]
 	species, endpoints named[tally]
+	datasets           named[tally]
 	programs           [len(programNames)]tally
 
 	noSubject Subject
@@ -57,6 +58,7 @@ type Response struct {
 // Count counts a response. It does not allocate.
 func (m *Meter) Count(r Response) {
 	r.Client.byResult[r.Result-Hit].add(r.Bytes)
+	r.Subject.dataset.add(r.Bytes)
 	r.Subject.species.add(r.Bytes)
 	r.Subject.endpoint.add(r.Bytes)
 	m.programs[programOf(r.UserAgent)].add(r.Bytes)

@@ -43,7 +43,7 @@ func asking(endpoint, species string) apispec.Request {
 func TestEachLabelAddsUpAllResponses(t *testing.T) {
 	metrics := observe.NewMetrics("n", "r")
 	m := New(metrics)
-	subjects, campus, others := m.Subjects(catalogue), m.Class("campus"), m.Class("other")
+	subjects, campus, others := m.Subjects("e115", catalogue), m.Class("campus"), m.Class("other")
 	published := len(scrape(metrics))
 
 	m.Count(Response{campus.In("JP"), subjects.Of(asking("lookup", "human")), "curl/8.14.1", Hit, 1})
@@ -70,6 +70,8 @@ country_bytes{country="other"} 4300
 country_requests{country="GB"} 1
 country_requests{country="JP"} 2
 country_requests{country="other"} 2
+dataset_bytes{dataset="e115"} 4321
+dataset_requests{dataset="e115"} 5
 endpoint_bytes{endpoint="lookup"} 301
 endpoint_bytes{endpoint="other"} 4000
 endpoint_bytes{endpoint="sequence"} 20
@@ -92,7 +94,7 @@ species_requests{species="other"} 3`
 
 func TestSpeciesAreThoseThatTheCatalogueFinds(t *testing.T) {
 	m := New(observe.NewMetrics("n", "r"))
-	subjects := m.Subjects(catalogue)
+	subjects := m.Subjects("e115", catalogue)
 
 	for _, name := range []string{"homo_sapiens", "HUMAN", "9606", "dog", "wolf", "Canis_lupus", "cat", ""} {
 		want := other
@@ -114,7 +116,8 @@ func TestCountsOutliveTheirCatalogue(t *testing.T) {
 	m := New(metrics)
 
 	for _, c := range []*apispec.Catalogue{catalogue, catalogue, nil} {
-		m.Count(Response{Client: m.Class("other").In(""), Subject: m.Subjects(c).Of(asking("lookup", "dog")), Result: Hit})
+		m.Count(Response{Client: m.Class("other").In(""), Subject: m.Subjects("e115", c).Of(asking("lookup", "dog")),
+			Result: Hit})
 	}
 
 	for _, want := range []string{`species_requests{species="canis_lupus"} 2`, `species_requests{species="other"} 1`,
@@ -138,7 +141,7 @@ func TestNumberOfSeries(t *testing.T) {
 		large.Endpoints = append(large.Endpoints, apispec.Endpoint{ID: fmt.Sprint("endpoint", i%120)})
 		m.Class(fmt.Sprint("class", i%33))
 	}
-	m.Subjects(large)
+	m.Subjects("e115", large)
 
 	if n := len(scrape(metrics)); n < 2*(350+120+33+maxCountries/2) || n >= 2000 {
 		t.Errorf("a node has %d series", n)
@@ -217,7 +220,7 @@ func FuzzRelayed(f *testing.F) {
 
 func BenchmarkCount(b *testing.B) {
 	m := New(observe.NewMetrics("n", "r"))
-	r := Response{m.Class("other").In("GB"), m.Subjects(catalogue).Of(asking("lookup", "human")),
+	r := Response{m.Class("other").In("GB"), m.Subjects("e115", catalogue).Of(asking("lookup", "human")),
 		"Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/131.0.0.0 Safari/537.36", Hit, 1000}
 
 	b.ReportAllocs()

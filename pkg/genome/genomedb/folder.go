@@ -123,6 +123,9 @@ func (f *dataFolder) attach(d *Database, s manifest.Database) {
 }
 
 func (f *dataFolder) explainMissing(err error, what string) error {
+	if f.snapshot.IsArchive() {
+		return fmt.Errorf("%w: restore the archive's file from a backup or a replica", err)
+	}
 	if f.snapshot.IsReplica() {
 		return fmt.Errorf("%w: run origin pull again", err)
 	}

@@ -108,6 +108,12 @@ func (f *Follower) noteUnpublished(r *Registry) {
 // Current returns the Registry in use. It must not be called after Run has started.
 func (f *Follower) Current() *Registry { return f.current }
 
+// OpenBeside opens another folder, which shares the Follower's limit of connections. It is safe for concurrent use.
+// The caller closes the Registry before the Follower.
+func (f *Follower) OpenBeside(ctx context.Context, dir string) (*Registry, error) {
+	return openAfter(ctx, Config{SQLite: dir + "/", Logger: f.logger.With("folder", dir)}, f.pool, nil)
+}
+
 // Run watches for new releases until ctx is done.
 func (f *Follower) Run(ctx context.Context) error {
 	tick := time.NewTicker(f.Every)

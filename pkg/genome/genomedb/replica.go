@@ -76,8 +76,10 @@ func (r *Registry) Published() (key string, ok bool) {
 	return r.keyID, r.keyID != "" || r.snapshot.IsReplica()
 }
 
-// IsReplica reports whether the Registry's folder was pulled from another.
-func (r *Registry) IsReplica() bool { return r.snapshot != nil && r.snapshot.IsReplica() }
+// IsReplica reports whether the Registry's folder was pulled from another, and is no archive.
+func (r *Registry) IsReplica() bool {
+	return r.snapshot != nil && r.snapshot.IsReplica() && !r.snapshot.IsArchive()
+}
 
 // OpenPublished is [folder.Snapshot.OpenPublished] for the Registry's folder. Other sources publish no file.
 func (r *Registry) OpenPublished(ctx context.Context, path string) (*os.File, error) {

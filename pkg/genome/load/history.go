@@ -31,6 +31,11 @@ func (c *change) removeReleases(ctx context.Context, cfg RemoveConfig) (RemoveRe
 		releases, report.Releases = append(releases, r), append(report.Releases, r.Serial)
 	}
 
+	if !cfg.KeepArchives {
+		if err := c.checkReleasesNotArchived(releases); err != nil {
+			return RemoveReport{}, err
+		}
+	}
 	if err := c.writer.Forget(releases...); err != nil {
 		return RemoveReport{}, err
 	}

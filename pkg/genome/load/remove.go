@@ -21,6 +21,8 @@ type RemoveConfig struct {
 	Names []string
 	// Kinds selects kinds of database, such as variation. The default is all.
 	Kinds []string
+	// KeepArchives allows the removal although an archive goes on serving the data.
+	KeepArchives bool
 
 	// Confirm, if not nil, is called before databases leave the releases with these serials. Its error ends the removal.
 	Confirm func(databases []string, serials []int64) error
@@ -146,6 +148,12 @@ func checkNoOrphans(entries []genomedb.Entry, names []string) error {
 
 // removeDatabases removes the selected databases from the folder and from its history.
 func (c *change) removeDatabases(ctx context.Context, cfg RemoveConfig, want selection) (RemoveReport, error) {
+	if !cfg.KeepArchives {
+		if err := checkNamesNotArchived(cfg); err != nil {
+			return RemoveReport{}, err
+		}
+	}
+
 	manifests := []*manifest.Manifest{c.next}
 	for _, r := range c.writer.History().Releases() {
 		manifests = append(manifests, r.Manifest)

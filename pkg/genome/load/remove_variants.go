@@ -19,6 +19,8 @@ type RemoveVariantsConfig struct {
 
 	// Files are the names of loaded VCF files. Of several files with one name, a path or a URL chooses one.
 	Files []string
+	// KeepArchives is as in [RemoveConfig].
+	KeepArchives bool
 }
 
 // RemoveVariantsReport tells what [RemoveVariants] did.
@@ -39,7 +41,7 @@ func RemoveVariants(ctx context.Context, c RemoveVariantsConfig) (report RemoveV
 	}
 	defer func() { err = errors.Join(err, a.discard()) }()
 
-	report.Removed, err = a.removeVariants(ctx)
+	report.Removed, err = a.removeVariants(ctx, c.KeepArchives)
 	if err != nil {
 		return RemoveVariantsReport{}, err
 	}
@@ -49,10 +51,16 @@ func RemoveVariants(ctx context.Context, c RemoveVariantsConfig) (report RemoveV
 }
 
 // removeVariants commits the species' variation database without the unwanted files, and returns their names.
-func (a *addition) removeVariants(ctx context.Context) ([]string, error) {
+func (a *addition) removeVariants(ctx context.Context, keepsArchives bool) ([]string, error) {
 	names, variation, err := a.findUnwanted(ctx)
 	if err != nil {
 		return nil, err
+	}
+
+	if a.compact && !keepsArchives { // a single file has no archives
+		if err := a.change.checkVariantsNotArchived(variation.Owner, names); err != nil {
+			return nil, err
+		}
 	}
 
 	if len(names) < len(variation.VariantFiles()) {

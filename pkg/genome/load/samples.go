@@ -4,16 +4,20 @@ import (
 	"context"
 	"fmt"
 
-	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/genome/load/vcfscan"
 	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/manifest"
 )
 
+// A LinkedFinder is a data folder, open for reading or writing.
+type LinkedFinder interface {
+	FindLinked(context.Context, *manifest.Linked) (path string, err error)
+}
+
 // FilesInPlace returns the VCF files that a manifest reads in place, and that have the user's header. One with a Sign
 // may reveal samples. Versions up to 0.10.0 loaded such files so, and loading them again copies them without the
 // samples.
-func FilesInPlace(ctx context.Context, w *folder.Writer, m *manifest.Manifest) (files []advice.VariantFile, err error) {
+func FilesInPlace(ctx context.Context, w LinkedFinder, m *manifest.Manifest) (files []advice.VariantFile, err error) {
 	for _, d := range m.Databases {
 		for _, vcf := range d.VariantFiles() {
 			if vcf.Linked == nil {

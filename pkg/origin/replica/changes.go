@@ -22,6 +22,11 @@ type Changes struct {
 
 	// Unchanged has each species if none changes. Such a folder may be a backup, which the replicas then go back to.
 	Unchanged map[string]*SpeciesState `json:"unchanged,omitempty"`
+
+	NewArchives     []ArchiveContent `json:"new_archives,omitempty"` // that it is the first to offer
+	RetiredArchives []string         `json:"retired_archives,omitempty"`
+
+	archives archiveOffer
 }
 
 // SpeciesChange describes a species whose databases change. The cross-species databases count as the species multi.
@@ -82,6 +87,16 @@ func Preview(ctx context.Context, c PublishConfig) (Changes, error) {
 
 	for _, r := range history.LostByPublishing(snapshot.Manifest, !c.NoHistory) {
 		changes.Dropped = append(changes.Dropped, DroppedRelease{r.Serial, r.Date})
+	}
+
+	changes.archives, err = planArchiveOffer(ctx, c.Dir, c.Note)
+	if err != nil {
+		return Changes{}, err
+	}
+
+	changes.RetiredArchives = changes.archives.retired
+	for _, a := range changes.archives.added {
+		changes.NewArchives = append(changes.NewArchives, ContentOf(a))
 	}
 	return changes, nil
 }

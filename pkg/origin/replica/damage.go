@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"mirrornet/pkg/protocol/manifest"
 )
@@ -25,6 +26,25 @@ func (s stamps) changed(dir string) bool {
 		}
 	}
 	return false
+}
+
+// take removes the stamps below a subfolder, and returns them by their paths in it.
+func (s stamps) take(prefix string) stamps {
+	taken := stamps{}
+	for path, stamp := range s {
+		if strings.HasPrefix(path, prefix) {
+			taken[strings.TrimPrefix(path, prefix)] = stamp
+			delete(s, path)
+		}
+	}
+	return taken
+}
+
+// put is the reverse of take.
+func (s stamps) put(prefix string, inner stamps) {
+	for path, stamp := range inner {
+		s[prefix+path] = stamp
+	}
 }
 
 func sameStamp(a, b os.FileInfo) bool {
@@ -93,11 +113,13 @@ func (c *change) stamp(paths ...string) {
 	}
 }
 
-// keepStamps forgets all but some files.
+// keepStamps forgets all but some files, and those of archives.
 func (c *change) keepStamps(files []file) {
 	needed := map[string]bool{}
 	for _, f := range files {
 		needed[f.Path] = true
 	}
-	maps.DeleteFunc(c.stamps, func(path string, _ os.FileInfo) bool { return !needed[path] })
+	maps.DeleteFunc(c.stamps, func(path string, _ os.FileInfo) bool {
+		return !needed[path] && !strings.HasPrefix(path, manifest.ArchivesDir+"/")
+	})
 }

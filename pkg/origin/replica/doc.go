@@ -1,6 +1,7 @@
 // Package replica copies a data folder to other machines. [Publish] signs the manifest and compresses the files. [Pull]
 // fetches the files that a folder lacks, verifies them, and commits the signed manifest. A [Follower] repeats that.
 // [Rollback] publishes a kept release again. To replicas and edges, that is an ordinary later publication.
+// [Archive] keeps a release under a name, and each publication lists the archives for the replicas that want them.
 //
 // # Decisions
 //

@@ -99,22 +99,64 @@ func TestKilledPulls(t *testing.T) {
 	t.Logf("%d of %d folders kept the old data", stayedOld, len(plans))
 }
 
+// onSmallDisk repeats the test in a process that has a file system of 4 MiB. It returns that path there, and "" here.
+func onSmallDisk(t *testing.T) (disk string) {
+	const variable = "REPLICA_TEST_DISK"
+	if disk := os.Getenv(variable); disk != "" {
+		return disk
+	}
+
+	const mount = `mount -t tmpfs -o size=4m tmpfs "$` + variable + `" && echo mounted && exec "$@"`
+	child := exec.Command("unshare", "--mount", "sh", "-c", mount, "sh", os.Args[0], "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), variable+"="+t.TempDir())
+
+	out, err := child.CombinedOutput()
+	if !bytes.HasPrefix(out, []byte("mounted")) {
+		t.Skipf("a mount namespace needs root and unshare: %v: %s", err, out)
+	}
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return ""
+}
+
+func TestDiskThatIsTooSmallForAnArchive(t *testing.T) {
+	disk := onSmallDisk(t)
+	if disk == "" {
+		return
+	}
+
+	p := newPublisher(t)
+	c := p.newHolder()
+	c.Dir = disk + "/data"
+
+	// The archive has a database that the replica has, and one that is too large.
+	const size = 1500 << 10
+	p.load("mus_musculus_core", content(3, size))
+	p.publish()
+	pull(t, c)
+
+	p.load("homo_sapiens_core", content(4, 3*size))
+	p.publish()
+	p.archive("large")
+	p.load("homo_sapiens_core", content(5, 5000))
+
+	// The second release fits only if the unfinished archive gives up the old mouse.
+	for seed := range byte(2) {
+		p.load("mus_musculus_core", content(6+seed, size))
+		p.publish()
+
+		_, err := Pull(t.Context(), c)
+		wantError(t, err, "the archive large: not enough disk space")
+		wantReplicaOf(t, c.Dir, p.dir)
+		p.wantArchives(c)
+	}
+}
+
 // TestFullDisk fills a small file system at the start, the middle and the end of a pull.
 func TestFullDisk(t *testing.T) {
-	const variable = "REPLICA_TEST_DISK"
-	disk := os.Getenv(variable)
+	disk := onSmallDisk(t)
 	if disk == "" {
-		const mount = `mount -t tmpfs -o size=4m tmpfs "$` + variable + `" && echo mounted && exec "$@"`
-		child := exec.Command("unshare", "--mount", "sh", "-c", mount, "sh", os.Args[0], "-test.run=^TestFullDisk$")
-		child.Env = append(os.Environ(), variable+"="+t.TempDir())
-
-		out, err := child.CombinedOutput()
-		if !bytes.HasPrefix(out, []byte("mounted")) {
-			t.Skipf("a mount namespace needs root and unshare: %v: %s", err, out)
-		}
-		if err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
 		return
 	}
 

@@ -17,6 +17,7 @@ import (
 // Flags are the flags that origin pull and origin serve --follow share.
 type Flags struct {
 	keys, species, kinds []string
+	archives             []string
 	bandwidth            bandwidth
 	connections          flagvalue.Connections
 }
@@ -28,6 +29,8 @@ func (flags *Flags) Add(f *pflag.FlagSet) {
 		flagvalue.SplitInto(&flags.species))
 	f.Func("kinds", "pull only these `kinds` of database beside core: variation, funcgen … (default: all)",
 		flagvalue.SplitInto(&flags.kinds))
+	f.Func("archives", "also hold the archives with these comma-separated `names`, or all, and delete the others",
+		flagvalue.SplitInto(&flags.archives))
 	f.Var(&flags.bandwidth, "bandwidth", "limit of a pull in bytes a second, such as 50MB (default: none)")
 	flags.connections.Add(f)
 }
@@ -35,8 +38,11 @@ func (flags *Flags) Add(f *pflag.FlagSet) {
 // Config checks the flags, and combines them with the folder and the sources.
 func (flags Flags) Config(dir string, sources []string) (Config, error) {
 	c := Config{Dir: dir, Species: flags.species, Kinds: flags.kinds, Bandwidth: int64(flags.bandwidth),
-		Connections: int(flags.connections)}
+		Connections: int(flags.connections), Archives: flags.archives}
 
+	if err := published.CheckArchivesFlag(flags.archives); err != nil {
+		return c, cli.Usagef("%w", err)
+	}
 	if len(flags.keys) == 0 {
 		return c, cli.Usagef("a pull requires --public-key KEY, the last line that origin publish prints")
 	}

@@ -31,6 +31,8 @@ type Follower struct {
 	logger *slog.Logger
 	via    string // names this replica in its requests (RFC 9110 §7.6.3)
 
+	isStarting bool // the origin waits for the current release, so the archives come later
+
 	offers    []offer // of the last pull
 	settled   bool    // that pull has left nothing to do
 	stamps    stamps
@@ -92,6 +94,9 @@ func (f *Follower) Prepare(ctx context.Context) error {
 		return nil
 	}
 	f.logger.Info("the replica has no complete data yet, so serving starts after the pull", "folder", f.config.Dir)
+
+	f.isStarting = true
+	defer func() { f.isStarting = false }()
 
 	for {
 		err := f.poll(ctx)
@@ -157,8 +162,14 @@ func (f *Follower) poll(ctx context.Context) error {
 	}
 
 	report, err := pullOffers(ctx, f.config, offers, f.stamps)
+	if err == nil && !f.isStarting {
+		err = f.pullArchives(ctx, &report)
+	}
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
+	}
+	if errors.Is(err, errOvertaken) {
+		return nil
 	}
 	if err != nil {
 		f.fail(err)
@@ -172,6 +183,27 @@ func (f *Follower) poll(ctx context.Context) error {
 
 	f.succeed(report)
 	return nil
+}
+
+var errOvertaken = errors.New("a source has a new publication")
+
+// pullArchives may take hours. It yields to a new publication, which may be a rollback. The next pull resumes it.
+func (f *Follower) pullArchives(ctx context.Context, report *Report) error {
+	var watching sync.WaitGroup
+	defer watching.Wait()
+
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+
+	watching.Go(func() {
+		for wake.After(ctx, f.every) {
+			now := readOffers(ctx, f.config.Sources, f.config.Keys)
+			if hasNewSignature(f.offers, now) {
+				cancel(errOvertaken)
+			}
+		}
+	})
+	return report.pullArchives(ctx, f.config.Dir, f.stamps)
 }
 
 // postpone sets the time of the next attempt. Each attempt at a damaged file would fetch it again.
@@ -192,7 +224,9 @@ func (f *Follower) fail(err error) {
 }
 
 func (f *Follower) succeed(report Report) {
-	f.settled = report.KeptBytes == 0 // otherwise the next pull deletes the replaced files
+	// Otherwise the next pull deletes the replaced files, or fetches the archives.
+	awaitsArchives := f.isStarting && len(report.archives) > 0
+	f.settled = report.KeptBytes == 0 && !awaitsArchives
 	f.retryWait = 0
 
 	f.mu.Lock()

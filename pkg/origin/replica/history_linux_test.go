@@ -76,6 +76,8 @@ const (
 	removesSpecies verb = "remove species"
 	removesSerial  verb = "remove serial"
 	keeps          verb = "keep"
+	archives       verb = "archive"
+	retires        verb = "remove archive"
 )
 
 // A command is one change of a folder, and what befalls it.
@@ -84,6 +86,7 @@ type command struct {
 	Species string
 	Release int
 	Serial  int64
+	Archive string
 
 	// These describe a load of withVariants.
 	HasGenes bool
@@ -112,11 +115,16 @@ func (c command) run(ctx context.Context, at place) error {
 	case rollsBack:
 		err = Rollback(ctx, RollbackConfig{PublishConfig: config, To: c.Serial, Done: func(RollbackReport) {}})
 	case removesSpecies:
-		_, err = load.Remove(ctx, load.RemoveConfig{DB: at.Dir, Names: []string{c.Species}})
+		_, err = load.Remove(ctx, load.RemoveConfig{DB: at.Dir, Names: []string{c.Species}, KeepArchives: true})
 	case removesSerial:
-		_, err = load.Remove(ctx, load.RemoveConfig{DB: at.Dir, Names: []string{strconv.FormatInt(c.Serial, 10)}})
+		_, err = load.Remove(ctx, load.RemoveConfig{DB: at.Dir, Names: []string{strconv.FormatInt(c.Serial, 10)},
+			KeepArchives: true})
 	case keeps:
 		err = Keep(at.Dir, c.Serial)
+	case archives:
+		_, err = Archive(ctx, at.Dir, c.Archive, c.Serial)
+	case retires:
+		_, err = RemoveArchive(ctx, at.Dir, c.Archive)
 	}
 	return err
 }
@@ -192,6 +200,7 @@ type sight struct {
 	current, served *manifest.Manifest
 	history         folder.History
 	waits           bool
+	archives        map[string]archiveSight
 }
 
 // all returns each data set that the folder can still serve.
@@ -240,8 +249,8 @@ type childPlan struct {
 	Place   place
 }
 
-// TestRandomHistory draws loads, publications, rollbacks, removals and releases to keep. One species has VCF files, of
-// which the longer ones get segments. Some commands are killed, and some meet a full disk.
+// TestRandomHistory draws loads, publications, rollbacks, removals, releases to keep and archives. One species has VCF
+// files, of which the longer ones get segments. Some commands are killed, and some meet a full disk.
 func TestRandomHistory(t *testing.T) {
 	race.SkipCostly(t)
 
@@ -276,6 +285,7 @@ func runTrial(t *testing.T) {
 		kept: map[int64]bool{}, switched: make(chan dataSet, 100)}
 	must(t, syscall.Mount("tmpfs", tr.Dir, "tmpfs", 0, diskOptions))
 	defer syscall.Unmount(tr.Dir, syscall.MNT_DETACH)
+	must(t, os.Mkdir(filepath.Join(tr.Dir, manifest.ArchivesDir), 0o755)) // for dieAt
 
 	for _, species := range trialSpecies {
 		must(t, tr.loadOf(species).run(t.Context(), tr.place))
@@ -283,6 +293,7 @@ func runTrial(t *testing.T) {
 	p := &publisher{t: t, dir: tr.Dir, keyFile: tr.Scratch + "/key"}
 	p.publish()
 	tr.replica, tr.seen = p.newReplica(), tr.look()
+	tr.replica.Archives = []string{manifest.AllArchives}
 	defer tr.startOrigin()()
 
 	tr.partial = p.newReplica()
@@ -304,6 +315,7 @@ func runTrial(t *testing.T) {
 		tr.checkEffect(c, err, before, tr.seen)
 		tr.checkNothingReturns(before, tr.seen)
 		tr.checkKept(c, err, before, tr.seen)
+		tr.checkArchives(c, err, before, tr.seen)
 		tr.checkOrigin(before, tr.seen)
 		tr.checkOffer()
 
@@ -374,7 +386,9 @@ func (tr *trial) draw() command {
 	s := tr.seen
 	some := pick(tr.random, s.history.Releases()...)
 	wanted := pick(tr.random, loads, loads, loads, publishes, publishes, rollsBack, rollsBack,
-		removesSpecies, removesSerial, keeps)
+		removesSpecies, removesSerial, keeps, archives, archives, retires)
+	name := pick(tr.random, "a", "b", "c")
+	_, isTaken := s.archives[name]
 
 	c := command{Verb: wanted}
 	switch {
@@ -388,6 +402,10 @@ func (tr *trial) draw() command {
 		c.Serial = some.Serial
 	case wanted == keeps && len(some.Databases) > 0:
 		c.Serial = some.Serial
+	case wanted == archives && !isTaken && len(some.Databases) > 0 && !slices.Contains(s.history.Withdrawn, some):
+		c.Archive, c.Serial = name, some.Serial
+	case (wanted == archives || wanted == retires) && isTaken:
+		c.Verb, c.Archive = retires, name
 	default:
 		c = tr.loadOf(pick(tr.random, trialSpecies...))
 	}
@@ -395,6 +413,9 @@ func (tr *trial) draw() command {
 	switch tr.random.IntN(5) {
 	case 0, 1:
 		c.KillIn = pick(tr.random, ".", ".", ".retired", "published", "published", "databases")
+		if c.Archive != "" {
+			c.KillIn = manifest.ArchivesDir
+		}
 		c.KillAt = pick(tr.random, onCreate, onDelete, onRename)
 	case 2:
 		c.IsFull = true
@@ -434,7 +455,7 @@ func (tr *trial) execute(c command) (err error) {
 	tr.counts[string(c.Verb)+": "+outcome]++
 
 	// A full disk may stop what needs room. It stops the other commands only if an earlier fault has cost the reserve.
-	needsRoom := c.Verb == loads || c.Verb == publishes || !tr.hasReserve
+	needsRoom := c.Verb == loads || c.Verb == publishes || c.Verb == archives || !tr.hasReserve
 	mayFail := errors.Is(err, errKilled) || (c.IsFull && needsRoom)
 	if err != nil && !mayFail {
 		tr.Errorf("the command has failed")
@@ -442,7 +463,9 @@ func (tr *trial) execute(c command) (err error) {
 
 	// The usual way to a full disk is a load, so that must leave the reserve.
 	sparesReserve := c.Verb == loads && !errors.Is(err, errKilled)
-	tr.hasReserve = (err == nil && !c.IsFull) || (tr.hasReserve && sparesReserve)
+	if c.Verb != retires { // which neither needs nor renews it
+		tr.hasReserve = (err == nil && !c.IsFull) || (tr.hasReserve && sparesReserve)
+	}
 	return err
 }
 
@@ -473,7 +496,8 @@ func (tr *trial) look() sight {
 	must(tr, err)
 	defer served.Close()
 
-	s := sight{current.Manifest, served.Manifest, historyOf(tr.T, tr.Dir), !served.UnpublishedSince().IsZero()}
+	s := sight{current.Manifest, served.Manifest, historyOf(tr.T, tr.Dir), !served.UnpublishedSince().IsZero(),
+		tr.lookAtArchives(tr.Dir)}
 	files := current.Manifest.OwnFiles()
 	for _, r := range s.history.Releases() {
 		files = append(files, r.OwnFiles()...)
@@ -644,6 +668,7 @@ func (tr *trial) checkOffer() {
 	if got := pull(tr.T, tr.replica).Serial; got != s.Manifest.Serial {
 		tr.Errorf("the replica has the serial %d, want %d", got, s.Manifest.Serial)
 	}
+	tr.checkReplicasArchives()
 	tr.checkPartialReplica(s.Manifest)
 }
 

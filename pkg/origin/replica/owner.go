@@ -37,7 +37,7 @@ func ownerOfPulledFiles(dir string) (owner, bool) {
 }
 
 // handOver gives root's directories in a replica to the owner, and the manifest, to which a commit makes a hard link.
-// Other files are only read, replaced or deleted, except the downloads.
+// Archives link to the data files, and a later pull continues the downloads.
 func (o owner) handOver(dir string) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
@@ -46,10 +46,10 @@ func (o owner) handOver(dir string) error {
 	defer root.Close()
 
 	paths := []string{".", ".lock", ".node-lock", ".retired", ".partial", stagingDir, "databases", "linked",
-		"published", manifest.Name}
-	downloads, _ := fs.ReadDir(root.FS(), stagingDir) // none after a whole pull
-	for _, download := range downloads {
-		paths = append(paths, stagingDir+"/"+download.Name())
+		"published", manifest.Name, manifest.ArchivesDir, manifest.ArchivePath(knownDir)}
+	for _, pattern := range []string{stagingDir + "/*", "databases/*", "linked/*", "ids.*"} {
+		files, _ := fs.Glob(root.FS(), pattern) // the patterns are valid
+		paths = append(paths, files...)
 	}
 
 	for _, path := range paths {

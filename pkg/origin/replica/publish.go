@@ -73,6 +73,9 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 	if err := prepare(ctx, w, m, c); err != nil {
 		return PublishReport{}, err
 	}
+	if err := changes.archives.checkFiles(ctx, c); err != nil {
+		return PublishReport{}, err
+	}
 
 	key, err := loadKey(ctx, c)
 	if err != nil {
@@ -91,13 +94,18 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 		c.Note("the previous publication had the key %s; give each replica the new public key", published.KeyID(previous))
 	}
 
+	archives, err := changes.archives.sign(w, key)
+	if err != nil {
+		return PublishReport{}, err
+	}
+
 	release := w.Release
 	if c.NoHistory {
 		release = w.ReleaseWithoutHistory
 	}
 
 	m.Serial = nextSerial(w, c)
-	if err := release(m, signer(key, m.Serial)); err != nil {
+	if err := release(m, signer(key, m.Serial, archives)); err != nil {
 		return PublishReport{}, err
 	}
 	tidy(ctx, w, c)
@@ -131,7 +139,8 @@ func prepare(ctx context.Context, w *folder.Writer, m *manifest.Manifest, c Publ
 
 // tidy deletes what a new publication has made needless. The publication has taken effect, so nothing makes it fail.
 func tidy(ctx context.Context, w *folder.Writer, c PublishConfig) {
-	if _, err := w.Clean(ctx, readerWait); err != nil {
+	_, err := w.Clean(ctx, readerWait)
+	if err := errors.Join(err, w.ForgetRetired()); err != nil {
 		c.Note("the publication is complete, but old files are left: %v", err)
 	}
 }
@@ -201,6 +210,9 @@ func openPublisher(dir string) (*folder.Snapshot, error) {
 	}
 	defer snapshot.Close()
 
+	if snapshot.IsArchive() {
+		return nil, fmt.Errorf("%s is an archive, which never changes; give --db the folder around it", dir)
+	}
 	return nil, fmt.Errorf("%s is a replica, and others can pull from it as it is; publish the folder that "+
 		"origin load writes", dir)
 }
@@ -322,8 +334,8 @@ func signingKeyID(ctx context.Context, dir string) (id uint64, ok bool) {
 	return s.parsed.KeyID, true
 }
 
-func signer(key minisign.PrivateKey, serial int64) folder.Signer {
-	return func(text []byte) []byte { return sign(key, text, serial, time.Now()) }
+func signer(key minisign.PrivateKey, serial int64, archives published.Archives) folder.Signer {
+	return func(text []byte) []byte { return sign(key, text, serial, time.Now(), archives) }
 }
 
 // pathIn returns the absolute path for a path relative to a folder.

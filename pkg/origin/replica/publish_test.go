@@ -150,7 +150,7 @@ func FuzzSignature(f *testing.F) {
 	must(f, err)
 
 	listing := []byte("{}")
-	valid, err := parseSignature(sign(key, listing, 1, time.Unix(1, 2)))
+	valid, err := parseSignature(sign(key, listing, 1, time.Unix(1, 2), published.Archives{"e115": hexSum(listing)}))
 	must(f, err)
 	f.Add(valid.text)
 	f.Add(bytes.Replace(valid.text, []byte("file:"), []byte("file:../"), 1))

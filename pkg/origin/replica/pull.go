@@ -22,6 +22,7 @@ type Config struct {
 	Keys    []PublicKey // one of them must have signed the manifest
 
 	Species, Kinds []string // select databases as in origin load; the default is all
+	Archives       []string // names, or all; without any, a pull leaves the folder's archives alone
 	Bandwidth      int64    // in bytes a second; 0 is no limit
 	Connections    int      // to each source; 0 is the default
 	AllowOlder     bool     // accepts a publication whose serial is not above the folder's
@@ -44,7 +45,11 @@ type Report struct {
 	Transferred int64    `json:"transferred_bytes"` // from the sources
 	KeptBytes   int64    `json:"kept_bytes"`        // of replaced files that a running origin still uses
 
-	unread []offer // those that may have a higher serial, and whose manifest could not be fetched
+	PulledArchives  []string `json:"pulled_archives,omitempty"` // that are new or were mended
+	RemovedArchives []string `json:"removed_archives,omitempty"`
+
+	archives []archivePull // for pullArchives
+	unread   []offer       // those that may have a higher serial, and whose manifest could not be fetched
 }
 
 const (
@@ -65,10 +70,16 @@ type puller struct {
 // Pull makes a folder a replica of the newest publication of some sources. Readers see the change at once, after all
 // files are verified. After an error, the next Pull resumes the downloads.
 func Pull(ctx context.Context, c Config) (Report, error) {
-	return pullOffers(ctx, c, readOffers(ctx, c.Sources, c.Keys), stamps{})
+	report, err := pullOffers(ctx, c, readOffers(ctx, c.Sources, c.Keys), stamps{})
+	if err != nil {
+		return report, err
+	}
+
+	err = report.pullArchives(ctx, c.Dir, stamps{})
+	return report, err
 }
 
-// pullOffers pulls the newest of some offers. It updates known.
+// pullOffers pulls the current release of the newest of some offers. It updates known.
 func pullOffers(ctx context.Context, c Config, offers []offer, known stamps) (Report, error) {
 	if c.Note == nil {
 		c.Note = func(string, ...any) {}
@@ -103,7 +114,7 @@ func hasNewSignature(before, now []offer) bool {
 }
 
 // pullNewest pulls the newest of some offers.
-func (p *puller) pullNewest(ctx context.Context, offers []offer) (_ Report, err error) {
+func (p *puller) pullNewest(ctx context.Context, offers []offer) (Report, error) {
 	next, err := p.newest(ctx, offers)
 	if err != nil {
 		return Report{}, err
@@ -127,31 +138,38 @@ func (p *puller) pullNewest(ctx context.Context, offers []offer) (_ Report, err 
 		return Report{}, err
 	}
 
-	heir, inherits := ownerOfPulledFiles(p.Dir)
-	w, err := folder.LockToPull(p.Dir)
-	if err != nil {
-		return Report{}, explainPermission(err, p.Dir)
-	}
-	defer func() { err = errors.Join(err, w.Close()) }()
-
-	c := &change{puller: p, writer: w, next: next, lacks: lacks, gone: gone}
-	report, err := c.run(ctx, files, offers)
-
-	if inherits {
-		if err := heir.handOver(p.Dir); err != nil {
-			p.Note("the owner of %s may be unable to pull updates: %v", p.Dir, err)
-		}
-	}
-	return report, explainPermission(err, p.Dir)
+	c := &change{puller: p, next: next, lacks: lacks, gone: gone, archives: p.chooseArchives(ctx, next.signature)}
+	return c.lockAndRun(ctx, files, offers)
 }
 
-// change brings a locked folder to a publication.
+// change brings a folder to a publication.
 type change struct {
 	*puller
 	writer *folder.Writer
 	next   *publication
 	lacks  map[string]bool
 	gone   folder.Selection
+
+	archives        []archivePull // that the folder is to hold
+	isListedArchive bool          // the folder is such an archive
+}
+
+func (c *change) lockAndRun(ctx context.Context, files []file, offers []offer) (_ Report, err error) {
+	heir, inherits := ownerOfPulledFiles(c.Dir)
+	c.writer, err = folder.LockToPull(c.Dir)
+	if err != nil {
+		return Report{}, explainPermission(err, c.Dir)
+	}
+	defer func() { err = errors.Join(err, c.writer.Close()) }()
+
+	report, err := c.run(ctx, files, offers)
+
+	if inherits {
+		if err := heir.handOver(c.Dir); err != nil {
+			c.Note("the owner of %s may be unable to pull updates: %v", c.Dir, err)
+		}
+	}
+	return report, explainPermission(err, c.Dir)
 }
 
 func (c *change) run(ctx context.Context, files []file, offers []offer) (Report, error) {
@@ -160,6 +178,9 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 		return Report{}, err
 	}
 
+	if err := c.checkArchiveStays(ctx, text); err != nil {
+		return Report{}, err
+	}
 	if err := c.checkOwnData(); err != nil {
 		return Report{}, err
 	}
@@ -181,17 +202,13 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 		return Report{}, err
 	}
 
-	// The commit links the files, so it would fail after the whole download.
-	if len(missing) > 0 {
-		if err := folder.CheckLinks(c.Dir); err != nil {
-			return Report{}, fmt.Errorf("%w; give --db a folder on another disk", err)
-		}
-	}
-	if err := c.fetchAll(ctx, missing, offers); err != nil {
+	fetched, removedArchives, err := c.stage(ctx, missing, offers)
+	if err != nil {
 		return Report{}, explainFullDisk(err)
 	}
 
-	report := c.describe(missing)
+	report := c.describe(fetched)
+	report.archives, report.RemovedArchives = c.archives, removedArchives
 	report.unread = slices.DeleteFunc(offers, func(o offer) bool { return o.err == nil || !o.mayBeNewer(c.next) })
 	report.Changed = !sameManifest || len(missing) > 0 || !c.sameHoldings()
 	if report.Changed {
@@ -199,6 +216,7 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 			return Report{}, explainFullDisk(err)
 		}
 	}
+	report.Changed = report.Changed || len(removedArchives) > 0
 
 	c.keepStamps(files)
 	c.stamp(manifest.Name, "replica.json")
@@ -208,6 +226,35 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 		return report, fmt.Errorf("%s has the new data, but: %w", c.Dir, explainFullDisk(err))
 	}
 	return report, nil
+}
+
+// stage links or downloads the missing files, and returns the latter. Retired archives make room for them.
+func (c *change) stage(
+	ctx context.Context, missing []file, offers []offer,
+) (fetched []file, removedArchives []string, err error) {
+	// The commit links the files, so it would fail after the whole download.
+	if len(missing) > 0 {
+		if err := folder.CheckLinks(c.Dir); err != nil {
+			return nil, nil, fmt.Errorf("%w; give --db a folder on another disk", err)
+		}
+	}
+	if err := c.pruneStaged(missing); err != nil {
+		return nil, nil, err
+	}
+
+	fetched, err = c.linkKnown(ctx, missing)
+	if err != nil {
+		return nil, nil, err
+	}
+	removedArchives = c.prepareArchives()
+
+	err = c.fetchAll(ctx, fetched, offers)
+	if errors.Is(err, errNoRoom) || folder.IsFull(err) {
+		if hasMadeRoom := c.makeRoom(); hasMadeRoom {
+			err = c.fetchAll(ctx, fetched, offers)
+		}
+	}
+	return fetched, removedArchives, err
 }
 
 // checkSuccession fails if the publication must not replace the folder's manifest, whose signature may be nil.

@@ -96,7 +96,7 @@ func signEdited(t *testing.T, p *publisher, old, replacement string) {
 	key, err := readKey(p.keyFile)
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(p.dir, manifest.PublishedPath(text)), text, 0o644))
-	must(t, os.WriteFile(filepath.Join(p.dir, manifest.SignatureName), sign(key, text, 0, time.Now()), 0o644))
+	must(t, os.WriteFile(filepath.Join(p.dir, manifest.SignatureName), sign(key, text, 0, time.Now(), nil), 0o644))
 }
 
 func TestBadPublicationsLeaveTheOldData(t *testing.T) {
@@ -241,7 +241,7 @@ func (p *publisher) signAt(at time.Time) {
 	key, err := readKey(p.keyFile)
 	must(p.t, err)
 
-	signature := sign(key, read(p.t, p.dir, manifest.Name), 0, at)
+	signature := sign(key, read(p.t, p.dir, manifest.Name), 0, at, nil)
 	must(p.t, os.WriteFile(filepath.Join(p.dir, manifest.SignatureName), signature, 0o644))
 }
 

@@ -29,6 +29,8 @@ type RollbackReport struct {
 	Serial    int64   `json:"serial"`    // of the new publication
 	Restored  int64   `json:"restored"`  // the serial that its data had before
 	Withdrawn []int64 `json:"withdrawn"` // the serials of the releases that it has left
+
+	Archives []string `json:"archives,omitempty"` // that still serve data of those releases
 }
 
 // Rollback publishes a kept release again, under a higher serial. It signs first and compresses afterwards, because
@@ -62,10 +64,10 @@ func Rollback(ctx context.Context, c RollbackConfig) (err error) {
 	}
 
 	m.Serial = nextSerial(w, c.PublishConfig)
-	if err := w.RollBack(target, m, signer(key, m.Serial)); err != nil {
+	if err := w.RollBack(target, m, signer(key, m.Serial, archivesForRollback(ctx, c.Dir))); err != nil {
 		return err
 	}
-	c.Done(RollbackReport{Serial: m.Serial, Restored: target.Serial, Withdrawn: newlyWithdrawn(before, w.History())})
+	c.Done(describeRollback(c.Dir, target, before, w.History()))
 
 	tidy(ctx, w, c.PublishConfig)
 	w.KeepReserve() // the compressed copies must not take its room
@@ -123,14 +125,18 @@ func loadSigningKey(ctx context.Context, c PublishConfig) (minisign.PrivateKey, 
 	return key, nil
 }
 
-// newlyWithdrawn returns the serials that only the later of two histories lists as withdrawn.
-func newlyWithdrawn(before, after folder.History) []int64 {
-	serials := []int64{}
+// describeRollback compares the histories of the folder dir before and after a rollback to target.
+func describeRollback(dir string, target *folder.Release, before, after folder.History) RollbackReport {
+	report := RollbackReport{Serial: after.Published.Serial, Restored: target.Serial, Withdrawn: []int64{}}
+
+	var withdrawn []*folder.Release
 	for _, r := range after.Withdrawn {
 		isSame := func(old *folder.Release) bool { return old.Serial == r.Serial }
 		if !slices.ContainsFunc(before.Withdrawn, isSame) {
-			serials = append(serials, r.Serial)
+			withdrawn, report.Withdrawn = append(withdrawn, r), append(report.Withdrawn, r.Serial)
 		}
 	}
-	return serials
+
+	report.Archives = folder.ArchivesOfReleases(dir, withdrawn, []*folder.Release{target})
+	return report
 }

@@ -80,7 +80,7 @@ func TestStoriesOfAHistory(t *testing.T) {
 	signByHand := func(p *publisher) {
 		key, err := readKey(p.keyFile)
 		must(p.t, err)
-		signature := signer(key, 0)(read(p.t, p.dir, manifest.Name))
+		signature := signer(key, 0, nil)(read(p.t, p.dir, manifest.Name))
 		must(p.t, os.WriteFile(filepath.Join(p.dir, manifest.SignatureName), signature, 0o644))
 	}
 	copyLoads := func(p *publisher) { // as rsync does, from the machine that loads

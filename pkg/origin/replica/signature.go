@@ -37,12 +37,14 @@ type signature struct {
 	maxSize int64  // of the manifest
 	format  int64
 	serial  int64 // of the manifest; 0 if the comment does not state it
+
+	archives published.Archives
 }
 
 // sign returns the text of a signature.
-func sign(key minisign.PrivateKey, content []byte, serial int64, at time.Time) []byte {
-	comment := fmt.Sprintf("timestamp:%d\tnanoseconds:%d\tfile:%s\tsize:%d\tformat:%d\tserial:%d\thashed",
-		at.Unix(), at.Nanosecond(), manifest.PublishedPath(content), len(content), format, serial)
+func sign(key minisign.PrivateKey, content []byte, serial int64, at time.Time, archives published.Archives) []byte {
+	comment := fmt.Sprintf("timestamp:%d\tnanoseconds:%d\tfile:%s\tsize:%d\tformat:%d\tserial:%d\t%shashed",
+		at.Unix(), at.Nanosecond(), manifest.PublishedPath(content), len(content), format, serial, archives.Fields())
 
 	hashed := minisign.NewReader(bytes.NewReader(content))
 	io.Copy(io.Discard, hashed) // cannot fail
@@ -74,6 +76,7 @@ func parseSignature(text []byte) (*signature, error) {
 		*numbers[name] = int64(number)
 	}
 
+	s.archives = published.ArchivesIn(s.parsed.TrustedComment)
 	s.maxSize = min(s.maxSize, manifest.MaxBytes)
 	return s, nil
 }

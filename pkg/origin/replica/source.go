@@ -31,6 +31,9 @@ type Source interface {
 	// open reads a file through m, from an offset. If length is not 0, the caller reads no more than that. The error for
 	// a missing file matches fs.ErrNotExist.
 	open(ctx context.Context, m *meter, path string, offset, length int64) (io.ReadCloser, error)
+
+	// below returns the source of a subfolder.
+	below(path string) Source
 }
 
 // ParseSource reads an http, https or file URL, or the path of a folder.
@@ -63,6 +66,8 @@ func isMistypedURL(text string) bool {
 type diskSource string
 
 func (s diskSource) String() string { return string(s) }
+
+func (s diskSource) below(path string) Source { return diskSource(filepath.Join(string(s), path)) }
 
 func (s diskSource) open(ctx context.Context, m *meter, path string, offset, _ int64) (io.ReadCloser, error) {
 	path = filepath.Join(string(s), filepath.FromSlash(path))
@@ -123,6 +128,12 @@ func (s *webSource) String() string {
 	public.RawQuery = ""
 	public.Fragment = ""
 	return public.String()
+}
+
+func (s *webSource) below(path string) Source {
+	inner := *s
+	inner.base = s.base.JoinPath(path)
+	return &inner
 }
 
 func (s *webSource) open(ctx context.Context, m *meter, path string, offset, length int64) (io.ReadCloser, error) {

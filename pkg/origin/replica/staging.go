@@ -23,10 +23,13 @@ const parallelFiles = 4
 // staged returns the path of a verified download.
 func (c *change) staged(f file) string { return pathIn(c.writer, stagingDir+"/"+f.SHA256) }
 
+// errNoRoom is wrapped by the error for a download that would not fit.
+var errNoRoom = errors.New("not enough disk space")
+
 // fetchAll downloads the files that are not staged yet.
 func (c *change) fetchAll(ctx context.Context, files []file, offers []offer) error {
-	if err := c.pruneStaged(files); err != nil || len(files) == 0 {
-		return err
+	if len(files) == 0 {
+		return nil
 	}
 
 	pending, progress := c.pendingFiles(files)
@@ -94,8 +97,9 @@ func (c *change) checkRoom(bytes int64) error {
 	if free < 0 || needed <= free {
 		return nil
 	}
-	return fmt.Errorf("not enough disk space for %s: %.1f MB are needed beside the old data, and %.1f MB are free; "+
-		"free some space, or select less with --species or --kinds", c.Dir, float64(needed)/1e6, float64(free)/1e6)
+	return fmt.Errorf("%w for %s: %.1f MB are needed beside the old data, and %.1f MB are free; "+
+		"free some space, or select less with --species, --kinds or --archives", errNoRoom, c.Dir,
+		float64(needed)/1e6, float64(free)/1e6)
 }
 
 // pruneStaged deletes all downloads but those of some files.

@@ -37,6 +37,11 @@ func History(db string) string {
 	return recommend("list the kept releases", command{"data", "history", "--db", db})
 }
 
+// RetireArchive tells how to remove an archive of the data folder db.
+func RetireArchive(db, name string) string {
+	return recommend("retire the archive", command{"data", "remove", "--archive", name, "--db", db})
+}
+
 // Verify tells how to find the damaged files of the data folder db, which is empty if the caller does not know it.
 func Verify(db string) string {
 	verify := command{"data", "verify", "--db", db}

@@ -79,6 +79,8 @@ type Catalogue struct {
 	LocalSpecies []Species `json:"local_species,omitempty"`
 	// Published is nil unless the origin serves a signed data folder or a replica. It is not part of cache keys.
 	Published *Published `json:"published,omitempty"`
+	// Archives names the archives that the origin serves below /datasets/. It is not part of cache keys.
+	Archives []string `json:"archives,omitempty"`
 	// Upstream is nil unless the origin forwards requests to a server that it names. It is not part of cache keys.
 	Upstream *Upstream `json:"upstream,omitempty"`
 	// Offline is set if the origin serves stored responses in place of an upstream server. It is not part of cache keys.

@@ -33,8 +33,9 @@ type Dataset struct {
 	Name      DatasetName
 	Title     string   // display name; defaults to Name
 	Hostnames []string // in lower case, without ports; links use the first
-	Origins   []Origin // in order of preference; not empty, and public only with Files
+	Origins   []Origin // in order of preference; empty only with Archive, and public only with Files
 	Files     bool     // kind: files; the origins are a public download site
+	Archive   bool     // kind: archive; each node's own origins and replicas serve it below its prefix
 }
 
 // datasetsText returns the canonical form of the section datasets. Without datasets it is empty, so such a map has the
@@ -46,11 +47,14 @@ func datasetsText(datasets []Dataset) string {
 
 	text := "datasets:\n"
 	for _, d := range datasets {
-		origins := flow(d.Origins, quoteOrigin)
-		if d.Files {
+		origins := "origins: " + flow(d.Origins, quoteOrigin)
+		switch {
+		case d.Files:
 			origins += ", kind: files"
+		case d.Archive:
+			origins = "kind: archive"
 		}
-		text += fmt.Sprintf("  %s: {title: %s, hostnames: %s, origins: %s}\n",
+		text += fmt.Sprintf("  %s: {title: %s, hostnames: %s, %s}\n",
 			quote(string(d.Name)), quote(cmp.Or(d.Title, string(d.Name))), flow(d.Hostnames, quote), origins)
 	}
 	return text

@@ -122,10 +122,10 @@ func classFields() []field {
 func datasetFields() []field {
 	return []field{
 		{key: "title", form: line, help: "Display name, one short line.", fallback: "the dataset's name"},
-		{key: "kind", form: choice, choices: []string{"api", "files"}, fallback: "api",
-			help: "What the origins serve: an API, or the files of a public download site."},
+		{key: "kind", form: choice, choices: []string{"api", "files", "archive"}, fallback: "api",
+			help: "An API, the files of a public download site, or an archive that origin data archive has made."},
 		{key: "hostnames", form: hostnames, help: "Hostnames that serve the dataset without a path prefix."},
-		{key: "origins", form: origins, required: true, help: "Origins, in order of preference.",
+		{key: "origins", form: origins, required: true, help: "Origins, in order of preference. An archive has none.",
 			children: originFields()},
 	}
 }

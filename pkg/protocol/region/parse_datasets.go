@@ -77,11 +77,15 @@ func (d *doc) dataset(key, value *yaml.Node) Dataset {
 		Title:     d.title(f["title"], path+".title", key.Value, "GRCh37"),
 		Hostnames: d.hostnames(f["hostnames"], path+".hostnames"),
 		Origins:   d.origins(f["origins"], path+".origins"),
-		Files:     d.choice(f["kind"], path+".kind", "api", "api", "files") == "files",
 	}
+	served := d.choice(f["kind"], path+".kind", "api", "api", "files", "archive")
+	dataset.Files, dataset.Archive = served == "files", served == "archive"
 
 	reported := value.Kind != yaml.MappingNode && !isNull(value)
-	if f["origins"] == nil && !reported {
+	switch {
+	case dataset.Archive && f["origins"] != nil:
+		d.fail(key, "remove them", "%s has origins, but each node gets an archive from its own origins and replicas", path)
+	case !dataset.Archive && f["origins"] == nil && !reported:
 		d.fail(key, "write origins: ["+exampleOrigin+"]", "%s.origins is missing", path)
 	}
 	return dataset

@@ -66,6 +66,18 @@ func object(fields []field) map[string]any {
 	return s
 }
 
+// datasetSchema requires origins of each dataset but an archive, which must have none.
+func datasetSchema(fields []field) map[string]any {
+	s := object(fields)
+	s["else"] = map[string]any{"required": s["required"]}
+	delete(s, "required")
+
+	s["if"] = map[string]any{"required": []string{"kind"},
+		"properties": map[string]any{"kind": map[string]any{"const": "archive"}}}
+	s["then"] = map[string]any{"not": s["else"]}
+	return s
+}
+
 // orEmpty allows null, which the parser treats as an absent key.
 func orEmpty(s map[string]any) map[string]any {
 	if kind, ok := s["type"].(string); ok {
@@ -133,7 +145,7 @@ func (f field) schema() map[string]any {
 		names := text(fmt.Sprintf(`^[a-z][a-z0-9-]{0,%d}$`, maxDatasetName-1))
 		names["not"] = map[string]any{"const": DefaultDataset}
 		return map[string]any{"type": "object", "maxProperties": MaxDatasets, "propertyNames": names,
-			"additionalProperties": object(f.children)}
+			"additionalProperties": datasetSchema(f.children)}
 	case classes:
 		names := text(fmt.Sprintf(`^[a-z][a-z0-9-]{0,%d}$`, maxClassName-1))
 		names["not"] = map[string]any{"const": OtherClients}

@@ -71,6 +71,9 @@ type Target struct {
 	Every time.Duration
 	// Idle, if longer, replaces Every once no probe or request of the same server has failed for that long.
 	Idle time.Duration
+	// Apart means that only the target's own failures end its idle pace, and that they end no other's. A server may have
+	// dozens of such targets, which must not all hurry when it is busy.
+	Apart bool
 	// Unproven marks an Entrance at which no edge has responded yet. Only an edge's response is then a success, and
 	// the pauses between failed probes double.
 	Unproven bool

@@ -42,7 +42,8 @@ func (h *Health) noteLateResponse(t *target, got result, now time.Time) {
 // noteTrouble ends the idle pace at t's server, whose classes are judged beside each other. The caller holds h.mu.
 func (h *Health) noteTrouble(t *target, now time.Time) {
 	for _, other := range h.targets {
-		if other.server == t.server && other.Idle > 0 {
+		isBeside := other.server == t.server && !other.Apart && !t.Apart
+		if other.Idle > 0 && (other == t || isBeside) {
 			other.troubled = now
 			other.wakeWatcher()
 		}

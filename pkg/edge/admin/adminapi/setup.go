@@ -35,9 +35,10 @@ type Setup struct {
 
 // Dataset describes one of the datasets that network.yaml declares.
 type Dataset struct {
-	Name    region.DatasetName `json:"name"`
-	URLs    []string           `json:"urls,omitempty"` // one for each hostname
-	Origins []Origin           `json:"origins"`        // those that this node uses
+	Name      region.DatasetName `json:"name"`
+	URLs      []string           `json:"urls,omitempty"` // one for each hostname
+	Origins   []Origin           `json:"origins"`        // those that this node uses
+	IsArchive bool               `json:"archive,omitempty"`
 }
 
 // Origin tells how a node reaches one of its origins.

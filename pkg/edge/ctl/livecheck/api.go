@@ -26,7 +26,7 @@ func (c *checker) checkAPI(ctx context.Context) []Result {
 // checkDatasets checks each declared dataset below its path prefix.
 func (c *checker) checkDatasets(ctx context.Context) []Result {
 	return each(c.setup.Datasets, func(d adminapi.Dataset) Result {
-		origins := originGroup{dataset: d.Name}
+		origins := originGroup{dataset: d.Name, isArchive: d.IsArchive}
 		for _, seen := range c.Node.Datasets {
 			if seen.Name == d.Name {
 				origins.states = seen.Origins
@@ -61,6 +61,10 @@ func (c *checker) tryAPI(ctx context.Context, prefix string, origins originGroup
 		advice := fmt.Sprintf("Mend the URL and the ports first. A proxy must pass on %s.", prefix+apispec.WellKnown)
 		if prefix != "" {
 			advice = "Start the dataset's origins, and let this node through their firewall. " + advice
+		}
+		if origins.isArchive {
+			advice = fmt.Sprintf("The node's first origin must serve the archive %s. Look for it with origin data list, and "+
+				"make it with origin data archive.", origins.dataset)
 		}
 		return failed("the endpoint catalogue cannot be read: %s", c.cause(err)).advise("%s", advice), ""
 	}
@@ -130,14 +134,18 @@ func (c *checker) tryOfflineMirror(ctx context.Context, q request) Result {
 
 // failedResponse quotes the error of a response. That may name a cause which the node's status does not show yet.
 func failedResponse(r response) Result {
+	return failed("the response is %s%s", r.Status, r.quotedError()).advise("Read the logs of the node and the origin.")
+}
+
+// quotedError returns the error in the body after a colon, or "".
+func (r response) quotedError() string {
 	var body struct{ Error string }
 	json.Unmarshal(r.body, &body) // another body has no error to quote
 
-	result := failed("the response is %s", r.Status)
-	if body.Error != "" {
-		result = failed("the response is %s: %.1000s", r.Status, body.Error)
+	if body.Error == "" {
+		return ""
 	}
-	return result.advise("Read the logs of the node and the origin.")
+	return fmt.Sprintf(": %.1000s", body.Error)
 }
 
 // apiBase returns the way to the API: the regional URL if it works, else the node's own listener.
@@ -169,7 +177,7 @@ func (c *checker) apiTarget(ctx context.Context, base request) (string, error) {
 func (r response) canary() (string, error) {
 	var catalogue apispec.Catalogue
 	if r.StatusCode != http.StatusOK || json.Unmarshal(r.body, &catalogue) != nil {
-		return "", fmt.Errorf("the response is %s without a catalogue", r.Status)
+		return "", fmt.Errorf("the response is %s without a catalogue%s", r.Status, r.quotedError())
 	}
 
 	for _, e := range catalogue.Endpoints {

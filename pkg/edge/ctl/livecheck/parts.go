@@ -237,9 +237,10 @@ func (c *checker) connectToSites(ctx context.Context, group originGroup, origins
 
 // An originGroup holds the states of one dataset's origins.
 type originGroup struct {
-	dataset region.DatasetName // empty for the default dataset
-	states  []status.Origin
-	causes  map[string]string // why the check's own connections have failed or were left out, by URL
+	dataset   region.DatasetName // empty for the default dataset
+	isArchive bool
+	states    []status.Origin
+	causes    map[string]string // why the check's own connections have failed or were left out, by URL
 }
 
 func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (results []Result) {

@@ -30,7 +30,7 @@ type dayVariant struct {
 	dataset region.DatasetName // empty for the default one
 }
 
-var dayVariants = []dayVariant{{name: "plain"}, {name: "gzip", gzip: true}, {name: "dataset", dataset: "e115"}}
+var dayVariants = []dayVariant{{name: "plain"}, {name: "gzip", gzip: true}, {name: "dataset", dataset: "old"}}
 
 // dayScene is a network in which one server has bad days.
 type dayScene struct {

@@ -6,6 +6,7 @@
 //	replica.json                        only in a replica: the databases that it holds
 //	linked/<hash>.vcf.gz                the VCF files that the folder owns; a replica has a copy of each other one
 //	manifest.json.minisig, published/   the signature, and copies of the published manifest and files
+//	archives/<name>/                    a replica of one past state, made of hard links; see [Archive]
 //	.lock, .node-lock                   locked by the writer
 //	.shared                             the group may change the folder too; see [Share]
 //	.reserve/                           space and inodes for a removal or a rollback on a full disk

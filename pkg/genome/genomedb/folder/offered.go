@@ -109,6 +109,10 @@ func (s *Snapshot) SameManifest(other *Snapshot) bool {
 // The folder's present publication decides, and not the Snapshot's. A replica thus finds the files of each signature
 // that it gets, and a withdrawal waits for no switch of the origin.
 func (s *Snapshot) OpenPublished(ctx context.Context, path string) (*os.File, error) {
+	if inArchive, ok := strings.CutPrefix(path, manifest.ArchivesDir+"/"); ok {
+		return s.openPublishedOfArchive(ctx, inArchive)
+	}
+
 	isCompressed := strings.HasSuffix(path, ".zst")
 	if path == manifest.SignatureName || (publishedFile.MatchString(path) && !isCompressed) {
 		return os.Open(s.join(path))

@@ -137,13 +137,21 @@ func (w *Writer) AddPulled(path string, f manifest.File) error {
 // CommitPulled makes the folder a replica of a signed manifest, atomically and durably. lacks names the databases that
 // it does not hold, and gone is for [Snapshot.Gone]. Call Publish afterwards.
 func (w *Writer) CommitPulled(text, signature []byte, lacks []string, gone Selection) error {
-	if err := writefile.SyncFolder(w.join(manifest.LinkedDir)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := w.syncLinked(); err != nil {
 		return err
 	}
 	if err := w.addSigned(text, signature); err != nil {
 		return err
 	}
 	return w.commitReplica(text, lacks, gone)
+}
+
+// syncLinked makes the names of the VCF files durable.
+func (w *Writer) syncLinked() error {
+	if err := writefile.SyncFolder(w.join(manifest.LinkedDir)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
 }
 
 // KeyID returns the ID of the key that signed the manifest, as minisign prints it. It is "" if the manifest is not

@@ -143,6 +143,9 @@ func (w *Writer) CheckOwn() error {
 	if !w.IsReplica() {
 		return nil
 	}
+	if w.IsArchive() {
+		return fmt.Errorf("%s is an archive, which never changes: give --db the folder around it", w.root)
+	}
 	return fmt.Errorf("%s is a replica: change its source, and run origin pull again; its --species and --kinds select "+
 		"the databases", w.root)
 }

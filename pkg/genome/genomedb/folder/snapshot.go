@@ -252,11 +252,11 @@ func (r root) HashLinked(ctx context.Context, l *manifest.Linked) (string, error
 }
 
 // Verify reads a file of the folder, and fails unless it has the listed size and SHA-256.
-func (s *Snapshot) Verify(ctx context.Context, f manifest.File) error {
-	if _, err := s.Stat(f); err != nil {
+func (r root) Verify(ctx context.Context, f manifest.File) error {
+	if _, err := r.Stat(f); err != nil {
 		return err
 	}
-	return compareHash(ctx, s.Path(f), f.SHA256)
+	return compareHash(ctx, r.Path(f), f.SHA256)
 }
 
 // VerifyLinked is like Verify for the file that a reader would use.
@@ -291,7 +291,7 @@ func hashAt(ctx context.Context, path string) (string, error) {
 }
 
 // hashFile returns the size and SHA-256 of an open file.
-func hashFile(ctx context.Context, f *os.File) (manifest.File, error) {
+func hashFile(ctx context.Context, f io.Reader) (manifest.File, error) {
 	sum := sha256.New()
 	buffer := make([]byte, 256<<10)
 

@@ -21,7 +21,7 @@ import (
 func Command() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "data",
-		Short: "List, verify, remove, keep and roll back the data of a folder, or convert a single file",
+		Short: "List, verify, archive, remove, keep and roll back the data of a folder, or convert a file",
 		Args:  cli.NoArgs,
 		Long: `Manage a data folder. "origin load" adds and replaces its databases.
 
@@ -30,7 +30,7 @@ each change. With --offer, it waits for "origin publish" before it serves a load
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	c.AddCommand(listCommand(), verifyCommand(), removeCommand(), historyCommand(), keepCommand(), rollbackCommand(),
-		convertCommand())
+		archiveCommand(), convertCommand())
 	return c
 }
 

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/genome/genomedb/folder"
 	"mirrornet/pkg/origin/display"
 	"mirrornet/pkg/origin/replica"
+	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/cli"
 	"mirrornet/pkg/util/lists"
@@ -91,6 +92,9 @@ needs. Of a file that was copied, it has only the name.`,
 }
 
 func whyNoHistory(s *folder.Snapshot, dir string) string {
+	if s.IsArchive() {
+		return dir + " is an archive, so it has only one release"
+	}
 	if s.IsReplica() {
 		return dir + " is a replica, so it keeps no history; its publisher does"
 	}
@@ -189,7 +193,7 @@ func printHistory(w io.Writer, output string, rows []listedRelease) error {
 		}
 
 		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%s", row.Serial, state, formatDate(row.Date), display.Bytes(row.OwnBytes),
-			describeSpecies(row.Species))
+			describeSpecies(row.Species, fewSpecies))
 		if hasVariants {
 			files := lists.SortedSet(slices.Concat(slices.Collect(maps.Values(row.VariantFiles))...))
 			fmt.Fprint(t, "\t", cmp.Or(strings.Join(files, ", "), "-"))
@@ -208,10 +212,11 @@ func printHistory(w io.Writer, output string, rows []listedRelease) error {
 
 func formatDate(date time.Time) string { return date.UTC().Format("2006-01-02 15:04") }
 
-// describeSpecies names the release of each species. Of a release with many species, it gives only their number.
-func describeSpecies(releases map[string]string) string {
-	const mostNamed = 3
+// fewSpecies fit in the row of a table.
+const fewSpecies = 3
 
+// describeSpecies names the release of each species. Of a release with more than mostNamed, it gives only their number.
+func describeSpecies(releases map[string]string, mostNamed int) string {
 	byRelease := map[string][]string{}
 	for _, species := range slices.Sorted(maps.Keys(releases)) {
 		byRelease[releases[species]] = append(byRelease[releases[species]], species)
@@ -329,7 +334,9 @@ publish other data or remove it. It is neither served nor offered.`,
 
 		// The operator learns at once that the rollback has taken effect, although the compression may take long.
 		var printErr error
-		config.Done = func(r replica.RollbackReport) { printErr = printRollback(c.OutOrStdout(), flags.output, r) }
+		config.Done = func(r replica.RollbackReport) {
+			printErr = printRollback(c.OutOrStdout(), flags.dir, flags.output, r)
+		}
 
 		if err := replica.Rollback(c.Context(), config); err != nil {
 			return err
@@ -339,10 +346,14 @@ publish other data or remove it. It is neither served nor offered.`,
 	return c
 }
 
-func printRollback(w io.Writer, output string, r replica.RollbackReport) error {
+func printRollback(w io.Writer, dir, output string, r replica.RollbackReport) error {
 	text := fmt.Sprintf("went back to %d, published as serial %d\n", r.Restored, r.Serial)
 	for _, serial := range r.Withdrawn {
 		text += fmt.Sprintf("%d is withdrawn, and stays until you publish other data or remove it\n", serial)
+	}
+	for _, name := range r.Archives {
+		text += fmt.Sprintf("the archive %s still serves withdrawn data; to end that, %s\n", name,
+			advice.RetireArchive(dir, name))
 	}
 	return display.Result(w, output, r, text)
 }

@@ -31,6 +31,9 @@ type listing struct {
 	Incomplete []load.Incomplete `json:"incomplete,omitempty"`
 	Replica    bool              `json:"replica,omitempty"`
 	Lacking    []string          `json:"lacking,omitempty"` // databases of the manifest that a replica does not hold
+
+	IsArchive bool            `json:"archive,omitempty"`
+	Archives  []listedArchive `json:"archives,omitempty"`
 }
 
 type listedDatabase struct {
@@ -56,8 +59,8 @@ func listCommand() *cobra.Command {
 		Short: "List the databases of a data folder, or the folders of the cache",
 		Args:  cli.NoArgs,
 		Long: `List the databases of a data folder, its known variants, the files that it reads
-in place, and its unfinished loads. --output json adds each file's path and
-SHA-256, and the databases that a replica lacks.
+in place, its archives, and its unfinished loads. --output json adds each file's
+path and SHA-256, and the databases that a replica lacks.
 
 Without --db, list the folders that "origin run --download" has made, with their
 sizes. They are in $MIRRORNET_CACHE, or else in your cache folder.`,
@@ -92,6 +95,10 @@ sizes. They are in $MIRRORNET_CACHE, or else in your cache folder.`,
 			return err
 		}
 
+		archives, warnings := listArchives(flags.dir)
+		list.Archives = archives
+		display.Notes(c.ErrOrStderr(), warnings)
+
 		if flags.output == "json" {
 			return json.NewEncoder(c.OutOrStdout()).Encode(list)
 		}
@@ -102,7 +109,8 @@ sizes. They are in $MIRRORNET_CACHE, or else in your cache folder.`,
 
 func (l *listing) addDatabases(s *folder.Snapshot) {
 	m := s.Manifest
-	l.Serial, l.Replica = m.Serial, s.IsReplica()
+	l.Serial, l.IsArchive = m.Serial, s.IsArchive()
+	l.Replica = s.IsReplica() && !l.IsArchive
 	if m.Index != nil {
 		l.Bytes = m.Index.Size
 	}
@@ -156,9 +164,16 @@ func (l *listing) print(w io.Writer) error {
 	}
 	fmt.Fprintf(t, "%s in all\n", display.Bytes(l.Bytes))
 
+	share := fmt.Sprintf("%d of %s", len(l.Databases), words.Count(len(l.Databases)+len(l.Lacking), "database"))
 	if l.Replica {
-		fmt.Fprintf(t, "a replica of serial %d, with %d of %s\n", l.Serial, len(l.Databases),
-			words.Count(len(l.Databases)+len(l.Lacking), "database"))
+		fmt.Fprintf(t, "a replica of serial %d, with %s\n", l.Serial, share)
+	}
+	if l.IsArchive {
+		fmt.Fprintf(t, "an archive of serial %d, with %s\n", l.Serial, share)
+	}
+	for _, a := range l.Archives {
+		fmt.Fprintf(t, "the archive %s has %s, and takes %s of its own\n", a.Name, describeSpecies(a.Species, fewSpecies),
+			display.Bytes(a.OwnBytes))
 	}
 
 	for _, d := range l.Databases {
@@ -171,7 +186,7 @@ func (l *listing) print(w io.Writer) error {
 		}
 
 		for _, vcf := range append([]manifest.VCF{{Linked: d.Linked}}, d.VCFs...) {
-			if vcf.Linked != nil && !vcf.Linked.IsOwned() {
+			if vcf.Linked != nil && !vcf.Linked.IsOwned() && !l.IsArchive { // that has a copy
 				fmt.Fprintf(t, "%s reads %s in place (%s)\n", d.Name, vcf.Linked.Absolute,
 					display.Bytes(vcf.Linked.Size))
 			}

@@ -39,8 +39,9 @@ only new files. Until it has ended, replicas get the previous publication.
 keeps the previous publication for "origin data rollback", and drops older ones
 unless "origin data keep" has spared them.
 
-The output lists the species that change, or all if none does, and the releases
-that are dropped. Its last line is the public key that replicas need.
+The output lists the species that change, or all if none does, new and retired
+archives, and the releases that are dropped. Its last line is the public key
+that replicas need.
 
 The key file is a minisign secret key. A folder's first publication makes it if it
 does not exist.`,
@@ -110,6 +111,13 @@ func describeChanges(changes replica.Changes, drops string) string {
 		fmt.Fprintf(&text, "  after:  %s\n", describeState(change.After, "removed"))
 	}
 
+	for _, name := range changes.RetiredArchives {
+		fmt.Fprintf(&text, "retired archive %s, which replicas delete\n", name)
+	}
+	for _, a := range changes.NewArchives {
+		fmt.Fprintf(&text, "new archive %s, which anyone can download\n%s", a.Name, listPublic(a))
+	}
+
 	for _, r := range changes.Dropped {
 		fmt.Fprintf(&text, "%s serial %d of %s UTC from the history\n", drops, r.Serial, formatDate(r.Date))
 	}
@@ -155,7 +163,8 @@ With several URLs, the newest publication wins. Each file comes from the first
 source that delivers it intact.
 
 With --species or --kinds, the command deletes all databases that they do not
-select from DIR. "origin serve --follow" pulls each new publication.`,
+select from DIR. They also select within each archive of --archives.
+"origin serve --follow" pulls each new publication.`,
 		Example: `  origin pull https://data.example.org/ensembl/ --db data/ --public-key RWQ…
   origin pull /mnt/disk/data --db data/ --public-key publish.pub --species human,mouse`,
 	}
@@ -177,7 +186,7 @@ select from DIR. "origin serve --follow" pulls each new publication.`,
 		report, err := replica.Pull(c.Context(), config)
 		p.End()
 		switch {
-		case err != nil && report.Changed:
+		case err != nil && report.Serial != 0: // it has the current release
 			return err
 		case err != nil && c.Context().Err() != nil:
 			return fmt.Errorf("interrupted, and %s keeps its data; run the same command to resume", data.dir)
@@ -203,6 +212,12 @@ func printPulled(w io.Writer, output string, report replica.Report) error {
 	}
 	for _, name := range report.Removed {
 		fmt.Fprintf(&text, "removed %s\n", name)
+	}
+	for _, name := range report.RemovedArchives {
+		fmt.Fprintf(&text, "removed the archive %s\n", name)
+	}
+	for _, name := range report.PulledArchives {
+		fmt.Fprintf(&text, "pulled the archive %s\n", name)
 	}
 	if report.KeptBytes > 0 {
 		fmt.Fprintf(&text, "a running origin still uses %s of replaced files; the next pull deletes them\n",

@@ -20,17 +20,17 @@ import (
 // removeFlags are the flags of origin data remove.
 type removeFlags struct {
 	folderFlags
-	kinds, variants []string
-	species         string
-	yes             bool
+	kinds, variants   []string
+	species, archive  string
+	yes, keepArchives bool
 }
 
 func removeCommand() *cobra.Command {
 	var flags removeFlags
 
 	c := &cobra.Command{
-		Use:   "remove (NAME... | SERIAL... | --variants FILE) --db DIR",
-		Short: "Remove species, databases, files of variants or kept releases from a data folder",
+		Use:   "remove (NAME... | SERIAL... | --variants FILE | --archive NAME) --db DIR",
+		Short: "Remove species, databases, files of variants, kept releases or archives",
 		Long: `Remove species or databases from a data folder, and delete their files.
 
 NAME is a species or a database, as "origin data list" shows them. The work of
@@ -47,18 +47,24 @@ for "origin publish", and a rollback undoes it.
 
 SERIAL is a previous, withdrawn or kept release, as "origin data history" shows.
 
+An archive never changes. So the command stops if one would go on serving the
+data. Retire that with --archive, or add --keep-archives.
+
 --db may also be a single genome file. It keeps its size.`,
 		Example: `  origin data remove mus_musculus --db data/
   origin data remove human --kinds variation,funcgen --db data/
   origin data remove --variants cohort_2026.vcf.gz --species human --db data/
   origin data remove ensembl_compara_115 --db data/
-  origin data remove 1799200000 --db data/`,
+  origin data remove 1799200000 --db data/
+  origin data remove --archive e115 --db data/`,
 	}
 	flags.add(c)
 	c.Flags().StringSliceVar(&flags.kinds, "kinds", nil, "remove only these kinds of database: variation, funcgen …")
 	c.Flags().StringArrayVar(&flags.variants, "variants", nil,
 		"remove only the variants of this loaded VCF `file`, by its name, its path or its URL; can be repeated")
 	c.Flags().StringVar(&flags.species, "species", "", "the species of --variants, if --db has several")
+	c.Flags().StringVar(&flags.archive, "archive", "", "retire the archive with this `name`")
+	c.Flags().BoolVar(&flags.keepArchives, "keep-archives", false, "remove the data although an archive still serves it")
 	c.Flags().BoolVarP(&flags.yes, "yes", "y", false, "do not ask before databases leave the published releases")
 
 	c.PostRun = func(c *cobra.Command, _ []string) { loadcmd.NoteUnpublished(c.ErrOrStderr(), flags.dir) }
@@ -70,6 +76,9 @@ SERIAL is a previous, withdrawn or kept release, as "origin data history" shows.
 			return flags.checkExists() // which explains it
 		}
 
+		if flags.archive != "" {
+			return flags.removeArchive(c)
+		}
 		if len(flags.variants) > 0 {
 			return flags.removeVariants(c)
 		}
@@ -82,6 +91,10 @@ func (f *removeFlags) check(names []string) error {
 	hasVariants := len(f.variants) > 0
 
 	switch {
+	case f.archive != "" && (len(names)+len(f.kinds) > 0 || hasVariants || f.species != "" || f.keepArchives):
+		return cli.Usagef("--archive retires a whole archive, and goes alone; remove other data by a command of its own")
+	case f.archive != "":
+		return checkArchiveName(f.archive)
 	case hasVariants && len(names)+len(f.kinds) > 0:
 		return cli.Usagef("--variants goes without NAME and --kinds: repeat it for each file, and name the species with " +
 			"--species")
@@ -90,7 +103,7 @@ func (f *removeFlags) check(names []string) error {
 	case slices.ContainsFunc(names, func(name string) bool { return strings.Contains(name, ".vcf") }):
 		return cli.Usagef("to remove the variants of a VCF file, write --variants before its name")
 	case !hasVariants && len(names) == 0:
-		return cli.Usagef("data remove requires a species, a database, a serial or --variants FILE")
+		return cli.Usagef("data remove requires a species, a database, a serial, --variants FILE or --archive NAME")
 	}
 	return nil
 }
@@ -98,7 +111,7 @@ func (f *removeFlags) check(names []string) error {
 func (f *removeFlags) removeVariants(c *cobra.Command) error {
 	p := display.NewProgress(c.ErrOrStderr())
 	report, err := load.RemoveVariants(c.Context(), load.RemoveVariantsConfig{DB: f.dir, Species: f.species,
-		Files: f.variants, Progress: p.Show})
+		Files: f.variants, KeepArchives: f.keepArchives, Progress: p.Show})
 	p.End()
 	if err != nil {
 		return fmt.Errorf("%s is unchanged: %w", f.dir, err)
@@ -114,7 +127,7 @@ func (f *removeFlags) removeVariants(c *cobra.Command) error {
 }
 
 func (f *removeFlags) removeNamed(c *cobra.Command, names []string) error {
-	config := load.RemoveConfig{DB: f.dir, Names: names, Kinds: f.kinds}
+	config := load.RemoveConfig{DB: f.dir, Names: names, Kinds: f.kinds, KeepArchives: f.keepArchives}
 
 	// A script's input belongs to the script, and nobody would see a question that goes to a log.
 	if !f.yes && cli.IsTerminal(c.InOrStdin()) && cli.IsTerminal(c.ErrOrStderr()) {

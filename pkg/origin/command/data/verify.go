@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -24,7 +27,7 @@ type verification struct {
 }
 
 type fileProblem struct {
-	Database string `json:"database,omitempty"` // empty for the index
+	Database string `json:"database,omitempty"` // empty for the index, and in an archive
 	Error    string `json:"error"`
 	Remedy   string `json:"remedy"`
 }
@@ -35,6 +38,7 @@ type fileCheck struct {
 	size     int64
 	remedy   string
 	run      func(context.Context) error
+	path     string // empty for a VCF file that may lie elsewhere
 }
 
 func verifyCommand() *cobra.Command {
@@ -46,7 +50,8 @@ func verifyCommand() *cobra.Command {
 		Long: `Read every file that the manifest lists, also VCF files that are read in place,
 and compare its size and SHA-256. The exit code is 1 if a file is missing or
 damaged. Nothing is changed. In a partial replica, only the pulled files count.
-In a published folder, the databases of the kept releases count too.`,
+In a published folder, the databases of the kept releases count too.
+So do the files of archives.`,
 	}
 	flags.add(c)
 
@@ -62,6 +67,7 @@ In a published folder, the databases of the kept releases count too.`,
 			return err
 		}
 		checks := append(checksOf(snapshot), checksOfHistory(snapshot, history)...)
+		checks = append(checks, checksOfArchives(flags.dir, checks)...)
 
 		p := display.NewProgress(c.ErrOrStderr())
 		result, err := verifyFiles(c.Context(), checks, p.Show)
@@ -83,7 +89,7 @@ In a published folder, the databases of the kept releases count too.`,
 }
 
 func checkOf(s *folder.Snapshot, database string, f manifest.File, remedy string) fileCheck {
-	return fileCheck{database, f.Size, remedy, func(ctx context.Context) error { return s.Verify(ctx, f) }}
+	return fileCheck{database, f.Size, remedy, func(ctx context.Context) error { return s.Verify(ctx, f) }, s.Path(f)}
 }
 
 func checksOf(s *folder.Snapshot) (checks []fileCheck) {
@@ -105,7 +111,11 @@ func checksOf(s *folder.Snapshot) (checks []fileCheck) {
 
 			verify := func(ctx context.Context) error { return s.VerifyLinked(ctx, vcf.Linked) }
 			remedy := "put the loaded file back, or load " + vcf.Name + " again"
-			checks = append(checks, fileCheck{d.Name, vcf.Linked.Size, remedy, verify})
+			check := fileCheck{database: d.Name, size: vcf.Linked.Size, remedy: remedy, run: verify}
+			if own, _ := vcf.LinkedCopy(); vcf.Linked.IsOwned() {
+				check.path = s.Path(own)
+			}
+			checks = append(checks, check)
 		}
 	}
 
@@ -114,12 +124,56 @@ func checksOf(s *folder.Snapshot) (checks []fileCheck) {
 		checks = append(checks, checkOf(s, "", *s.Manifest.Index, remedy))
 	}
 
-	if s.IsReplica() {
-		for i := range checks {
+	for i := range checks {
+		switch {
+		case s.IsArchive():
+			checks[i].remedy = archiveRemedy
+		case s.IsReplica():
 			checks[i].remedy = "delete the file, and run origin pull again"
 		}
 	}
 	return checks
+}
+
+const archiveRemedy = "restore the file from a backup, or delete it and pull the archive again"
+
+// checksOfArchives checks each file of the archives. It leaves out the links to a file that is checked already.
+func checksOfArchives(dir string, earlier []fileCheck) (checks []fileCheck) {
+	checked := checkedFiles{}
+	for _, check := range earlier {
+		checked.add(check.path)
+	}
+
+	archives, others := folder.Archives(dir)
+	for _, a := range others {
+		fail := func(context.Context) error { return a.Err }
+		checks = append(checks, fileCheck{remedy: "copy the archive again, or move it out of archives/", run: fail})
+	}
+
+	for _, a := range archives {
+		for _, f := range a.Held.FilesAndCopies() {
+			if isNew := checked.add(filepath.Join(a.Dir, f.Path)); isNew {
+				verify := func(ctx context.Context) error { return a.Verify(ctx, f) }
+				checks = append(checks, fileCheck{size: f.Size, remedy: archiveRemedy, run: verify})
+			}
+		}
+	}
+	return checks
+}
+
+// checkedFiles holds files by their base names, which all links to a file share.
+type checkedFiles map[string][]os.FileInfo
+
+// add reports false if the path is a further link to a known file.
+func (c checkedFiles) add(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil { // its check reports that
+		return true
+	}
+
+	isKnown := slices.ContainsFunc(c[info.Name()], func(other os.FileInfo) bool { return os.SameFile(info, other) })
+	c[info.Name()] = append(c[info.Name()], info)
+	return !isKnown
 }
 
 // checksOfHistory checks the files that only kept releases have. An origin may be serving those.

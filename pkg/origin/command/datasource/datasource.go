@@ -154,6 +154,8 @@ type Source struct {
 	onFirstPull FirstPullFunc // may be nil
 	cacheFolder func(autoload.Edition) autoload.Folder
 
+	servesArchives bool // see [List.ServesArchives]
+
 	switches switches
 	loadable atomic.Pointer[Loadable]
 }
@@ -181,6 +183,9 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 			return err
 		}
 		s.warnOfScores(ctx, s.Config.Genome)
+	}
+	if s.servesArchives && folder.Is(cfg.DB) {
+		s.openArchives()
 	}
 	if !cfg.Upstream.given() {
 		s.Handler, err = origin.New(s.Config)

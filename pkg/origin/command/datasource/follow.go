@@ -40,8 +40,8 @@ func (cfg followFlags) given() bool { return len(cfg.sources) > 0 }
 func (cfg followFlags) check(db string) error {
 	switch {
 	case !cfg.given() && !reflect.DeepEqual(cfg, followFlags{every: defaultFollowInterval}):
-		return cli.Usagef("--public-key, --species, --kinds, --bandwidth, --connections and --follow-interval " +
-			"require --follow URL")
+		return cli.Usagef("--public-key, --species, --kinds, --archives, --bandwidth, --connections and " +
+			"--follow-interval require --follow URL")
 	case !cfg.given():
 		return nil
 	case db == "":

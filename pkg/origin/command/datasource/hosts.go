@@ -23,6 +23,8 @@ type List struct {
 	IsPatient bool
 	// OnFirstPull may be nil.
 	OnFirstPull FirstPullFunc
+	// ServesArchives is set by origin serve. Other commands use an archive only if a --db names it.
+	ServesArchives bool
 
 	complete []Flags
 	current  Flags // the flags write here
@@ -129,7 +131,7 @@ func (l *List) Open(ctx context.Context, common origin.Config, memory int64) ([]
 		flags.Upstream.isPatient = l.IsPatient
 		flags.Upstream.memory = memory / 4 / max(mirrors, 1)
 		s := &Source{Name: flags.name(), Config: common, memory: memory, onFirstPull: l.OnFirstPull,
-			cacheFolder: l.CacheFolder}
+			cacheFolder: l.CacheFolder, servesArchives: l.ServesArchives}
 		opened = slices.Insert(opened, 0, s)
 
 		if len(l.complete) > 0 {

@@ -216,6 +216,8 @@ func folderOf(own *datasource.Source) (f *autoload.Folder, divisions []string, e
 	release, _ := strconv.Atoi(genome.ReleaseName()) // 0 if it has no number
 
 	switch {
+	case snapshot.IsArchive():
+		return nil, nil, errors.New("it is an archive")
 	case snapshot.IsReplica():
 		return nil, nil, errors.New("it is a replica")
 	case release == 0 || release > autoload.LastRelease():

@@ -51,7 +51,7 @@ var flagGroups = []flaggroup.Group{
 	{Title: "Read a MySQL or MariaDB server", Flags: "dsn dsn-password-file dsn-connections"},
 	{Title: "Add data files", Flags: "vep-cache fasta scores variant-files ga4gh-references"},
 	{Title: "Keep or offer a replica",
-		Flags: "follow public-key species kinds bandwidth connections follow-interval offer"},
+		Flags: "follow public-key species kinds archives bandwidth connections follow-interval offer"},
 	{Title: "Monitor", Flags: "admin access-log debug"},
 	{Title: "Limit the rate of clients",
 		Flags: "limit-per-hour limit-per-second limit-exempt memcached edge-key-file edges"},
@@ -224,6 +224,7 @@ func serve(ctx context.Context, cfg config) (err error) {
 		return cfg.refuseAll(ctx, sockets.config)
 	}
 	cfg.sources.OnFirstPull = sockets.reportFirstPull
+	cfg.sources.ServesArchives = true
 
 	sources, err := cfg.sources.Open(ctx, common, cfg.memory.Bytes())
 	for _, s := range sources {

@@ -42,8 +42,8 @@ func (d *markedDataset) field() string {
 func addDatasets(n *rig.Network, h *origin.Handler) []*markedDataset {
 	datasets := []*markedDataset{
 		{name: region.DefaultDataset, mark: []byte("GRC#")},
-		{name: "e11", hostname: "e11.rest.test", mark: []byte("GRC@")},
-		{name: "e115", hostname: "archive.test", mark: []byte("GRC~")}, // its name begins with the other's
+		{name: "old", hostname: "old.rest.test", mark: []byte("GRC@")},
+		{name: "older", hostname: "archive.test", mark: []byte("GRC~")}, // its name begins with the other's
 	}
 
 	n.Publish(h.Catalogue())

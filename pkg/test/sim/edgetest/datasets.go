@@ -35,6 +35,7 @@ func EchoDataset(name region.DatasetName, hostnames ...string) region.Dataset {
 // have the same catalogue, so that only the namespace separates their keys.
 func DeclareDatasets(n *rig.Network, originHeader http.Header) {
 	spec := rig.Catalogue()
+	spec.Release = "115" // e115 would refuse any other
 	spec.Endpoints[1].Body.Elements = &apispec.Elements{Get: "thing", Param: "id", Join: apispec.JoinList, Limit: 10}
 	n.Publish(spec)
 
