@@ -1,7 +1,7 @@
 ## Measure; BENCH=-h explains a benchmark and its flags
 
 # Each of these is a program in the folder of its name below pkg/test/bench.
-BENCHMARKS = $(addprefix bench-,dense genome idle mirror release update vep)
+BENCHMARKS = $(addprefix bench-,archives dense genome idle mirror release update vep)
 
 .PHONY: bench-distance bench bench-origin bench-batch bench-purge bench-gene-page bench-run $(BENCHMARKS)
 
@@ -29,6 +29,7 @@ bench-vep: ## consequences of variants, beside bcftools csq and SnpEff
 bench-dense: ## annotation with files like dbSNP, gnomAD and CADD, beside bcftools annotate
 bench-genome: ## loading GFF3 and GTF, and annotating on scaffolds, beside gffread and bcftools
 bench-update: ## next month's ClinVar beside 17.5 million records: load, publish and pull (BENCH='-peer PROGRAM': beside another version)
+bench-archives: ## the memory and the idle requests of 20 small archives; 6 minutes
 bench-mirror: ## 200 jobs through a mirror, beside asking its server directly
 bench-idle: ## a node's bytes, CPU and memory without clients, at 3, 10 and 30 nodes; 6 minutes
 
