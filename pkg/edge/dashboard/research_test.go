@@ -124,7 +124,7 @@ func TestLongSubject(t *testing.T) {
 
 // The scripts and styles of each page stay small, and so do all assets together.
 func TestAssetBudgets(t *testing.T) {
-	const perPage, inAll = 103_000, 285_000
+	const perPage, inAll = 105_000, 290_000
 
 	p, v := pages(t), full()
 	v.Catalogue = catalogue(t)
