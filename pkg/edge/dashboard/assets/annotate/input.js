@@ -35,8 +35,10 @@ function commentOf(line) {
 function columnsOf(line) {
   if (!/^\s*"?#?CHROM/i.test(line)) return null;
 
-  const cells = findCells(line, /^POS$/i);
-  return cells && areOfVCF(cells) ? [...fixedColumns, ...cells.slice(fixedColumns.length)] : null;
+  // Somebody may have typed a space in place of a tab.
+  const cells = findCells(line, /^POS$/i) ?? [];
+  const titles = [cells, cells.flatMap((cell) => cell.split(' '))].find(areOfVCF);
+  return titles ? [...fixedColumns, ...titles.slice(fixedColumns.length)] : null;
 }
 
 const isTitle = (line) => title.test(line.replace(/^\s*"/, '')) && !/^\S+?[\s,;"]+\d+\b/.test(line);

@@ -68,6 +68,11 @@ func (r *tableReader) withUserCells(line ensembl.Line) (ensembl.Line, error) {
 	if !hasSite || line.Fault != "" || textfile.IsComment(line.Text) {
 		return line, nil
 	}
+
+	// A record cannot have a dash for an allele. The table has read such a row with its end.
+	if cleanCell(cells[altColumn-1]) == "-" || cleanCell(cells[altColumn]) == "-" {
+		return line, nil
+	}
 	line.IsRecord = true
 
 	// Most lines are such a record already. One that the table has written may have its END from another column.

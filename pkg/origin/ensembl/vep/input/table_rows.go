@@ -192,6 +192,11 @@ func (t *table) isRecord(text string, row idlist.Row) bool {
 		return false
 	}
 
+	// CSV without quotes splits a list of alleles, and a record would then lack all but the first.
+	if t.isUneven(row) && t.mayHaveMoved(row) {
+		return false
+	}
+
 	// Samples are copied to the output, so they must be valid VCF already.
 	isPlain := t.separator == '\t' && !row.IsQuoted
 	if t.records != nil && !isPlain {

@@ -60,10 +60,17 @@ func (h *Header) isOwnLine(line string) bool {
 
 // SplitTitles returns the titles in a line such as #CHROM. They stand between tabs, or else between spaces.
 func SplitTitles(line string) []string {
-	if names := strings.Split(line, "\t"); len(names) >= siteColumns {
-		return names
+	names := strings.Split(line, "\t")
+	if len(names) < siteColumns {
+		return strings.Fields(line)
 	}
-	return strings.Fields(line)
+
+	// Somebody has typed a space in place of a tab. An empty title stays, because its column may have been inserted.
+	spaced := strings.Split(strings.ReplaceAll(line, " ", "\t"), "\t")
+	if !AreTitles(names) && AreTitles(spaced) {
+		return spaced
+	}
+	return names
 }
 
 // AreTitles reports whether some titles are those of VCF, each in its place. They may end after ALT, and any may

@@ -168,6 +168,22 @@ func TestHeaderDropsAnEarlierAnnotation(t *testing.T) {
 	}
 }
 
+func TestSplitTitles(t *testing.T) {
+	const site = "#CHROM\tPOS\tID\tREF\tALT\t"
+
+	for rest, want := range map[string]string{
+		"QUAL FILTER INFO\tFORMAT\tkid":       "QUAL|FILTER|INFO|FORMAT|kid",
+		"QUAL\tFILTER\tINFO FORMAT kid":       "QUAL|FILTER|INFO|FORMAT|kid",
+		"QUAL\tFILTER\tINFO\tFORMAT\tthe kid": "QUAL|FILTER|INFO|FORMAT|the kid",
+		"\tQUAL\tFILTER INFO":                 "|QUAL|FILTER INFO",
+		"QUAL of call":                        "QUAL of call",
+	} {
+		if got := strings.Join(SplitTitles(site + rest)[siteColumns:], "|"); got != want {
+			t.Errorf("%q: got %s, want %s", rest, got, want)
+		}
+	}
+}
+
 func TestOnlyTheCallHasTheTitleFILTER(t *testing.T) {
 	got := string(TSV{HasFilter: true, OmitsSite: true}.AppendHeader(nil, []string{"FILTER", "AF"}))
 	if want := "LINE\tINPUT\tCSQ_FILTER\tAF\tFILTER\tWARNING_CODES\tWARNINGS\tERROR\n"; got != want {
