@@ -17,6 +17,7 @@ func TestPublisherWithArchives(t *testing.T) { withLatest(t, followArchives) }
 
 func followArchives(t *testing.T, before, now version) {
 	m := newMachine(t)
+	m.edge, m.admin = freeAddress(t), freeAddress(t)
 	m.loadNamed(before, "first")
 	m.publish(before)
 

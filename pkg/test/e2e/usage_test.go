@@ -18,7 +18,7 @@ import (
 )
 
 // usageLabels are the labels of the usage metrics, without cache.
-var usageLabels = []string{"country", "species", "endpoint", "class", "program"}
+var usageLabels = []string{"country", "species", "endpoint", "class", "program", "dataset"}
 
 // sentUsage is what the clients of a test have got.
 type sentUsage struct {
@@ -141,7 +141,7 @@ func TestUsageInPrometheus(t *testing.T) {
 		for i := range mix.count {
 			r := c.Get(ports[mix.region], strings.Replace(mix.target, "#", strconv.Itoa(i), 1),
 				"Host", mix.host, "X-Forwarded-For", mix.client, "User-Agent", mix.agent)
-			sent.add(r, mix.region, mix.labels)
+			sent.add(r, mix.region, mix.labels+" default")
 		}
 	}
 	c.Get(europe, "/network", "X-Forwarded-For", hinxton) // no usage
