@@ -57,12 +57,17 @@ func (u *usageCheck) counted() map[string]int {
 }
 
 // adds checks that a response has a status and has counted once. labels holds its country, species, endpoint, class,
-// program and cache. It is empty for a response that is no usage.
+// program and cache, and then its dataset unless that is the default. It is empty for a response that is no usage.
 func (u *usageCheck) adds(what string, got *rig.Response, status int, labels string) {
 	u.t.Helper()
 
-	for i, value := range strings.Fields(labels) {
-		label := []string{"country", "species", "endpoint", "class", "program", "cache"}[i] + "=" + value
+	names, values := strings.Fields("country species endpoint class program cache dataset"), strings.Fields(labels)
+	if len(values) == len(names)-1 {
+		values = append(values, "default")
+	}
+
+	for i, value := range values {
+		label := names[i] + "=" + value
 		u.want[label+" requests"]++
 		if got.Body != "" {
 			u.want[label+" bytes"] += len(got.Body)
@@ -173,8 +178,10 @@ func TestUsageOfFiles(t *testing.T) {
 		_, asia := edgetest.NewMirroredSite(t, n, edgetest.ShortFile).TwoRegions()
 		tokyo := asia.From("133.39.1.1")
 
-		u.adds("a file", tokyo.Get(edgetest.MirroredFile, "User-Agent", "Wget/1"), 200, "JP other other campus wget miss")
-		u.adds("a range", tokyo.Get(edgetest.MirroredFile, "Range", "bytes=1-2"), 206, "JP other other campus other hit")
+		u.adds("a file", tokyo.Get(edgetest.MirroredFile, "User-Agent", "Wget/1"), 200,
+			"JP other other campus wget miss ftp")
+		u.adds("a range", tokyo.Get(edgetest.MirroredFile, "Range", "bytes=1-2"), 206,
+			"JP other other campus other hit ftp")
 		u.adds("a missing slash", tokyo.Get("/datasets/ftp"), 301, "")
 	})
 }
