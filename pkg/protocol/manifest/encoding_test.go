@@ -52,7 +52,7 @@ func TestFirstVersion(t *testing.T) {
 
 func TestInvalidManifests(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
-		{`"version":1,`, `"version":5,"signature":"",`, "it has version 5, and this program reads version 4: upgrade"},
+		{`"version":1,`, `"version":99,"signature":"",`, "it has version 99, and this program reads version 5: upgrade"},
 		{`"version":1,`, ``, "no valid version"},
 		{`"serial":7`, `"serial":-7`, "serial -7 is negative"},
 		{`"serial":7`, `"serial":7,"serial":8`, "duplicate"},

@@ -59,7 +59,7 @@ func TestNewDatabaseFollowsTheHighestPosition(t *testing.T) {
 
 func TestNewerManifestIsNotMended(t *testing.T) {
 	dir := t.TempDir()
-	must(t, os.WriteFile(dir+"/"+manifest.Name, []byte(`{"version":5}`), 0o600))
+	must(t, os.WriteFile(dir+"/"+manifest.Name, []byte(`{"version":99}`), 0o600))
 	must(t, os.WriteFile(dir+"/"+replicaName, []byte("damaged"), 0o600))
 
 	_, err := LockToPull(dir)
