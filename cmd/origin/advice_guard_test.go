@@ -25,7 +25,7 @@ var notAdvice = map[string]string{
 
 	// An edge prints these inside a sentence. They are complete, and CheckWords checks their flags.
 	"pkg/edge/settings/warnings.go":  `"origin serve --upstream %s --cache-dir DIR"`,
-	"pkg/edge/settings/document.go":  "the keys of origin serve --edge-key-file",
+	"pkg/edge/settings/table.go":     "the keys of origin serve --edge-key-file",
 	"pkg/edge/leader/nocatalogue.go": `"origin serve --upstream %s --cache-dir DIR"`,
 }
 

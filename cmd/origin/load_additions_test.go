@@ -54,8 +54,9 @@ func TestDumpsTakeVariantsAndXrefs(t *testing.T) {
 		says(loadHuman+"core --xrefs lab.tsv", "from --xrefs lab.tsv", "kept the variants")
 		checkLabData(sh, db)
 
-		says(loadHuman+"core --variants lab.vcf", "removed the variants", "from --variants ensembl.vcf, lab.vcf")
-		says(loadHuman+"core,variation --replace", "from --variants lab.vcf")
+		// Neither file came with the genes that this load replaces.
+		says(loadHuman+"core --variants lab.vcf", "kept the variants", "stays: ensembl.vcf")
+		says(loadHuman+"core,variation --replace", "removed the variants", "from --variants ensembl.vcf, lab.vcf")
 		says("! origin load --variants lab.vcf", "either from a dump")
 	}
 }

@@ -185,7 +185,7 @@ func (h *Handler) servesArchive(w http.ResponseWriter, r *http.Request) bool {
 	// An edge then tries its next origin. It would store a 404.
 	case one == nil:
 		refuseArchive(w, r, &ensembl.Error{Status: http.StatusMisdirectedRequest, Message: "This origin has no archive of " +
-			"that name. Its operator makes one with origin data archive, and gives a replica --archives."})
+			"that name. origin data archive makes one, and a replica needs --archives to hold it."})
 		return true
 	}
 	defer one.requests.Done()

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genome/genomedb/folder"
+	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/words"
 )
@@ -14,14 +15,13 @@ import (
 // believe that the data is gone.
 
 // archivedError returns nil if no archive serves what is to go.
-func archivedError(archives []string, what string) error {
+func archivedError(db string, archives []string, what string) error {
 	if len(archives) == 0 {
 		return nil
 	}
 
-	return fmt.Errorf("the %s %s would go on serving %s; first retire %s with origin data remove --archive, or add "+
-		"--keep-archives", words.Noun(len(archives), "archive"), strings.Join(archives, ", "), what,
-		words.Noun(len(archives), "it", "them"))
+	return fmt.Errorf("the %s %s would go on serving %s; add --keep-archives, or first %s",
+		words.Noun(len(archives), "archive"), strings.Join(archives, ", "), what, advice.RetireArchive(db, archives[0]))
 }
 
 // checkNamesNotArchived fails if an archive holds a named species or database. That may be of another release.
@@ -36,7 +36,7 @@ func checkNamesNotArchived(cfg RemoveConfig) error {
 			}
 		}
 
-		if err := archivedError(holders, name); err != nil {
+		if err := archivedError(cfg.DB, holders, name); err != nil {
 			return err
 		}
 	}
@@ -50,7 +50,7 @@ func (c *change) checkReleasesNotArchived(gone []*folder.Release) error {
 	})
 	staying = append(staying, &folder.Release{Manifest: c.next})
 
-	return archivedError(folder.ArchivesOfReleases(c.dir, gone, staying), "that data")
+	return archivedError(c.dir, folder.ArchivesOfReleases(c.dir, gone, staying), "that data")
 }
 
 // checkVariantsNotArchived fails if an archive holds one of the named VCF files of a species. It may have the file
@@ -74,5 +74,5 @@ func (c *change) checkVariantsNotArchived(species string, names []string) error 
 	holders := folder.ArchivesWith(c.dir, func(d manifest.Database) bool {
 		return d.Owner == species && slices.ContainsFunc(d.VariantFiles(), goes)
 	})
-	return archivedError(holders, "those variants")
+	return archivedError(c.dir, holders, "those variants")
 }

@@ -244,7 +244,7 @@ func planArchiveOffer(ctx context.Context, dir string, note func(string, ...any)
 
 func lostArchiveError(dir, name string, cause error) error {
 	return fmt.Errorf("%s cannot be published without its whole archive %s, because replicas would delete their copies: "+
-		"%w. To get it back, run origin pull with --db %s/ and a replica's URL or folder, followed by /%s. Or %s",
+		"%w. origin pull gets it back into %s/ from a replica's URL or folder, followed by /%s. Or %s",
 		dir, name, cause, folder.ArchiveDir(dir, name), manifest.ArchivePath(name), advice.RetireArchive(dir, name))
 }
 

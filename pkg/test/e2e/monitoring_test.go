@@ -186,8 +186,10 @@ var (
 	promSelector = regexp.MustCompile(`\b((?:mirrornet|process|go)_\w+|up)\b(\{[^}]*\})?`)
 	promMatcher  = regexp.MustCompile(`(\w+)[=!~]+"[^"]*"`)
 	promLabels   = regexp.MustCompile(`(?:by \(|\$labels\.|\{\{)(\w+(?:, \w+)*)`)
-	// absentMatchers match no series while all programs are healthy, and the network has only the default dataset.
-	absentMatchers = []string{`status="5xx"`, `result=~"error|5xx"`, `result="clock"`, `dataset!="default"`}
+	// absentMatchers match no series while all programs are healthy, and the network has only the default dataset and
+	// blocks nobody.
+	absentMatchers = []string{`status="5xx"`, `result=~"error|5xx"`, `result="clock"`, `dataset!="default"`,
+		`action="block"`}
 )
 
 // checkNames checks that the programs publish each metric, label and label value of a query.

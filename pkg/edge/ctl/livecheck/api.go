@@ -63,8 +63,8 @@ func (c *checker) tryAPI(ctx context.Context, prefix string, origins originGroup
 			advice = "Start the dataset's origins, and let this node through their firewall. " + advice
 		}
 		if origins.isArchive {
-			advice = fmt.Sprintf("The node's first origin must serve the archive %s. Look for it with origin data list, and "+
-				"make it with origin data archive.", origins.dataset)
+			advice = fmt.Sprintf("The node's first origin must serve the archive %s. There, origin data list shows the "+
+				"archives, and origin data archive makes one.", origins.dataset)
 		}
 		return failed("the endpoint catalogue cannot be read: %s", c.cause(err)).advise("%s", advice), ""
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"mirrornet/pkg/protocol/advice"
 	"mirrornet/pkg/protocol/manifest"
 	"mirrornet/pkg/util/bytesize"
 	"mirrornet/pkg/util/writefile"
@@ -57,7 +58,8 @@ func (w *Writer) MakeArchive(ctx context.Context, name string, m *manifest.Manif
 
 // checkHas fails unless the archive is whole, and has the databases of m.
 func (a Archive) checkHas(m *manifest.Manifest) error {
-	const remedy = "choose another name, or first remove it with origin data remove --archive"
+	home, _ := HomeOf(a.Dir)
+	remedy := "choose another name, or first " + advice.RetireArchive(home, a.Name)
 	if a.Err != nil {
 		return fmt.Errorf("%w; %s", a.Err, remedy)
 	}

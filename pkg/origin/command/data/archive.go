@@ -99,7 +99,7 @@ func (f *removeFlags) removeArchive(c *cobra.Command) error {
 
 	notes := []string{"if network.yaml has " + f.archive + ", remove it there, or edges go on with their stored answers"}
 	if isPublished {
-		notes = append(notes, "replicas serve the archive until you run origin publish")
+		notes = append(notes, "replicas serve the archive until you run origin publish again")
 	}
 	display.Notes(c.ErrOrStderr(), notes)
 
