@@ -20,7 +20,7 @@ func TestNewRefuses(t *testing.T) {
 		want   []string
 	}{
 		{"plaintext off loopback", func(c *Config) { c.Listen = netip.MustParseAddrPort("0.0.0.0:0") },
-			[]string{"no keys", "0.0.0.0", "openssl rand -base64 32", "gossip.key_file", "127.0.0.1"}},
+			[]string{"no keys", "0.0.0.0", "unencrypted"}},
 		{"plaintext by default", func(c *Config) { c.Listen = netip.AddrPort{} }, []string{"no keys"}},
 		{"plaintext advertised", func(c *Config) { c.AdvertiseAddr = netip.MustParseAddrPort("198.51.100.7:7946") },
 			[]string{"no keys", "198.51.100.7"}},

@@ -55,7 +55,7 @@ func TestFolderNamedDataHasUsers(t *testing.T) {
 
 	rig.RunCase(t, "a download site", func(t *testing.T, n *rig.Network) {
 		u, e := &usageCheck{t, n, map[string]int{}}, edgetest.NewMirroredSite(t, n, edgetest.ShortFile).Edge("europe-1")
-		u.adds("a user", e.Get("/datasets/ftp/data/a.csv"), 200, labels)
+		u.adds("a user", e.Get("/datasets/ftp/data/a.csv"), 200, labels+" ftp")
 		wantSenders(t, e, map[string]int{"client": 1})
 	})
 }
