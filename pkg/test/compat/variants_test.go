@@ -38,7 +38,7 @@ func TestBothVersionsUpdateKnownVariants(t *testing.T) {
 
 		m.loadVariant(now, "clinvar.vcf.gz", clinVar+"20270103\n", "1 4 rs2 A G . . CLNSIG=Benign", "--replace-older")
 		m.put("clinvar.vcf.gz", "overwritten")
-		m.wantKnown(before, "data/", "\nrs2\tbenign\t")
+		m.wantKnown(before, "data/", "\trs2\tbenign\t")
 
 		m.loadVariant(before, "cohort.vcf.gz", "", "1 4 rs3 A G . . AF=0.1")
 		m.publish(before)
@@ -46,7 +46,7 @@ func TestBothVersionsUpdateKnownVariants(t *testing.T) {
 
 		for _, db := range []string{"data/", "replica/"} {
 			m.execute(now.origin, "data", "verify", "--db", db)
-			m.wantKnown(now, db, "\nrs2,rs3\tbenign\t")
+			m.wantKnown(now, db, "\trs2,rs3\tbenign\t")
 		}
 	})
 }
